@@ -41,10 +41,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pool's objects, with asynchronous calls. Every method returns at once with a future that fails with a
- * {@link RadosException}, at the latest at the operation's deadline. If the client's limits of operations in progress
- * are reached, a calling thread waits until earlier ones have ended. The client's reactor does not wait: there the
- * operation waits, and the call returns.
+ * An asynchronous I/O context for the objects of one pool. Every method returns a future, which fails with a
+ * {@link RadosException} at the latest when the operation times out. If the client's limits of in-flight operations are
+ * reached, the calling thread blocks until earlier operations complete. A call on the client's reactor never blocks:
+ * its operation is queued instead.
  *
  * <p>Futures complete on the client's reactor unless the builder was given an executor: dependent actions must not
  * block there.
@@ -83,7 +83,9 @@ public final class AsyncIoCtx {
         this.callbacks = callbacks;
     }
 
-    /** Returns the same objects, with futures that {@code where} completes; null for the reactor. */
+    /**
+     * Returns a view of this I/O context whose futures complete on the given executor, or on the reactor if it is null.
+     */
     AsyncIoCtx completedBy(@Nullable Executor where) {
         return where == callbacks ? this : new AsyncIoCtx(client, pool, settings, where);
     }
@@ -114,6 +116,7 @@ public final class AsyncIoCtx {
         return run(object, new WriteOperation().writeFull(data));
     }
 
+    /** Appends data to an object. Creates the object if it does not exist. */
     public CompletableFuture<Void> append(Bytes object, Bytes data) {
         return run(object, new WriteOperation().append(data));
     }
@@ -126,34 +129,46 @@ public final class AsyncIoCtx {
         return run(object, new WriteOperation().zero(offset, length));
     }
 
-    /** @param exclusive whether to fail with EEXIST if the object exists */
+    /**
+     * Creates an empty object.
+     *
+     * @param exclusive whether to fail with EEXIST if the object exists
+     */
     public CompletableFuture<Void> create(Bytes object, boolean exclusive) {
         return run(object, new WriteOperation().create(exclusive));
     }
 
+    /** Removes an object. Fails with ENOENT if it does not exist. */
     public CompletableFuture<Void> remove(Bytes object) {
         return run(object, new WriteOperation().remove());
     }
 
+    /** Sets an extended attribute. Creates the object if it does not exist. */
     public CompletableFuture<Void> setXattr(Bytes object, String name, Bytes value) {
         return run(object, new WriteOperation().setXattr(name, value));
     }
 
+    /** Removes an extended attribute of an object. */
     public CompletableFuture<Void> removeXattr(Bytes object, String name) {
         return run(object, new WriteOperation().removeXattr(name));
     }
 
+    /** Sets omap entries of an object, and keeps its other entries. Creates the object if it does not exist. */
     public CompletableFuture<Void> setOmap(Bytes object, Map<Bytes, Bytes> entries) {
         return run(object, new WriteOperation().setOmap(entries));
     }
 
-    /** Reads up to {@code length} bytes from {@code offset} on. Returns fewer if the object ends before. */
+    /**
+     * Reads up to {@code length} bytes from {@code offset} on, and fewer if the object ends before. A length of 0 reads
+     * to the end of the object.
+     */
     public CompletableFuture<Bytes> read(Bytes object, long offset, int length) {
         ReadOperation op = new ReadOperation();
         op.read(offset, length);
         return start(object, op, OsdOp.FLAG_READ, AsyncIoCtx::firstOutput);
     }
 
+    /** Returns an object's size and modification time. Fails with ENOENT if the object does not exist. */
     public CompletableFuture<ObjectStat> stat(Bytes object) {
         ReadOperation op = new ReadOperation();
         return one(object, op, op.stat());
@@ -164,6 +179,7 @@ public final class AsyncIoCtx {
         return one(object, op, op.xattr(name));
     }
 
+    /** Returns all extended attributes of an object by name. */
     public CompletableFuture<Map<Bytes, Bytes>> xattrs(Bytes object) {
         ReadOperation op = new ReadOperation();
         return one(object, op, op.xattrs());
@@ -189,6 +205,8 @@ public final class AsyncIoCtx {
     }
 
     /**
+     * Registers a watch on an object, with an explicit watch timeout.
+     *
      * @param life the time after which the cluster ends the watch if this client is silent; zero for the cluster's
      *     default (osd_client_watch_timeout)
      */
@@ -206,8 +224,8 @@ public final class AsyncIoCtx {
     }
 
     /**
-     * Notifies all watchers of an object. Watchers that have not replied within {@code patience} are listed in the
-     * result, which is no error.
+     * Notifies all watchers of an object. Watchers that have not replied within the timeout are listed in the result;
+     * they do not cause an error.
      */
     public CompletableFuture<NotifyReplies> notify(Bytes object, Bytes payload, Duration patience) {
         if (object.isEmpty()) {
@@ -233,6 +251,7 @@ public final class AsyncIoCtx {
         });
     }
 
+    /** Lists the clients that watch an object. */
     public CompletableFuture<List<ListWatchersResponse.Watcher>> listWatchers(Bytes object) {
         ReadOperation op = new ReadOperation();
         return one(object, op, op.listWatchers());
@@ -371,7 +390,7 @@ public final class AsyncIoCtx {
 
     /**
      * Returns the id of a new self-managed snapshot. It contains the objects as they are before the first write with a
-     * {@link SnapContext} that has the id. Fails with EINVAL if the pool has snapshots of its own.
+     * {@link SnapContext} that has the id. Fails with EINVAL if the pool uses pool snapshots.
      */
     public CompletableFuture<Long> createSelfManagedSnapshot() {
         String what = "a snapshot in pool '" + pool.name + "'";
@@ -396,7 +415,7 @@ public final class AsyncIoCtx {
                 .thenAccept(reply -> {}));
     }
 
-    /** Gives an object the contents that it had in a snapshot. Removes it if it did not exist then. */
+    /** Rolls an object back to a snapshot. Removes the object if it did not exist then. */
     public CompletableFuture<Void> rollback(Bytes object, long snapshot) {
         return run(object, new WriteOperation().rollback(snapshot));
     }
@@ -408,10 +427,12 @@ public final class AsyncIoCtx {
         return with(settings.atSnapshot(ObjectId.SNAPDIR)).one(object, op, snaps);
     }
 
+    /** Runs the steps of a compound read atomically on one object. */
     public CompletableFuture<OperationResult> operate(Bytes object, ReadOperation operation) {
         return start(object, operation, OsdOp.FLAG_READ, OperationResult::new);
     }
 
+    /** Applies the steps of a compound write atomically to one object. */
     public CompletableFuture<OperationResult> operate(Bytes object, WriteOperation operation) {
         return operate(object, operation, 0);
     }
@@ -474,7 +495,10 @@ public final class AsyncIoCtx {
         return call;
     }
 
-    /** Starts a task on the reactor that counts against the client's limits. */
+    /**
+     * Starts an operation on the reactor once the client's throttle admits it, and releases the throttle when it
+     * completes.
+     */
     private <T> CompletableFuture<T> begin(long size, Object what, Supplier<CompletableFuture<T>> start) {
         if (client.isClosed()) {
             return CompletableFuture.failedFuture(RadosClient.closedException());
@@ -495,10 +519,11 @@ public final class AsyncIoCtx {
     }
 
     /**
-     * Reads the events of clients' writes behind a position, from all namespaces. The pool has events while its
-     * application {@code spirula} has the setting {@code events}. Returns no events if there are no new ones.
+     * Reads the pool's change events (records of client writes) after a position, from all namespaces. A pool records
+     * events while its application {@code spirula} has the setting {@code events}. The page is empty if there are no
+     * new events.
      *
-     * @param max the largest number of events from one placement group
+     * @param max the maximum number of events per PG
      */
     public CompletableFuture<EventPage> events(EventPosition after, int max) {
         if (max <= 0) {
@@ -509,8 +534,8 @@ public final class AsyncIoCtx {
     }
 
     /**
-     * Acknowledges all events up to a position, so that the pool can free their space. If a pool has several readers,
-     * call it with the position of the slowest one.
+     * Acknowledges all of the pool's change events up to a position, so that the pool can free their space. If a pool
+     * has several readers, call it with the position of the slowest one.
      */
     public CompletableFuture<Void> acknowledgeEvents(EventPosition upTo) {
         EventReads reads = new EventReads(this, 1);
@@ -529,7 +554,10 @@ public final class AsyncIoCtx {
         return list(OsdOpCode.PGNLS, Bytes.EMPTY, from, max);
     }
 
-    /** Lists the objects that have the cursor's locator key. Only Spirula's OSDs support it. */
+    /**
+     * Lists the objects that have the same locator key as the cursor's position. Only Spirula's OSDs support this
+     * filter.
+     */
     CompletableFuture<Listing> listNeighbours(ObjectCursor from, int max) {
         Bytes filter =
                 new Encoder().string("").string("").string("neighbours").toBytes(); // without a class and a method

@@ -23,9 +23,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of one cluster, with asynchronous calls for pools and commands. Every method returns at once with a future
- * that fails with a {@link RadosException}, at the latest at the call's deadline. Futures complete where those of
- * {@link AsyncIoCtx} do.
+ * A client of one cluster, with asynchronous calls for pools and commands. Every method returns immediately with a
+ * future that fails with a {@link RadosException}, at the latest at the call's deadline. Futures complete where those
+ * of {@link AsyncIoCtx} do.
  *
  * @see Rados the same calls, blocking
  */
@@ -33,7 +33,11 @@ public final class AsyncRados {
     private final RadosClient client;
     private final @Nullable Executor callbacks;
 
-    /** @param callbacks completes the futures; null for the reactor */
+    /**
+     * Creates an asynchronous view of a client.
+     *
+     * @param callbacks completes the futures; null for the reactor
+     */
     AsyncRados(RadosClient client, @Nullable Executor callbacks) {
         this.client = client;
         this.callbacks = callbacks;
@@ -54,7 +58,7 @@ public final class AsyncRados {
 
     // Pools.
 
-    /** Returns a pool's objects. Fails with ENOENT if the pool does not exist. */
+    /** Returns the I/O context for a pool. Fails with ENOENT if the pool does not exist. */
     public CompletableFuture<IoCtx> ioCtx(String pool) {
         return call(() -> idOf(pool).thenApply(id -> ioCtx(id, pool)));
     }

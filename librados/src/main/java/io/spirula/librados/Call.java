@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One call of a user: the future that the user holds, completed by the objecter. */
+/** The future of one object operation, which the application holds and the objecter completes. */
 final class Call<T> extends CompletableFuture<T> implements Operation.Listener {
     private final Object what;
     private final Function<OsdOpReply, T> read;
@@ -18,9 +18,11 @@ final class Call<T> extends CompletableFuture<T> implements Operation.Listener {
     private final @Nullable Executor callbacks;
 
     /**
+     * Creates the future of an operation whose reply {@code read} converts to the result.
+     *
      * @param what the description of the call for error messages
-     * @param cost the call's part of the client's limits, which is released at its end
      * @param callbacks the executor that completes the future; null for the reactor
+     * @param cost the bytes that the operation takes from the client's throttle until it completes
      */
     Call(Object what, Function<OsdOpReply, T> read, RadosClient client, int cost, @Nullable Executor callbacks) {
         this.what = what;
@@ -56,7 +58,9 @@ final class Call<T> extends CompletableFuture<T> implements Operation.Listener {
         refused(new RadosException(errno, reason));
     }
 
-    /** Fails the call if the client's limits did not allow it. */
+    /**
+     * Fails the future without releasing the client's throttle, as for an operation that the throttle has not admitted.
+     */
     void refused(RadosException error) {
         RadosClient.on(callbacks, () -> completeExceptionally(error));
     }

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The queue of events for one watch's handler, which gets one after the other. If the queue is full, further
- * notifications are dropped, and their notifiers learn that this watcher has not replied.
+ * Queues the notifications of one watch, and delivers them to its handler one at a time. If the queue is full, further
+ * notifications are dropped, and their notifiers see this watcher time out.
  */
 final class Deliveries {
     private static final Logger LOG = LoggerFactory.getLogger(Deliveries.class);
@@ -35,7 +35,7 @@ final class Deliveries {
         }
     }
 
-    /** Adds the last event, after which the handler gets no other. */
+    /** Queues the loss of the watch, which is the last event that its handler receives. */
     synchronized void end(long cookie, RadosException why) {
         lostCookie = cookie;
         lost = why;

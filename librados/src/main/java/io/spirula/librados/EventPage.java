@@ -4,11 +4,10 @@ import io.spirula.common.event.ObjectEvent;
 import java.util.List;
 
 /**
- * Some events of a pool.
+ * One page of a pool's change events, which record client writes.
  *
  * @param events the events; those of one object are in the order of its writes
- * @param next the position behind these events
- * @param isGap whether events before these are lost to the reader: the pool dropped them, because it had more than it
- *     keeps
+ * @param next the position after these events
+ * @param isGap whether the reader has missed earlier events, because the pool trimmed them at its retention limit
  */
 public record EventPage(List<ObjectEvent> events, EventPosition next, boolean isGap) {}

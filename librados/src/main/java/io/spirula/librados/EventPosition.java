@@ -5,8 +5,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A position in the events of a pool: all events up to it have been read. Applications store the {@linkplain #toString
- * text}, and continue there after a restart.
+ * A reader's position in a pool's change events: all events up to it have been read. Applications store its
+ * {@linkplain #toString text form} to resume after a restart.
  */
 public final class EventPosition {
     /** The position before the oldest event that the pool has. */
@@ -16,6 +16,8 @@ public final class EventPosition {
     private final SortedMap<String, String> newest;
 
     /**
+     * Creates a position from the last key that was read for each PG's event objects.
+     *
      * @param merge identifies the last merge of placement groups after which all event objects were listed; 0 if there
      *     was none
      * @param newest the key of the newest event that was read, by locator key; empty if none was read
@@ -33,14 +35,18 @@ public final class EventPosition {
         return newest;
     }
 
-    /** Reads the text that {@link #toString} returned. Throws IllegalArgumentException. */
+    /**
+     * Parses a position from the text that {@link #toString} returned.
+     *
+     * @throws IllegalArgumentException if the text is malformed
+     */
     public static EventPosition parse(String text) {
         String[] parts = text.split(" ", -1);
         TreeMap<String, String> newest = new TreeMap<>();
         for (int i = 1; i < parts.length; i++) {
             int colon = parts[i].indexOf(':');
             if (colon < 0) {
-                throw new IllegalArgumentException("not a position of events: " + text);
+                throw new IllegalArgumentException("invalid event position: " + text);
             }
             newest.put(parts[i].substring(0, colon), parts[i].substring(colon + 1));
         }

@@ -16,12 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Reads and removes the events of a pool. {@link EventObjects} describes where they are. All methods run on the
- * client's reactor.
+ * Reads and trims the change events of a pool. {@link EventObjects} describes where they are stored. All methods run on
+ * the client's reactor.
  *
- * <p>After a split or a merge of placement groups, an object's newer events may be in event objects of another group
- * than the older ones. Versions of later writes are greater in all groups, so the events are returned in the order of
- * their versions, and none is returned before older ones that were not read yet.
+ * <p>After a PG split or merge, an object's newer events may be in the event objects of another PG than its older ones.
+ * Later writes have greater versions in all PGs, so events are returned in version order, and never before older ones
+ * that are still unread.
  */
 final class EventReads {
     private static final int LISTING_PAGE = 1000;
@@ -29,7 +29,11 @@ final class EventReads {
     private final AsyncIoCtx io;
     private final int max;
 
-    /** @param max the largest number of events to read from one placement group */
+    /**
+     * Creates a reader of the change events of an I/O context's pool.
+     *
+     * @param max the largest number of events to read from one placement group
+     */
     EventReads(AsyncIoCtx io, int max) {
         IoSettings settings = io.settings;
         this.io = io.completedBy(null)
@@ -47,7 +51,7 @@ final class EventReads {
         return pool;
     }
 
-    /** Reads the events behind a position. */
+    /** Reads the next page of the pool's change events after a position. */
     CompletableFuture<EventPage> read(EventPosition from) {
         PgPool pool = pool();
         int merge = pool.lastPgMergeMeta().readyEpoch();
@@ -60,14 +64,14 @@ final class EventReads {
         List<GroupRead> groups = new ArrayList<>();
         newest.forEach((locator, key) -> groups.add(new GroupRead(Bytes.of(locator), key)));
         return all(groups, GroupRead::start).thenCompose(all -> {
-            // If groups merged meanwhile, older events may have been added to an object that was read before them.
+            // If PGs merged meanwhile, older events may have been added to an object that was read before them.
             return pool().pgNum() == pool.pgNum() ? CompletableFuture.completedFuture(merge(groups, from)) : read(from);
         });
     }
 
     /**
-     * Finds all event objects by a listing of the whole pool. After a merge, those of the groups that are gone have
-     * locator keys that no group uses now.
+     * Finds the locator keys of all event objects by listing the whole pool. After a PG merge, the event objects of the
+     * merged PGs have locator keys that no current PG uses.
      */
     private CompletableFuture<TreeMap<String, String>> findLocators(ObjectCursor from, TreeMap<String, String> found) {
         return io.list(from, LISTING_PAGE).thenCompose(page -> {
@@ -97,7 +101,7 @@ final class EventReads {
         return new EventPage(List.copyOf(events), new EventPosition(from.merge(), newest), isGap);
     }
 
-    /** Removes the event objects that have no event behind a position. */
+    /** Removes the event objects whose events are all at or before a position. */
     CompletableFuture<Void> acknowledge(EventPosition upTo) {
         return all(upTo.newest().entrySet(), read -> {
             Bytes locator = Bytes.of(read.getKey());
@@ -136,7 +140,10 @@ final class EventReads {
         });
     }
 
-    /** Returns the index of the object with the first event behind a key, or of the last object. */
+    /**
+     * Returns the index of the event object that holds the first event after the key {@code after}, or else of the last
+     * object.
+     */
     private static int firstUnread(List<Bytes> objects, String after) {
         int index = 0;
         while (index + 1 < objects.size()
@@ -189,7 +196,10 @@ final class EventReads {
             return ignoringAbsence(isComplete, true).thenCompose(done -> read(objects, done ? index + 1 : index));
         }
 
-        /** Returns whether the event object has no more events. */
+        /**
+         * Decodes and collects a page of events from an event object's omap. Returns whether it was the object's last
+         * page.
+         */
         private boolean take(ReadOperation.OmapPage page) {
             for (Map.Entry<Bytes, Bytes> entry : page.entries().entrySet()) {
                 reached = entry.getKey().utf8();

@@ -20,7 +20,9 @@ public final class HeldLock implements AutoCloseable {
     /** The number of renewals that are due within the lock's duration. */
     private static final int RENEWALS = 3;
 
-    /** Completes its futures on the reactor. Its calls end within the lock's duration. */
+    /**
+     * The I/O context for lock requests. Its futures complete on the reactor, and its timeout is the lock's duration.
+     */
     private final AsyncIoCtx io;
 
     private final Reactor reactor;
@@ -59,7 +61,10 @@ public final class HeldLock implements AutoCloseable {
         return io.lock(object, type, message).thenAccept(v -> extend(sent));
     }
 
-    /** Restarts the timers. The OSD has counted the lock's duration from a moment after {@code sent}. */
+    /**
+     * Restarts the lock's renewal and expiry timers, counting from {@code sent}, the time at which the lock request was
+     * sent. The OSD starts counting later, so the lock never expires there first.
+     */
     private void extend(long sent) {
         if (ended != null) {
             return;
@@ -123,7 +128,8 @@ public final class HeldLock implements AutoCloseable {
 
     /**
      * Returns the time for which the lock remains valid without another renewal, unless another client breaks it.
-     * Throws RadosException if the lock has been lost or closed.
+     *
+     * @throws RadosException if the lock has been lost or closed
      */
     public Duration check() {
         RadosException why = ended;
@@ -149,8 +155,9 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Releases the lock. Throws RadosException with ENOENT if the lock was lost and the client did not know it yet.
-     * Does nothing if {@link #lost} has completed.
+     * Releases the lock. Does nothing if {@link #lost} has completed.
+     *
+     * @throws RadosException with ENOENT if the lock was lost and the client did not know it yet
      */
     @Override
     public void close() {

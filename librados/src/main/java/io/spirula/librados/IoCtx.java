@@ -30,8 +30,9 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * One pool's objects. Immutable, cheap, and safe for use by several threads. Methods wait for the cluster and throw
- * {@link RadosException}; {@link #async} offers the same operations with futures.
+ * The I/O context for the objects of one pool, like Ceph's {@code rados_ioctx_t}. Immutable, cheap, and safe for use by
+ * several threads. Methods wait for the cluster and throw {@link RadosException}; {@link #async} offers the same
+ * operations with futures.
  *
  * <p>Names and data are {@link Bytes}: {@code Bytes.of("text")}, {@code Bytes.wrap(array)}.
  */
@@ -39,7 +40,10 @@ public final class IoCtx {
     private static final int LISTING_PAGE = 1000;
     private static final int OMAP_PAGE = 1000;
 
-    /** Completes its futures on the reactor: the builder's executor may have no thread left but the one that waits. */
+    /**
+     * The asynchronous context that the blocking methods wait for. Its futures complete on the reactor, because the
+     * waiting caller may occupy the only thread of the application's executor.
+     */
     final AsyncIoCtx async;
 
     IoCtx(AsyncIoCtx async) {
@@ -99,19 +103,23 @@ public final class IoCtx {
     }
 
     /**
-     * Returns an IoCtx that reads from a snapshot of the whole pool. Fails with ENOENT if the snapshot does not exist.
+     * Returns an IoCtx that reads from a snapshot of the whole pool.
+     *
+     * @throws RadosException with ENOENT if the snapshot does not exist
      */
     public IoCtx atSnapshot(String name) {
         return atSnapshot(snapshot(name).id());
     }
 
     /**
-     * Returns an IoCtx whose writes preserve the data of self-managed snapshots. Fails with EINVAL if the ids are not
-     * in descending order or one is greater than the sequence.
+     * Returns an IoCtx whose writes preserve the data of self-managed snapshots.
+     *
+     * @throws RadosException with EINVAL if the snapshot ids are not in descending order, or one is greater than the
+     *     context's sequence number
      */
     public IoCtx withSnapContext(SnapContext context) {
         if (!context.isValid()) {
-            throw new RadosException(Errno.EINVAL, "an invalid context: " + context);
+            throw new RadosException(Errno.EINVAL, "invalid snap context: " + context);
         }
         return with(async.settings.withSnapContext(context));
     }
@@ -129,6 +137,7 @@ public final class IoCtx {
         await(() -> async.write(object, offset, data));
     }
 
+    /** Works like {@link #write(Bytes, long, Bytes)}, with a UTF-8 object name. Copies {@code data}. */
     public void write(String object, long offset, byte[] data) {
         write(Bytes.of(object), offset, Bytes.copyOf(data));
     }
@@ -138,14 +147,17 @@ public final class IoCtx {
         await(() -> async.writeFull(object, data));
     }
 
+    /** Works like {@link #writeFull(Bytes, Bytes)}, with a UTF-8 object name. Copies {@code data}. */
     public void writeFull(String object, byte[] data) {
         writeFull(Bytes.of(object), Bytes.copyOf(data));
     }
 
+    /** Appends data to an object. Creates the object if it does not exist. */
     public void append(Bytes object, Bytes data) {
         await(() -> async.append(object, data));
     }
 
+    /** Works like {@link #append(Bytes, Bytes)}, with a UTF-8 object name. Copies {@code data}. */
     public void append(String object, byte[] data) {
         append(Bytes.of(object), Bytes.copyOf(data));
     }
@@ -160,20 +172,33 @@ public final class IoCtx {
         await(() -> async.zero(object, offset, length));
     }
 
-    /** @param exclusive whether to fail with EEXIST if the object exists */
+    /**
+     * Creates an empty object.
+     *
+     * @param exclusive whether to fail with EEXIST if the object exists
+     */
     public void create(Bytes object, boolean exclusive) {
         await(() -> async.create(object, exclusive));
     }
 
+    /**
+     * Removes an object.
+     *
+     * @throws RadosException with ENOENT if it does not exist
+     */
     public void remove(Bytes object) {
         await(() -> async.remove(object));
     }
 
+    /** Works like {@link #remove(Bytes)}, with a UTF-8 object name. */
     public void remove(String object) {
         remove(Bytes.of(object));
     }
 
-    /** Reads up to {@code length} bytes from {@code offset} on. Returns fewer if the object ends before. */
+    /**
+     * Reads up to {@code length} bytes from {@code offset} on, and fewer if the object ends before. A length of 0 reads
+     * to the end of the object.
+     */
     public Bytes read(Bytes object, long offset, int length) {
         return await(() -> async.read(object, offset, length));
     }
@@ -183,27 +208,40 @@ public final class IoCtx {
         return read(Bytes.of(object), 0, 0).toArray();
     }
 
+    /**
+     * Returns an object's size and modification time.
+     *
+     * @throws RadosException with ENOENT if the object does not exist
+     */
     public ObjectStat stat(Bytes object) {
         return await(() -> async.stat(object));
     }
 
+    /** Works like {@link #stat(Bytes)}, with a UTF-8 object name. */
     public ObjectStat stat(String object) {
         return stat(Bytes.of(object));
     }
 
-    /** Reads an attribute. Fails with ENODATA if it does not exist. */
+    /**
+     * Reads an extended attribute.
+     *
+     * @throws RadosException with ENODATA if it does not exist
+     */
     public Bytes xattr(Bytes object, String name) {
         return await(() -> async.xattr(object, name));
     }
 
+    /** Returns all extended attributes of an object by name. */
     public Map<Bytes, Bytes> xattrs(Bytes object) {
         return await(() -> async.xattrs(object));
     }
 
+    /** Sets an extended attribute. Creates the object if it does not exist. */
     public void setXattr(Bytes object, String name, Bytes value) {
         await(() -> async.setXattr(object, name, value));
     }
 
+    /** Removes an extended attribute of an object. */
     public void removeXattr(Bytes object, String name) {
         await(() -> async.removeXattr(object, name));
     }
@@ -227,6 +265,7 @@ public final class IoCtx {
                 page -> page.entries().entrySet());
     }
 
+    /** Sets omap entries of an object, and keeps its other entries. Creates the object if it does not exist. */
     public void setOmap(Bytes object, Map<Bytes, Bytes> entries) {
         await(() -> async.setOmap(object, entries));
     }
@@ -238,7 +277,9 @@ public final class IoCtx {
 
     /**
      * Registers a watch: {@code handler} gets every {@linkplain #notify notification} of the object's watchers until
-     * the watch is closed. The watch survives failures of OSDs. Fails with ENOENT if the object does not exist.
+     * the watch is closed. The watch survives failures of OSDs.
+     *
+     * @throws RadosException with ENOENT if the object does not exist
      */
     public Watch watch(Bytes object, WatchHandler handler) {
         return await(() -> async.watch(object, handler));
@@ -249,6 +290,8 @@ public final class IoCtx {
     }
 
     /**
+     * Registers a watch on an object, with an explicit watch timeout.
+     *
      * @param life the time after which the cluster ends the watch if this client is silent; zero for the cluster's
      *     default (osd_client_watch_timeout)
      */
@@ -266,40 +309,51 @@ public final class IoCtx {
     }
 
     /**
-     * Notifies all watchers of an object. Watchers that have not replied within {@code patience} are listed in the
-     * result, which is no error.
+     * Notifies all watchers of an object. Watchers that have not replied within the timeout are listed in the result;
+     * they do not cause an error.
      */
     public NotifyReplies notify(Bytes object, Bytes payload, Duration patience) {
         return async.client.await(
                 () -> async.notify(object, payload, patience), async.timeout().plus(patience));
     }
 
+    /** Lists the clients that watch an object. */
     public List<ListWatchersResponse.Watcher> listWatchers(Bytes object) {
         return await(() -> async.listWatchers(object));
     }
 
     /**
-     * Takes an advisory lock for one locker. Creates the object if it does not exist. Fails with EBUSY if another
-     * locker holds the lock.
+     * Takes an advisory lock for one locker. Creates the object if it does not exist.
+     *
+     * @throws RadosException with EBUSY if another locker holds the lock
      */
     public void lockExclusive(Bytes object, LockRequest request) {
         await(() -> async.lockExclusive(object, request));
     }
 
     /**
-     * Takes an advisory lock that several lockers can hold. Creates the object if it does not exist. Fails with EBUSY
-     * if the lock is held exclusively or with another tag.
+     * Takes an advisory lock that several lockers can hold. Creates the object if it does not exist.
+     *
+     * @throws RadosException with EBUSY if the lock is held exclusively or with another tag
      */
     public void lockShared(Bytes object, LockRequest request) {
         await(() -> async.lockShared(object, request));
     }
 
-    /** Releases a lock of this client. Fails with ENOENT if this client does not hold it with this cookie. */
+    /**
+     * Releases a lock of this client.
+     *
+     * @throws RadosException with ENOENT if this client does not hold it with this cookie
+     */
     public void unlock(Bytes object, String name, String cookie) {
         await(() -> async.unlock(object, name, cookie));
     }
 
-    /** Releases a lock that any client holds. Fails with ENOENT if {@code locker} does not hold it. */
+    /**
+     * Releases a lock that any client holds.
+     *
+     * @throws RadosException with ENOENT if {@code locker} does not hold it
+     */
     public void breakLock(Bytes object, String name, LockInfo.LockerId locker) {
         await(() -> async.breakLock(object, name, locker));
     }
@@ -324,19 +378,29 @@ public final class IoCtx {
     }
 
     /**
-     * Takes a snapshot of the whole pool. Fails with EEXIST if the pool has one with this name, and with EINVAL if its
-     * snapshots are self-managed.
+     * Takes a snapshot of the whole pool.
+     *
+     * @throws RadosException with EEXIST if the pool has one with this name, or with EINVAL if its snapshots are
+     *     self-managed
      */
     public PoolSnap createSnapshot(String name) {
         return async.client.awaitMonitors(() -> async.createSnapshot(name));
     }
 
-    /** Removes a snapshot of the whole pool. Fails with ENOENT if it does not exist. */
+    /**
+     * Removes a snapshot of the whole pool.
+     *
+     * @throws RadosException with ENOENT if it does not exist
+     */
     public void removeSnapshot(String name) {
         async.client.awaitMonitors(() -> async.removeSnapshot(name));
     }
 
-    /** Returns a snapshot of the whole pool. Fails with ENOENT if it does not exist. */
+    /**
+     * Returns a snapshot of the whole pool.
+     *
+     * @throws RadosException with ENOENT if it does not exist
+     */
     public PoolSnap snapshot(String name) {
         return async.client.awaitMonitors(() -> async.snapshot(name));
     }
@@ -348,7 +412,9 @@ public final class IoCtx {
 
     /**
      * Returns the id of a new self-managed snapshot. It contains the objects as they are before the first write with a
-     * {@link SnapContext} that has the id. Fails with EINVAL if the pool has snapshots of its own.
+     * {@link SnapContext} that has the id.
+     *
+     * @throws RadosException with EINVAL if the pool uses pool snapshots
      */
     public long createSelfManagedSnapshot() {
         return async.client.awaitMonitors(async::createSelfManagedSnapshot);
@@ -359,12 +425,16 @@ public final class IoCtx {
         async.client.awaitMonitors(() -> async.removeSelfManagedSnapshot(snapshot));
     }
 
-    /** Gives an object the contents that it had in a snapshot. Removes it if it did not exist then. */
+    /** Rolls an object back to a snapshot. Removes the object if it did not exist then. */
     public void rollback(Bytes object, long snapshot) {
         await(() -> async.rollback(object, snapshot));
     }
 
-    /** Rolls an object back to a snapshot of the whole pool. Fails with ENOENT if the snapshot does not exist. */
+    /**
+     * Rolls an object back to a snapshot of the whole pool.
+     *
+     * @throws RadosException with ENOENT if the snapshot does not exist
+     */
     public void rollback(Bytes object, String snapshot) {
         rollback(object, snapshot(snapshot).id());
     }
@@ -374,15 +444,17 @@ public final class IoCtx {
         return await(() -> async.listSnaps(object));
     }
 
+    /** Runs the steps of a compound read atomically on one object. */
     public OperationResult operate(Bytes object, ReadOperation operation) {
         return await(() -> async.operate(object, operation));
     }
 
+    /** Applies the steps of a compound write atomically to one object. */
     public OperationResult operate(Bytes object, WriteOperation operation) {
         return await(() -> async.operate(object, operation));
     }
 
-    /** Lists the objects of this namespace in the order of their placement. The stream fetches them page by page. */
+    /** Lists the objects of this namespace in hash order. The stream fetches them page by page. */
     public Stream<ListedObject> objects() {
         AsyncIoCtx.Listing start = new AsyncIoCtx.Listing(List.of(), ObjectCursor.START);
         return pages(
@@ -393,12 +465,12 @@ public final class IoCtx {
     }
 
     /**
-     * Opens an object as a channel. The options mean what they mean for files: without any, the channel reads. Fails
-     * with ENOENT if the object does not exist and is not to be created, and with EEXIST if it exists despite
-     * CREATE_NEW.
+     * Opens an object as a channel. The options mean what they mean for files: without any, the channel reads.
      *
      * @param options of {@link java.nio.file.StandardOpenOption}: READ, WRITE, APPEND, CREATE, CREATE_NEW and
      *     TRUNCATE_EXISTING
+     * @throws RadosException with ENOENT if the object does not exist and is not to be created, or with EEXIST if it
+     *     exists despite CREATE_NEW
      */
     public ObjectChannel channel(Bytes object, OpenOption... options) {
         return ObjectChannel.open(this, object, Set.of(options));
@@ -410,29 +482,37 @@ public final class IoCtx {
     }
 
     /**
-     * Reads the events of clients' writes behind a position, from all namespaces. The pool has events while its
-     * application {@code spirula} has the setting {@code events}. Returns no events if there are no new ones.
+     * Reads the pool's change events (records of client writes) after a position, from all namespaces. A pool records
+     * events while its application {@code spirula} has the setting {@code events}. The page is empty if there are no
+     * new events.
      *
-     * @param max the largest number of events from one placement group
+     * @param max the maximum number of events per PG
      */
     public EventPage events(EventPosition after, int max) {
         return await(() -> async.events(after, max));
     }
 
     /**
-     * Acknowledges all events up to a position, so that the pool can free their space. If a pool has several readers,
-     * call it with the position of the slowest one.
+     * Acknowledges all of the pool's change events up to a position, so that the pool can free their space. If a pool
+     * has several readers, call it with the position of the slowest one.
      */
     public void acknowledgeEvents(EventPosition upTo) {
         await(() -> async.acknowledgeEvents(upTo));
     }
 
-    /** @param layout the layout of new objects; existing ones keep theirs */
+    /**
+     * Returns a striper for this pool that creates objects with the given layout.
+     *
+     * @param layout the layout of new objects; existing ones keep theirs
+     */
     public Striper striper(StripeLayout layout) {
         return new Striper(this, layout);
     }
 
-    /** Returns the entries of pages, each of which is fetched when the one before it has been read. */
+    /**
+     * Returns a lazy stream over the entries of a paginated listing. Each page is fetched when the previous one has
+     * been consumed.
+     */
     static <P, T> Stream<T> pages(
             P start, Predicate<P> hasNext, UnaryOperator<P> next, Function<P, Collection<T>> entries) {
         Stream<T> all = Stream.iterate(

@@ -45,7 +45,7 @@ public record LockRequest(
             throw new IllegalArgumentException("a lock needs a name");
         }
         if (duration.isNegative()) {
-            throw new IllegalArgumentException("a lock's duration of " + duration);
+            throw new IllegalArgumentException("negative lock duration: " + duration);
         }
     }
 
@@ -78,7 +78,7 @@ public record LockRequest(
         return new LockRequest(name, cookie, tag, description, duration, renewal, true);
     }
 
-    /** Ceph: cls_lock_lock_op. */
+    /** Encodes this request as the input of the class method {@code lock.lock}. Ceph: cls_lock_lock_op. */
     void encode(LockType type, Encoder out) {
         out.string(name).u8(type.code()).string(cookie).string(tag).string(description);
         out.span(duration).u8(renewal.flag);

@@ -22,7 +22,7 @@ public final class Notification {
         return message.payload();
     }
 
-    /** Returns the notification's unique number. */
+    /** Returns the notify id, which the OSD assigns. */
     public long id() {
         return message.notifyId();
     }
@@ -32,7 +32,7 @@ public final class Notification {
         return message.cookie();
     }
 
-    /** Returns the number of the client that sent the notification. */
+    /** Returns the global id of the client that sent the notification. */
     public long notifier() {
         return message.notifierId();
     }

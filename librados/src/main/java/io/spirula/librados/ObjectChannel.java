@@ -115,7 +115,7 @@ public final class ObjectChannel implements SeekableByteChannel {
     public ObjectChannel position(long offset) throws IOException {
         checkOpen();
         if (offset < 0) {
-            throw new IllegalArgumentException("an offset of " + offset);
+            throw new IllegalArgumentException("negative offset: " + offset);
         }
         position = offset;
         return this;
@@ -131,7 +131,7 @@ public final class ObjectChannel implements SeekableByteChannel {
     public ObjectChannel truncate(long size) throws IOException {
         checkWritable();
         if (size < 0) {
-            throw new IllegalArgumentException("a size of " + size);
+            throw new IllegalArgumentException("negative size: " + size);
         }
         if (size < size()) {
             call(() -> io.operate(object, new WriteOperation().truncate(size)));

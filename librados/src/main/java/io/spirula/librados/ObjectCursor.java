@@ -2,7 +2,7 @@ package io.spirula.librados;
 
 import io.spirula.common.types.ObjectId;
 
-/** A position in a pool's listing. Objects are listed in the order of their placement, not of their names. */
+/** A position in a pool's listing. Objects are listed in hash order, not in name order. */
 public final class ObjectCursor {
     public static final ObjectCursor START = new ObjectCursor(ObjectId.MIN);
 

@@ -13,8 +13,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Steps on one object that are carried out atomically and in order. This class has the steps that read and write
- * operations share: conditions, and calls of object classes.
+ * A compound operation: steps on one object that the OSD executes atomically and in order. This class has the steps
+ * that read and write operations share: conditions, and calls of object classes.
  */
 public abstract sealed class ObjectOperation<SELF extends ObjectOperation<SELF>> permits ReadOperation, WriteOperation {
     final List<ObjectOp> ops = new ArrayList<>(4);
@@ -68,7 +68,10 @@ public abstract sealed class ObjectOperation<SELF extends ObjectOperation<SELF>>
         return add(xattr(OsdOpCode.CMPXATTR, name, value, comparison.code, COMPARE_STRING));
     }
 
-    /** Compares a number with an attribute that is a decimal number. */
+    /**
+     * Fails the operation with ECANCELED unless the comparison of {@code value} with an extended attribute, read as a
+     * decimal number, holds.
+     */
     public SELF compareXattr(String name, Comparison comparison, long value) {
         Bytes encoded = new Encoder(8).u64(value).toBytes();
         return add(xattr(OsdOpCode.CMPXATTR, name, encoded, comparison.code, COMPARE_U64));

@@ -14,11 +14,13 @@ public final class OperationResult {
     }
 
     /**
-     * Returns a step's result. Throws RadosException if that step failed, which it may without failing the operation.
+     * Returns a step's result.
+     *
+     * @throws RadosException if that step failed, which it may without failing the operation
      */
     public <T> T get(Step<T> step) {
         if (step.index >= reply.ops().size()) {
-            throw new RadosException(Errno.EIO, "the OSD answered fewer steps than were asked");
+            throw new RadosException(Errno.EIO, "the OSD's reply has fewer results than the operation has steps");
         }
         ObjectOpResult result = reply.ops().get(step.index);
         if (result.result() < 0) {
@@ -27,7 +29,7 @@ public final class OperationResult {
         try {
             return step.decode.apply(result.output());
         } catch (MalformedInput e) {
-            throw new RadosException(Errno.EIO, "an answer that can't be read: " + e.getMessage(), e);
+            throw new RadosException(Errno.EIO, "cannot decode the OSD's reply: " + e.getMessage(), e);
         }
     }
 

@@ -7,7 +7,9 @@ import java.util.Map;
 /** The space that pools use, by the OSDs' last reports. */
 public final class PoolUsage {
     final Map<String, PoolStats> pools;
-    /** Whether the stores count each pool's space. Otherwise it is estimated from the objects. */
+    /**
+     * Whether the OSDs report allocated space per pool. Otherwise a pool's usage is estimated from its objects' sizes.
+     */
     private final boolean measured;
 
     PoolUsage(Map<String, PoolStats> pools, boolean measured) {

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Rados implements AutoCloseable {
     final RadosClient client;
-    /** Completes its futures on the reactor: the builder's executor may have no thread left but the one that waits. */
+    /**
+     * The asynchronous client that the blocking methods wait for. Its futures complete on the reactor, because the
+     * waiting caller may occupy the only thread of the application's executor.
+     */
     private final AsyncRados async;
 
     private Rados(RadosClient client) {
@@ -71,7 +74,7 @@ public final class Rados implements AutoCloseable {
         return client.osdMap().fsid();
     }
 
-    /** Returns this client's number in the cluster. */
+    /** Returns this client's global id, which the monitors assign. Ceph: rados_get_instance_id. */
     public long instanceId() {
         return client.globalId();
     }
@@ -90,7 +93,11 @@ public final class Rados implements AutoCloseable {
 
     // Pools.
 
-    /** Returns a pool's objects. Fails with ENOENT if the pool does not exist. */
+    /**
+     * Returns the I/O context for a pool.
+     *
+     * @throws RadosException with ENOENT if the pool does not exist
+     */
     public IoCtx ioCtx(String pool) {
         return await(() -> async.ioCtx(pool));
     }
@@ -104,18 +111,28 @@ public final class Rados implements AutoCloseable {
         return List.copyOf(client.osdMap().poolNames().values());
     }
 
-    /** Returns a pool's id. Fails with ENOENT if the pool does not exist. */
+    /**
+     * Returns a pool's id.
+     *
+     * @throws RadosException with ENOENT if the pool does not exist
+     */
     public long poolId(String name) {
         return await(() -> async.poolId(name));
     }
 
-    /** Creates a replicated pool with the cluster's default settings. Fails with EEXIST if it exists. */
+    /**
+     * Creates a replicated pool with the cluster's default settings.
+     *
+     * @throws RadosException with EEXIST if it exists
+     */
     public void createPool(String name) {
         await(() -> async.createPool(name));
     }
 
     /**
-     * Deletes a pool with all its objects. Fails with EPERM if the cluster does not allow it (mon_allow_pool_delete).
+     * Deletes a pool with all its objects.
+     *
+     * @throws RadosException with EPERM if the cluster does not allow it (mon_allow_pool_delete)
      */
     public void deletePool(String name) {
         await(() -> async.deletePool(name));
@@ -168,7 +185,7 @@ public final class Rados implements AutoCloseable {
         return await(() -> async.tellMonitor(monitor, json, input));
     }
 
-    /** Closes the client. Operations in progress fail with ESHUTDOWN. */
+    /** Closes the client. In-flight operations fail with ESHUTDOWN. */
     @Override
     public void close() {
         client.close();

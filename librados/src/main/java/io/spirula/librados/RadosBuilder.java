@@ -26,7 +26,11 @@ public final class RadosBuilder {
 
     RadosBuilder() {}
 
-    /** Loads a ceph.conf. Throws ConfigException if the file is missing or malformed. */
+    /**
+     * Loads a ceph.conf.
+     *
+     * @throws io.spirula.common.config.ConfigException if the file is missing or malformed
+     */
     public RadosBuilder conf(Path file) {
         conf = CephConf.load(file);
         cluster = CephConf.clusterOf(file);
@@ -86,15 +90,21 @@ public final class RadosBuilder {
         return this;
     }
 
-    /** Connects to the cluster. Throws RadosException with ETIMEDOUT, or with EACCES if the key is wrong. */
+    /**
+     * Connects to the cluster, and blocks until the client has an OSD map.
+     *
+     * @throws RadosException with ETIMEDOUT if the monitors do not answer, or with EACCES if the key is wrong
+     */
     public Rados connect() {
         return Rados.connect(config(), environment, callbacks);
     }
 
     /**
      * Connects in the background. The future fails as {@link #connect} does, and completes on the client's reactor
-     * unless there is an {@link #executor}. Throws ConfigException if the configuration is wrong. On a shared reactor,
-     * {@code mon_host} must be addresses, because a name would have to wait for the DNS.
+     * unless there is an {@link #executor}. On a shared reactor, {@code mon_host} must contain IP addresses, because a
+     * DNS lookup would block.
+     *
+     * @throws io.spirula.common.config.ConfigException if the configuration is invalid
      */
     public CompletableFuture<Rados> connectAsync() {
         return Rados.connectAsync(config(), environment, callbacks);

@@ -56,9 +56,11 @@ import org.jspecify.annotations.Nullable;
  * them by {@link #call} and {@link #admit}.
  */
 final class RadosClient implements Dispatcher, MonClientListener, MapSource, AutoCloseable {
-    /** The extra time for a blocking call to end by itself. It passes only if the reactor is stuck. */
+    /**
+     * The time that a blocking call waits beyond its operation's own timeout. It expires only if the reactor is stuck.
+     */
     private static final Duration GRACE = Duration.ofSeconds(30);
-    /** The number of questions to the monitors that one call may ask, each with its own deadline. */
+    /** The maximum number of sequential monitor requests that one call may send, each with its own timeout. */
     private static final int MOST_QUESTIONS = 6;
 
     final RadosSettings settings;
@@ -88,7 +90,11 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
     private volatile long globalId;
     private volatile boolean closed;
 
-    /** @param given null for a thread and a network of the client's own */
+    /**
+     * Creates an unconnected client.
+     *
+     * @param given the application's reactor and network; null to start a reactor for this client alone
+     */
     RadosClient(Config config, @Nullable RadosEnvironment given, @Nullable Executor callbacks) {
         this.config = config;
         this.callbacks = callbacks;
@@ -130,7 +136,10 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
         Thread.ofVirtual().name("rados-watch").start(task);
     }
 
-    /** Returns a future that completes when there are a session and an OSD map. If it fails, the client closes. */
+    /**
+     * Connects to the monitors. The future completes when the client is authenticated and has an OSD map. If it fails,
+     * the client is closed.
+     */
     CompletableFuture<OsdMap> connect() {
         messenger.setDispatcher(this);
         monClient.start();
@@ -155,7 +164,11 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
         return call(start, null);
     }
 
-    /** @param where completes the returned future; null for the reactor */
+    /**
+     * Runs {@code start} on the reactor, and returns a future of its result.
+     *
+     * @param where completes the returned future; null for the reactor
+     */
     <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> start, @Nullable Executor where) {
         if (closed) {
             return CompletableFuture.failedFuture(closedException());
@@ -176,8 +189,8 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
     }
 
     /**
-     * Runs a task that completes a future on an executor. Runs it at once if there is none, or if the executor rejects
-     * it, because then the future would never complete.
+     * Runs a task that completes a future on an executor. Runs it on the calling thread if there is none, or if the
+     * executor rejects it, because then the future would never complete.
      */
     static void on(@Nullable Executor where, Runnable task) {
         if (where == null) {
@@ -196,11 +209,11 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
     }
 
     /**
-     * Runs {@code start} on the reactor as soon as the client's limits allow another operation, which must be
-     * {@linkplain Throttle#release released} at its end. A thread waits here until then; a task of the reactor does
-     * not. The operations of one thread start in the order of its calls.
+     * Runs {@code start} on the reactor as soon as the throttle admits another operation, which must be
+     * {@linkplain Throttle#release released} when it completes. Blocks until then, except on the reactor. The
+     * operations of one thread start in call order.
      *
-     * @param refused is called instead if the limits do not allow the operation within {@code timeout}
+     * @param refused called instead if the throttle does not admit the operation within {@code timeout}
      */
     void admit(int cost, Duration timeout, Object what, Runnable start, Consumer<RadosException> refused) {
         if (throttle.tryAcquire(cost)) {
@@ -253,7 +266,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
             throw new RadosException(RadosException.of(e)); // whose trace shows the caller
         } catch (TimeoutException e) {
             result.cancel(false);
-            throw new RadosException(Errno.ETIMEDOUT, "the client does not make progress", e);
+            throw new RadosException(Errno.ETIMEDOUT, "the client's reactor did not complete the call in time", e);
         } catch (InterruptedException e) {
             result.cancel(false);
             Thread.currentThread().interrupt();
@@ -293,7 +306,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
 
     // Maps.
 
-    /** Returns the newest map that has arrived. */
+    /** Returns the newest OSD map that has arrived. */
     OsdMap osdMap() {
         OsdMap map = osdMap;
         if (map == null) {
@@ -302,18 +315,21 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
         return map;
     }
 
-    /** Returns a map that is at least as new as the monitors' newest one now. Called on the reactor. */
+    /** Returns an OSD map that is at least as new as the monitors' newest one now. Called on the reactor. */
     CompletableFuture<OsdMap> newestMap() {
         return monClient.versions("osdmap", settings.monitorTimeout).thenCompose(v -> mapOf((int) v.newest()));
     }
 
-    /** Returns a map in which {@code contained} holds, or else the newest one. Called on the reactor. */
+    /**
+     * Returns the current OSD map if it satisfies {@code contained}, and otherwise fetches the newest one from the
+     * monitors. Called on the reactor.
+     */
     CompletableFuture<OsdMap> mapWith(Predicate<OsdMap> contained) {
         OsdMap map = objecter.map();
         return map != null && contained.test(map) ? CompletableFuture.completedFuture(map) : newestMap();
     }
 
-    /** Returns a map of at least this epoch. Called on the reactor. */
+    /** Returns an OSD map of at least this epoch. Called on the reactor. */
     CompletableFuture<OsdMap> mapOf(int epoch) {
         CompletableFuture<OsdMap> map = objecter.mapWaiters().await(objecter.map(), epoch, settings.monitorTimeout);
         if (!map.isDone()) {
@@ -373,7 +389,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
         auth.configure(AuthSettings.configured(EntityType.CLIENT, config));
     }
 
-    /** Returns this client's number in the cluster; 0 before it is connected. */
+    /** Returns this client's global id; 0 before it is connected. */
     long globalId() {
         return globalId;
     }
@@ -450,7 +466,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
         messenger.shutdown();
     }
 
-    /** Waits for a task of the reactor, whatever becomes of it. */
+    /** Waits for a future up to a timeout, and ignores its failure or the timeout. */
     private static void waitFor(CompletableFuture<Void> done, Duration most) {
         try {
             done.get(most.toNanos(), TimeUnit.NANOSECONDS);

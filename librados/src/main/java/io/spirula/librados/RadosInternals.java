@@ -36,7 +36,12 @@ public final class RadosInternals {
 
     private RadosInternals() {}
 
-    /** Connects with a configuration that has been read already. Throws RadosException, ConfigException. */
+    /**
+     * Connects with an already parsed configuration.
+     *
+     * @throws RadosException if the client cannot connect
+     * @throws io.spirula.common.config.ConfigException if the configuration is invalid
+     */
     public static Rados connect(Config config) {
         return Rados.connect(config, null, null);
     }
@@ -63,7 +68,9 @@ public final class RadosInternals {
 
     /**
      * Returns the keyring from the option {@code key}, else from the file {@code keyfile}, else from the first existing
-     * file of {@code keyring}. The keyring is empty if there is no such source. Throws RadosException.
+     * file of {@code keyring}. The keyring is empty if there is no such source.
+     *
+     * @throws RadosException if the key cannot be read or is invalid
      */
     public static Keyring keyring(Config config) {
         try {
@@ -93,12 +100,20 @@ public final class RadosInternals {
         return rados.latestOsdMap();
     }
 
-    /** @param flags additional flags {@code OsdOp.FLAG_*}, such as FLAG_FULL_TRY */
+    /**
+     * Runs a write operation with additional OSD op flags.
+     *
+     * @param flags additional flags {@code OsdOp.FLAG_*}, such as FLAG_FULL_TRY
+     */
     public static OperationResult operate(IoCtx io, Bytes object, WriteOperation operation, int flags) {
         return io.await(() -> io.async.operate(object, operation, flags));
     }
 
-    /** @param flags additional flags {@code OsdOp.FLAG_*}, such as FLAG_FULL_TRY */
+    /**
+     * Runs a write operation with additional OSD op flags.
+     *
+     * @param flags additional flags {@code OsdOp.FLAG_*}, such as FLAG_FULL_TRY
+     */
     public static CompletableFuture<OperationResult> operate(
             AsyncIoCtx io, Bytes object, WriteOperation operation, int flags) {
         return io.operate(object, operation, flags);
@@ -154,8 +169,8 @@ public final class RadosInternals {
     }
 
     /**
-     * Tells the manager the status of this client as a daemon of a service, with its global id as its name. It stays in
-     * the service map as long as this is repeated every few seconds.
+     * Registers this client in the manager's service map under its global id, and reports its status. The entry remains
+     * as long as this call is repeated every few seconds.
      */
     public static void reportService(Rados rados, String service, MgrOpen.Service state) {
         rados.client.run(() -> rados.client.reportService(service, state));

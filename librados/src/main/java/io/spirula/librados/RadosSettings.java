@@ -12,11 +12,11 @@ import io.spirula.common.config.Setting;
 import java.time.Duration;
 
 /**
- * A client's limits. A timeout of 0 in Ceph's configuration means that calls wait for ever; here it means the default,
- * because no call may hang.
+ * A client's timeouts and in-flight limits. In upstream Ceph a timeout of 0 means no timeout; here it selects the
+ * default, so that no call can hang.
  */
 final class RadosSettings {
-    /** The deadline of the waits that have none in upstream Ceph. */
+    /** The default for the timeouts that are unlimited by default in upstream Ceph. */
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     final Duration connectTimeout;

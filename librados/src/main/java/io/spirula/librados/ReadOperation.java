@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Steps that read one object at one moment.
+ * A compound read: steps that read one object atomically.
  *
  * <pre>{@code
  * ReadOperation op = new ReadOperation();
@@ -30,10 +30,10 @@ public final class ReadOperation extends ObjectOperation<ReadOperation> {
         return this;
     }
 
-    /** A page of an omap, and whether there are more entries behind it. */
+    /** A page of an omap, and whether there are more entries after it. */
     public record OmapPage(Map<Bytes, Bytes> entries, boolean more) {}
 
-    /** A page of an omap's keys, and whether there are more behind it. */
+    /** A page of an omap's keys, and whether there are more after it. */
     public record OmapKeys(List<Bytes> keys, boolean more) {}
 
     public Step<ObjectStat> stat() {
@@ -66,7 +66,7 @@ public final class ReadOperation extends ObjectOperation<ReadOperation> {
     /**
      * Reads a page of the object's omap.
      *
-     * @param after the key behind which the page starts; empty for the first page
+     * @param after the key after which the page starts; empty for the first page
      * @param prefix the prefix of the wanted keys; empty for all
      */
     public Step<OmapPage> omap(Bytes after, Bytes prefix, int max) {

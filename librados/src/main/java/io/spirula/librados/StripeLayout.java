@@ -36,7 +36,7 @@ public record StripeLayout(int stripeUnit, int stripeCount, int objectSize) {
         }
     }
 
-    /** Returns the layout of a file that is striped in the same way. */
+    /** Returns the equivalent CephFS file layout. */
     FileLayout ofFile() {
         return new FileLayout(stripeUnit, stripeCount, objectSize, -1, Bytes.EMPTY);
     }

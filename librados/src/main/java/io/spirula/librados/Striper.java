@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  * {@link IoCtx#striper} returns it. Immutable, and safe for use by several threads. Methods wait for the cluster.
  *
  * <p>Reads and writes exclude truncation and removal with a lock, and fail with EBUSY if another client is truncating
- * or removing the object; so do these meanwhile. Writes are not atomic: a concurrent reader may see a part of one.
+ * or removing the object. Likewise, truncation and removal fail with EBUSY during a read or write. Writes are not
+ * atomic: a concurrent reader may see a part of one.
  */
 public final class Striper {
     private static final String STRIPE_UNIT = "striper.layout.stripe_unit";
@@ -26,7 +27,10 @@ public final class Striper {
     private static final String OBJECT_SIZE = "striper.layout.object_size";
     private static final String SIZE = "striper.size";
 
-    /** Source: libradosstriper/RadosStriperImpl.cc. */
+    /**
+     * The lock that truncation and removal take on a striped object's first RADOS object. Source:
+     * libradosstriper/RadosStriperImpl.cc.
+     */
     private static final LockRequest EXCLUSIVE_LOCK =
             LockRequest.of("striper.lock").onExistingObject();
 
@@ -38,12 +42,19 @@ public final class Striper {
     private static final int MAX_PARALLEL = 64;
 
     private final IoCtx io;
-    /** Completes its futures on the reactor, because threads of the builder's executor may wait here. */
+    /**
+     * The context for parallel operations. Its futures complete on the reactor, because threads of the application's
+     * executor may be blocked in this striper.
+     */
     private final AsyncIoCtx async;
 
     private final StripeLayout layout;
 
-    /** @param layout the layout of new objects */
+    /**
+     * Creates a striper on an I/O context.
+     *
+     * @param layout the layout of new objects
+     */
     Striper(IoCtx io, StripeLayout layout) {
         this.io = io;
         async = io.async;
@@ -103,7 +114,10 @@ public final class Striper {
         }
     }
 
-    /** Refuses a write that an append-only pool would refuse only after the striped object's size has grown. */
+    /**
+     * Rejects an unaligned or non-appending write to an erasure-coded pool without overwrites. The OSD would reject it
+     * too, but only after the striped object's size attribute had been increased.
+     */
     private void checkWritable(Bytes part, long offset) {
         int alignment = io.appendAlignment();
         if (alignment != 0 && (offset % alignment != 0 || offset != partBytes(part))) {
@@ -148,7 +162,7 @@ public final class Striper {
         operateUnless(Errno.ECANCELED, first, ifSmaller.setXattr(SIZE, text(size)));
     }
 
-    /** Changes an object. Ignores one error, which says that there is nothing to do. */
+    /** Runs a write operation, and ignores the errno {@code ignored}, which means that the change is not needed. */
     private void operateUnless(int ignored, Bytes object, WriteOperation operation) {
         try {
             io.operate(object, operation);
@@ -159,7 +173,10 @@ public final class Striper {
         }
     }
 
-    /** Reads up to {@code length} bytes from {@code offset} on. Returns fewer if the object ends before. */
+    /**
+     * Reads up to {@code length} bytes from {@code offset} on, and fewer if the striped object ends before. Unlike in
+     * {@link IoCtx}, a length of 0 reads nothing.
+     */
     public Bytes read(Bytes object, long offset, int length) {
         Bytes first = part(object, 0);
         try (HeldLock lock = io.holdShared(first, SHARED_LOCK)) {
@@ -312,7 +329,10 @@ public final class Striper {
         });
     }
 
-    /** Starts an operation for each number from the last one to {@code from}, and waits for all. */
+    /**
+     * Runs an operation for each index from {@code to - 1} down to {@code from}, in parallel batches, and waits for
+     * all.
+     */
     private void inParallel(long from, long to, LongFunction<CompletableFuture<Void>> operation) {
         long next = to;
         while (next > from) {

@@ -10,12 +10,14 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The limits of a client's operations in progress: their number, and their bytes. When a limit is reached, further
- * operations wait here in their order, so that callers adapt to the cluster's speed. Ceph: objecter_inflight_ops,
- * objecter_inflight_op_bytes.
+ * Limits the number and the bytes of a client's in-flight operations. At a limit, further operations wait in FIFO
+ * order, which applies backpressure to the callers. Ceph: objecter_inflight_ops, objecter_inflight_op_bytes.
  */
 final class Throttle {
-    /** The limit for callers on the reactor, which return while their operations wait. */
+    /**
+     * The maximum number of queued operations. It bounds callers on the reactor, which do not block while their
+     * operations wait.
+     */
     private static final int MOST_WAITING = 1 << 16;
 
     private record Waiter(int cost, CompletableFuture<Void> admission, Reactor.Timer deadline) {}
@@ -24,7 +26,7 @@ final class Throttle {
     private final int maxBytes;
     private final Semaphore ops;
     private final Semaphore bytes;
-    /** Used on the reactor, like {@link #closed}. */
+    /** The operations that wait for admission, oldest first. Accessed only on the reactor, like {@link #closed}. */
     private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
 
     private boolean closed;
@@ -47,7 +49,10 @@ final class Throttle {
         return (int) Math.min(size, maxBytes);
     }
 
-    /** Admits an operation if there is room and no other one waits for it. May be called by any thread. */
+    /**
+     * Admits an operation if it fits within the in-flight limits and no other operation is waiting. May be called by
+     * any thread.
+     */
     boolean tryAcquire(int cost) {
         return pending.get() == 0 && take(cost);
     }
@@ -86,12 +91,13 @@ final class Throttle {
         if (waiters.size() == MOST_WAITING) {
             refuse(
                     admission,
-                    new RadosException(Errno.EAGAIN, MOST_WAITING + " operations wait for others to end: " + what));
+                    new RadosException(
+                            Errno.EAGAIN, MOST_WAITING + " operations already wait for the throttle: " + what));
             return;
         }
         Reactor.Timer deadline = reactor.schedule(timeout, () -> {
             waiters.removeIf(w -> w.admission == admission);
-            String waited = "waited " + timeout.toMillis() / 1000.0 + " s for room among the operations in flight: ";
+            String waited = "waited " + timeout.toMillis() / 1000.0 + " s for the throttle of in-flight operations: ";
             refuse(admission, new RadosException(Errno.ETIMEDOUT, waited + what));
             admit();
         });
@@ -104,7 +110,9 @@ final class Throttle {
         pending.decrementAndGet();
     }
 
-    /** Ends an operation. Called on the reactor. */
+    /**
+     * Releases the slot and the bytes of a completed operation, and admits waiting operations. Called on the reactor.
+     */
     void release(int cost) {
         ops.release();
         if (cost > 0) {

@@ -49,7 +49,7 @@ public final class Watch implements AutoCloseable {
 
         @Override
         public void lost(int errno, String reason) {
-            deliveries.end(cookie(), new RadosException(errno, what + " is watched no longer"));
+            deliveries.end(cookie(), new RadosException(errno, what + ": the watch was lost"));
         }
     }
 
@@ -66,8 +66,10 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * Returns the time since the watch was last known to have missed nothing. Throws RadosException if the watch has
-     * ended. May be called on the client's reactor, too.
+     * Returns the time since the OSD last confirmed the watch, like {@code rados_watch_check}. May be called on the
+     * client's reactor, too.
+     *
+     * @throws RadosException if the watch has ended
      */
     public Duration check() {
         long age = client.reactor.isCurrent()

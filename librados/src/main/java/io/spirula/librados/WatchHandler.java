@@ -11,7 +11,7 @@ public interface WatchHandler {
     /**
      * Handles a notification, for whose reply the notifier waits. When this method returns, an empty reply is sent,
      * unless the handler has replied or {@linkplain Notification#answerLater will reply later}. If it throws, no reply
-     * is sent. The same notification may come again with another number if its notifier had to repeat it.
+     * is sent. The same notification may come again with another notify id if its notifier had to repeat it.
      */
     void notified(Notification notification);
 

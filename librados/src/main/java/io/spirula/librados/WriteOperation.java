@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Steps that change one object, all or none.
+ * A compound write: steps that change one object atomically.
  *
  * <pre>{@code
  * io.operate(name, new WriteOperation()
@@ -26,7 +26,11 @@ public final class WriteOperation extends ObjectOperation<WriteOperation> {
         return this;
     }
 
-    /** @param exclusive whether to fail with EEXIST if the object exists */
+    /**
+     * Creates the object, without data.
+     *
+     * @param exclusive whether to fail with EEXIST if the object exists
+     */
     public WriteOperation create(boolean exclusive) {
         return add(new ObjectOp(OsdOpCode.CREATE).withFlags(exclusive ? ObjectOp.FLAG_EXCL : 0));
     }
@@ -89,7 +93,7 @@ public final class WriteOperation extends ObjectOperation<WriteOperation> {
         return add(new ObjectOp(OsdOpCode.OMAPSETHEADER, header));
     }
 
-    /** Gives the object the contents that it had in a snapshot. Removes it if it did not exist then. */
+    /** Rolls the object back to a snapshot. Removes the object if it did not exist then. */
     public WriteOperation rollback(long snapshot) {
         return add(new ObjectOp(OsdOpCode.ROLLBACK, new ObjectOpArgs.Snap(snapshot), Bytes.EMPTY));
     }

@@ -55,7 +55,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The monitor client against monitors that do as the test says. */
+/** Tests the monitor client against scripted monitors. */
 class MonClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final List<EntityAddrs> MONITORS = List.of(monitor(1), monitor(2), monitor(3));
@@ -115,7 +115,7 @@ class MonClientTest {
                 });
     }
 
-    /** The first of the monitors that are being tried answers. */
+    /** Makes the first monitor that the client is hunting answer. */
     private FakeConnection open() {
         FakeConnection first = messenger.open().get(0);
         client.connected(first);
@@ -321,7 +321,7 @@ class MonClientTest {
         assertThatThrownBy(authenticated::join).hasMessageContaining("nobody listens");
     }
 
-    /** A monitor that is tried ends the connection. */
+    /** Makes a monitor that the client is hunting close the connection. */
     private void turnAway(FakeConnection monitor, LinkFailure.Kind kind, int errno) {
         AuthException refusal =
                 kind == LinkFailure.Kind.NOT_AUTHENTICATED ? new AuthException(errno, "error " + errno) : null;

@@ -46,7 +46,7 @@ class ThrottleTest {
         reactor.advance(Duration.ofSeconds(5));
         assertThat(large.exceptionNow()).isInstanceOfSatisfying(RadosException.class, e -> {
             assertThat(e.errno()).isEqualTo(Errno.ETIMEDOUT);
-            assertThat(e.detail()).isEqualTo("waited 10.0 s for room among the operations in flight: a write");
+            assertThat(e.detail()).isEqualTo("waited 10.0 s for the throttle of in-flight operations: a write");
         });
         assertThat(small).isCompleted();
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * dev/osd_internals/backoff.
  */
 final class Backoffs {
-    /** The number of ranges per group beyond which further ones are ignored. */
+    /** The number of ranges per PG beyond which further ones are ignored. */
     private static final int MAX_PER_PG = 4096;
 
     /** A range from {@code begin} up to, but not including, {@code end}. If both are equal, it is that one object. */
@@ -33,7 +33,7 @@ final class Backoffs {
         }
     }
 
-    /** Returns the blocked range with an id, or null if there is none. */
+    /** Removes and returns a PG's backoff range with the given id, or returns null if there is none. */
     @Nullable
     Range unblock(ShardPgId pg, long id) {
         List<Range> list = ranges.getOrDefault(pg, List.of());

@@ -104,8 +104,9 @@ public final class DaemonCommands {
     }
 
     /**
-     * @param tell whether the command is for the manager's process ({@code ceph tell mgr}) instead of its modules.
-     *     Source: mgr/MgrClient.cc
+     * Sends a command to the active manager. Source: mgr/MgrClient.cc.
+     *
+     * @param tell whether the command is for the manager daemon ({@code ceph tell mgr}) instead of its modules
      */
     public CompletableFuture<CommandOutcome> manager(String json, Bytes input, boolean tell, Duration timeout) {
         Supplier<String> waitingFor = () ->

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations in progress by transaction id: a ring indexed by the id's low bits. Ids are consecutive, so neither a
+ * The in-flight operations by transaction id: a ring indexed by the id's low bits. Ids are consecutive, so neither a
  * lookup nor an entry allocates memory.
  */
 final class InFlight {
@@ -59,7 +59,10 @@ final class InFlight {
         return all;
     }
 
-    /** Enlarges the table. Growth ends, because two ids that differ by less than the size never collide. */
+    /**
+     * Doubles the ring of in-flight operations. Repeated doubling resolves any collision, because two transaction ids
+     * that differ by less than the ring's size never collide.
+     */
     private void grow() {
         @Nullable Operation[] old = slots;
         slots = new Operation[old.length * 2];

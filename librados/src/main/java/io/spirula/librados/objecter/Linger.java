@@ -10,9 +10,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A registration at the primary of an object that is repeated at the next primary until it ends. Its operations are not
- * resent as they are: when the primary, the interval or the session changes, they are cancelled, and {@link #send}
- * creates new ones. Ceph: LingerOp.
+ * A watch or notify that stays registered at an object's primary OSD until it ends. When the primary, the interval or
+ * the session changes, its operations are cancelled, not resent, and {@link #send} creates new ones. Ceph: LingerOp.
  */
 abstract sealed class Linger permits ObjectWatch, ObjectNotify {
     final long cookie;
@@ -37,15 +36,18 @@ abstract sealed class Linger permits ObjectWatch, ObjectNotify {
         return new Operation(object, List.of(op), flags, SnapContext.EMPTY, ObjectId.HEAD, mtime, timeout, done);
     }
 
-    /** Returns the newest registration, answered or not, which tells where the linger is registered. */
+    /**
+     * Returns the latest operation that registered this watch or notify, answered or not. Its session identifies the
+     * OSD that holds the registration.
+     */
     abstract Operation registration();
 
-    /** Registers, for the first time or again. Earlier operations are cancelled. */
+    /** Registers or re-registers this watch or notify at the primary OSD, and cancels its earlier operations. */
     abstract void send();
 
-    /** Handles a message from the OSD at which it is registered. */
+    /** Handles a watch/notify event from the OSD at which this linger op is registered. */
     abstract void take(WatchNotify message);
 
-    /** Ends everything, because the client is closed. */
+    /** Aborts this watch or notify, because the client is being closed. */
     abstract void stop();
 }

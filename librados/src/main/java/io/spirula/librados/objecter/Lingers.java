@@ -17,8 +17,8 @@ import java.util.function.Predicate;
  */
 public final class Lingers {
     /**
-     * The interval at which registered lingers ask for newer maps, even if no operation is in progress. Ceph:
-     * objecter_tick_interval.
+     * The interval at which the client requests newer OSD maps while it has linger ops, even if no operation is in
+     * flight. Ceph: objecter_tick_interval.
      */
     private static final Duration TICK = Duration.ofSeconds(5);
 
@@ -72,7 +72,7 @@ public final class Lingers {
         }
     }
 
-    /** Finds the lingers whose target has changed with a new map. */
+    /** Marks the linger ops whose target has changed with a new OSD map, for {@link #sendAgain()}. */
     void scan(Predicate<Operation> moved) {
         byCookie.values().stream().filter(l -> moved.test(l.registration())).forEach(l -> sendAgain.add(l.cookie()));
     }
@@ -81,7 +81,7 @@ public final class Lingers {
         at(session).forEach(l -> sendAgain.add(l.cookie()));
     }
 
-    /** Registers the lingers again whose target has changed. */
+    /** Re-registers the linger ops whose primary, interval or session has changed. */
     void sendAgain() {
         List<Long> cookies = List.copyOf(sendAgain);
         sendAgain.clear();

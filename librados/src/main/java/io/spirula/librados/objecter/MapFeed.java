@@ -12,24 +12,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extracts the maps that follow the current one from messages with OSD maps. Ceph: the first half of
- * Objecter::handle_osd_map.
+ * Decodes an MOSDMap message into the sequence of OSD maps that follow the client's current one. Ceph: the first half
+ * of Objecter::handle_osd_map.
  */
 final class MapFeed {
     /**
-     * The result of a message.
+     * The OSD maps decoded from one MOSDMap message.
      *
      * @param maps the next maps, in order
      * @param skipped whether epochs are missing before the first of them, so that intervals may have passed unseen
      * @param gap whether maps are missing that must be requested
-     * @param wantsWhole whether an increment leads to another map than the monitors', so that the whole map must be
+     * @param wantsWhole whether an incremental did not reproduce the monitors' map, so that the full map must be
      *     requested
      */
     record Delivery(List<OsdMap> maps, boolean skipped, boolean gap, boolean wantsWhole) {}
 
     private MapFeed() {}
 
-    /** @throws MalformedInput if a whole map cannot be decoded */
+    /**
+     * Returns the OSD maps in a message that follow {@code current}, applying incrementals where possible.
+     *
+     * @throws MalformedInput if a full map cannot be decoded
+     */
     static Delivery read(OsdMapMessage message, @Nullable OsdMap current) {
         if (current == null) {
             Bytes newest = message.fulls().get(message.newest());
@@ -54,7 +58,7 @@ final class MapFeed {
                 last = next;
             } else if (full != null) {
                 last = OsdMap.CODEC.fromBytes(full);
-            } else if (nextFull != null) { // requested because an increment was wrong
+            } else if (nextFull != null) { // requested because an incremental could not be applied
                 skipped = true;
                 epoch = nextFull - 1;
                 continue;
@@ -71,14 +75,17 @@ final class MapFeed {
         return new Delivery(maps, skipped, gap, false);
     }
 
-    /** Returns the map that an increment leads to, or null if only the whole map can tell. */
+    /**
+     * Applies an encoded incremental to an OSD map. Returns null if it is malformed or does not reproduce the monitors'
+     * map, so that the full map is needed.
+     */
     private static @Nullable OsdMap after(OsdMap last, Bytes increment) {
         try {
             OsdMapIncremental change = OsdMapIncremental.CODEC.fromBytes(increment);
             OsdMap next = last.apply(change);
             return change.leadsTo(next) ? next : null;
         } catch (MalformedInput e) {
-            return null; // If the whole map has the same fault, its error is reported.
+            return null; // If the full map is malformed too, its error is reported.
         }
     }
 

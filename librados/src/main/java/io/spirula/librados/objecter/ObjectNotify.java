@@ -16,8 +16,8 @@ import io.spirula.common.types.Errno;
 import java.time.Duration;
 
 /**
- * A notification, until its watchers have replied or its timeout has passed. A new primary does not know it, so it is
- * sent there again under a new number.
+ * A pending notify, which lasts until all watchers have replied or it times out. A new primary does not know it, so it
+ * is resent there and gets a new notify id.
  */
 public final class ObjectNotify extends Linger {
     private static final int OBSOLETE_VERSION = 1;
@@ -33,7 +33,11 @@ public final class ObjectNotify extends Linger {
 
     /** Gets the result of a notification, once, on the reactor. */
     public interface Listener {
-        /** @param replies the replies, and the watchers that have not replied in time */
+        /**
+         * Called when all watchers have replied or timed out.
+         *
+         * @param replies the replies, and the watchers that have not replied in time
+         */
         void completed(NotifyReplies replies);
 
         void failed(int errno, String reason);
@@ -43,7 +47,7 @@ public final class ObjectNotify extends Linger {
     private final Listener listener;
     private final Reactor.Timer deadline;
     private Operation registration;
-    /** The OSD's number for the notification; 0 while it is unknown. */
+    /** The notify id that the OSD has assigned; 0 until its reply arrives. */
     private long id;
 
     ObjectNotify(
@@ -99,7 +103,7 @@ public final class ObjectNotify extends Linger {
         try {
             replies = NotifyReplies.CODEC.fromBytes(message.data());
         } catch (MalformedInput e) {
-            fail(Errno.EIO, object + ": answers that can't be read: " + e.getMessage());
+            fail(Errno.EIO, object + ": cannot decode the watchers' replies: " + e.getMessage());
             return;
         }
         if (message.result() < 0 && message.result() != -Errno.ETIMEDOUT) {

@@ -76,7 +76,10 @@ public final class ObjectWatch extends Linger {
         return registration;
     }
 
-    /** Returns the time since the watch was last confirmed, or a negative errno if it has ended. Ceph: linger_check. */
+    /**
+     * Returns the milliseconds since the watch was last confirmed, or a negative errno if it has ended. Ceph:
+     * linger_check.
+     */
     public long ageMillis() {
         return state == State.ENDED ? -endErrno : (objecter.reactor.clock().nanoTime() - validThroughNanos) / 1_000_000;
     }
@@ -167,7 +170,7 @@ public final class ObjectWatch extends Linger {
             case NOTIFY -> listener.notified(message);
             case DISCONNECT -> {
                 if (state == State.REGISTERING) {
-                    fail(Errno.ENOTCONN, object + ": the watch was ended at once");
+                    fail(Errno.ENOTCONN, object + ": the watch was disconnected during its registration");
                 } else {
                     lose(Errno.ENOTCONN);
                 }
@@ -181,7 +184,7 @@ public final class ObjectWatch extends Linger {
         // _normalize_watch_error.
         int told = errno == Errno.ENOENT ? Errno.ENOTCONN : errno;
         endWith(told);
-        listener.lost(told, object + " is watched no longer");
+        listener.lost(told, object + ": the watch was lost");
     }
 
     private void endWith(int errno) {
@@ -193,7 +196,10 @@ public final class ObjectWatch extends Linger {
         nextPing.cancel();
     }
 
-    /** Replies to a notification, which waits for it. The reply is ignored if the notification is over. */
+    /**
+     * Acknowledges a notification with a reply for the notifier. The OSD ignores it if the notify has already
+     * completed.
+     */
     public void acknowledge(long notification, Bytes reply) {
         Bytes input = new Encoder(24 + reply.size())
                 .u64(notification)

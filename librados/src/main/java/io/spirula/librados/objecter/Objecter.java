@@ -36,7 +36,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Objecter {
     private static final Duration TICK = Duration.ofMillis(250);
-    /** The duration of an operation after which a newer map is requested. Ceph: objecter_timeout. */
+    /**
+     * The time without a reply after which an operation counts as laggy, and a newer OSD map is requested. Ceph:
+     * objecter_timeout.
+     */
     private static final Duration LAGGY = Duration.ofSeconds(10);
 
     final Reactor reactor;
@@ -57,7 +60,11 @@ public final class Objecter {
     private boolean closed;
     private long lastMapRequestNanos;
 
-    /** @param features the features that are announced to OSDs */
+    /**
+     * Creates an objecter, which has no OSD map before {@link #start}.
+     *
+     * @param features the features that are announced to OSDs
+     */
     public Objecter(Reactor reactor, Messenger messenger, MapSource maps, long features) {
         this.reactor = reactor;
         this.maps = maps;
@@ -68,19 +75,19 @@ public final class Objecter {
     }
 
     /**
-     * Sets the number by which OSDs tell this process's operations from those of earlier ones with the same name, such
-     * as the daemons that have held a rank of a file system. Ceph: set_client_incarnation.
+     * Sets the client incarnation, by which OSDs distinguish this process's requests from those of earlier processes
+     * with the same name, such as previous holders of an MDS rank. Ceph: set_client_incarnation.
      */
     public void setIncarnation(int number) {
         incarnation = number;
     }
 
-    /** Requests the first map. */
+    /** Requests the first OSD map. */
     public void start() {
         maps.request(0, false);
     }
 
-    /** Returns the newest map; null before the first one. */
+    /** Returns the newest OSD map; null before the first one. */
     public @Nullable OsdMap map() {
         return placement == null ? null : placement.map;
     }
@@ -124,7 +131,10 @@ public final class Objecter {
         return inFlight.find(op.tid) == op;
     }
 
-    /** Sends an operation if possible, and otherwise requests what is missing. */
+    /**
+     * Sends an operation to its PG's primary. If it is paused or has no reachable primary, requests a newer OSD map
+     * instead. Fails it if the map forbids requests to its pool.
+     */
     private void dispatch(Operation op) {
         Refusal refusal = op.refusal;
         if (refusal != null) {
@@ -320,7 +330,10 @@ public final class Objecter {
         }
     }
 
-    /** Fails all operations and waits for maps, now and until a map arrives that can be decoded. */
+    /**
+     * Handles an OSD map that cannot be decoded: fails all in-flight operations and map waiters. New operations fail
+     * too, until a decodable map arrives.
+     */
     private void unreadable(OsdMapMessage message, MalformedInput why) {
         Refusal refusal = new Refusal(Errno.EOPNOTSUPP, "this client cannot decode the OSD map: " + why.getMessage());
         maps.got(message.newest());
@@ -333,7 +346,10 @@ public final class Objecter {
         mapWaiters.fail(refusal.exception());
     }
 
-    /** Ceph: _scan_requests. */
+    /**
+     * Recomputes the targets of the in-flight operations for a new OSD map, and collects the operations that must be
+     * resent. Ceph: _scan_requests.
+     */
     private void scan(List<Operation> all, OsdMap map, boolean skipped) {
         for (Operation op : all) {
             if (!isUnderWay(op)) {
@@ -358,7 +374,7 @@ public final class Objecter {
                 || all.stream().anyMatch(op -> op.session == null && isUnderWay(op));
     }
 
-    /** Requests maps that are newer than the current one. */
+    /** Requests OSD maps that are newer than the current one. */
     public void requestNewerMap() {
         lastMapRequestNanos = reactor.clock().nanoTime();
         if (placement == null || placement.outdated != null) {
@@ -401,7 +417,7 @@ public final class Objecter {
         return !of(session).isEmpty() || !lingers.at(session).isEmpty();
     }
 
-    /** Handles a session that is open again. Everything that was sent before is lost. */
+    /** Resends the operations and linger ops of an OSD session that has reconnected. */
     void reopened(OsdSession session) {
         List<Operation> ops = of(session);
         lingers.at(session).forEach(Linger::send);
@@ -412,7 +428,9 @@ public final class Objecter {
         }
     }
 
-    /** Handles a session whose OSD the map does not have at that address any more. Its operations need another one. */
+    /**
+     * Handles a session whose OSD is down or has a new address: detaches its operations and marks them for resending.
+     */
     void gone(OsdSession session) {
         lingers.sessionIsGone(session);
         for (Operation op : of(session)) {

@@ -27,7 +27,7 @@ public final class Operation {
         /** Called with an OSD's reply. Its result may be an error. */
         void answered(OsdOpReply reply);
 
-        /** Called if there is no reply and will be none. */
+        /** Called if the operation ends without an OSD's reply, for example on a timeout or a missing pool. */
         void failed(int errno, String reason);
 
         static Listener of(Consumer<OsdOpReply> answered, BiConsumer<Integer, String> failed) {
@@ -63,9 +63,12 @@ public final class Operation {
     int attempts;
     boolean paused;
     boolean blocked;
-    /** The epoch up to which forced resends have been carried out. */
+    /** The last OSD map epoch that was checked for the pool's {@code last_force_op_resend}. */
     int resendsSeen;
-    /** The epoch from which on a map without the pool means that the pool does not exist; 0 while it is unknown. */
+    /**
+     * The OSD map epoch from which on a missing pool proves that the pool does not exist; 0 while unknown. Ceph:
+     * map_dne_bound.
+     */
     int poolMissingFrom;
 
     boolean askedForNewestMap;
@@ -73,7 +76,10 @@ public final class Operation {
     @Nullable
     PgTarget target;
 
-    /** Set if the newest map does not allow the operation. It then has no target. */
+    /**
+     * The error with which this operation must fail, because the newest OSD map forbids requests to its pool; otherwise
+     * null.
+     */
     @Nullable
     Refusal refusal;
 
@@ -83,6 +89,8 @@ public final class Operation {
     OsdSession session;
 
     /**
+     * Creates an operation for {@link Objecter#submit}.
+     *
      * @param flags {@code OsdOp.FLAG_*}: at least READ or WRITE
      * @param timeout the time until {@link Listener#failed} is called with ETIMEDOUT
      */
@@ -119,8 +127,8 @@ public final class Operation {
     }
 
     /**
-     * Removes the snapshots from the context that a map removes. OSDs that have forgotten these snapshots would
-     * preserve data for them again. Ceph: _prune_snapc.
+     * Removes the snapshots that an OSD map deletes from this operation's snap context. Otherwise OSDs that have
+     * already trimmed them would create clones for them again. Ceph: _prune_snapc.
      */
     void forgetRemovedSnaps(OsdMap map) {
         IntervalSet removed = map.newRemovedSnaps().get(place.pool());
@@ -178,7 +186,7 @@ public final class Operation {
             return what + "placement group " + pg + " has no primary OSD";
         }
         if (blocked) {
-            return what + "osd." + target.primary() + " asked to wait for placement group " + pg;
+            return what + "osd." + target.primary() + " sent a backoff for placement group " + pg;
         }
         return what + "no answer from osd." + target.primary() + " (placement group " + pg + ", sent " + attempts
                 + (attempts == 1 ? " time)" : " times)");

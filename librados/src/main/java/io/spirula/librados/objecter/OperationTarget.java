@@ -8,7 +8,11 @@ public sealed interface OperationTarget {
 
     Bytes namespace();
 
-    /** @param key the locator key; empty if the object is placed by its name */
+    /**
+     * The target of an operation on one object.
+     *
+     * @param key the locator key; empty if the object is placed by its name
+     */
     record OfObject(long pool, Bytes namespace, Bytes key, Bytes name) implements OperationTarget {
         @Override
         public String toString() {
@@ -16,7 +20,11 @@ public sealed interface OperationTarget {
         }
     }
 
-    /** @param seed the placement group's number in the pool */
+    /**
+     * The target of an operation on a whole PG, such as a listing.
+     *
+     * @param seed the placement group's number in the pool
+     */
     record OfPg(long pool, Bytes namespace, int seed) implements OperationTarget {
         @Override
         public String toString() {

@@ -9,7 +9,7 @@ final class OsdSession {
     final int osd;
     final EntityAddrs addrs;
     final Backoffs backoffs = new Backoffs();
-    /** Null between a reset and the next attempt. */
+    /** The connection to the OSD; null between a reset and the next reconnect. */
     @Nullable
     Connection connection;
 

@@ -19,7 +19,7 @@ record PgTarget(
         boolean ecOptimizations) {
     static final int NOBODY = -1;
 
-    /** Returns the group's primary, or {@link #NOBODY}. */
+    /** Returns the PG's acting primary, or {@link #NOBODY}. */
     int primary() {
         return osds.actingPrimary();
     }

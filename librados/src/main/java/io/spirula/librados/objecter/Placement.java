@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One OSD map with a cache of placement groups' mappings, so that CRUSH runs once for each group and map. */
+/** One OSD map with a cache of PG mappings, so that CRUSH runs only once per PG and epoch. */
 final class Placement {
     final OsdMap map;
     private final Map<PgId, PgTarget> targets = new HashMap<>();
     private final Map<Long, Optional<Refusal>> refusals = new HashMap<>();
-    /** Set if a newer map has arrived that cannot be decoded. */
+    /** The error for all operations if a newer OSD map has arrived that cannot be decoded; otherwise null. */
     final @Nullable Refusal outdated;
 
     Placement(OsdMap map, @Nullable Refusal outdated) {
@@ -57,7 +57,10 @@ final class Placement {
         return map.pool(id);
     }
 
-    /** Returns the pool that takes the operation: a cache tier's if the pool has one. */
+    /**
+     * Returns the id of the pool that an operation is sent to: the cache tier if the pool has an overlay, otherwise the
+     * pool itself.
+     */
     long overlay(Operation op, PgPool pool) {
         if ((op.flags & OsdOp.FLAG_IGNORE_OVERLAY) != 0 || op.place instanceof OperationTarget.OfPg) {
             return op.place.pool();
@@ -100,14 +103,17 @@ final class Placement {
                 pool.has(PoolFlag.EC_OPTIMIZATIONS));
     }
 
-    /** Returns whether an operation on a pool has to wait for a later map. */
+    /** Returns whether an operation must wait for a later OSD map, because of a pause or full flag. */
     boolean pauses(Operation op, PgPool pool) {
         return op.isRead() && map.has(OsdMapFlag.PAUSERD)
                 || op.isWrite() && map.has(OsdMapFlag.PAUSEWR)
                 || op.waitsWhereFull() && (map.has(OsdMapFlag.FULL) || pool.has(PoolFlag.FULL));
     }
 
-    /** Returns whether an operation is held back or refused until a later map, so that all maps are needed. */
+    /**
+     * Returns whether the OSD map has a pause, full or EIO flag. The client then subscribes to every new map, to see
+     * the flag being cleared.
+     */
     boolean wantsEveryMap() {
         return map.has(OsdMapFlag.PAUSERD)
                 || map.has(OsdMapFlag.PAUSEWR)

@@ -10,7 +10,7 @@ import io.spirula.common.types.EntityType;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A messenger that hands out connections to nowhere. */
+/** A messenger whose connections only record the messages that are sent. */
 public final class FakeMessenger implements Messenger {
     public final List<FakeConnection> connections = new ArrayList<>();
     private final FakeReactor reactor;

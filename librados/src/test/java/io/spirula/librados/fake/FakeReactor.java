@@ -28,7 +28,7 @@ public final class FakeReactor implements Reactor {
         return () -> tasks.remove(scheduled);
     }
 
-    /** Runs all that falls due within that time. */
+    /** Advances the clock, and runs all tasks that become due. */
     public void advance(Duration time) {
         long until = now + time.toNanos();
         while (!tasks.isEmpty() && tasks.element().at <= until) {
@@ -39,7 +39,7 @@ public final class FakeReactor implements Reactor {
         now = until;
     }
 
-    /** Runs what is due now. */
+    /** Runs the tasks that are due now. */
     public void settle() {
         advance(Duration.ZERO);
     }

@@ -1,5 +1,3 @@
-/**
- * Hand-written stand-ins for what the client stands on: time that tests move, connections that remember what was sent.
- */
+/** Fakes for the client's tests: a reactor with a manual clock, and connections that record sent messages. */
 @org.jspecify.annotations.NullMarked
 package io.spirula.librados.fake;

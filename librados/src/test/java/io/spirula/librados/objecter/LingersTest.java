@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Watches and notifications against OSDs that do as the test says. */
+/** Tests watches and notifications against scripted OSDs. */
 class LingersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration PING = Duration.ofSeconds(5);

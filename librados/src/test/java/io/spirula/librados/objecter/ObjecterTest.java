@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The objecter against OSDs and monitors that do as the test says. */
+/** Tests the objecter against scripted OSDs and monitors. */
 class ObjecterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -76,7 +76,7 @@ class ObjecterTest {
         }
     }
 
-    /** The monitors as the objecter sees them. */
+    /** A fake source of OSD maps, which stands for the monitors. */
     private static final class Monitors implements MapSource {
         final List<String> requests = new ArrayList<>();
         final List<LongConsumer> questions = new ArrayList<>();
@@ -166,7 +166,7 @@ class ObjecterTest {
         objecter.dispatch(monitor(), TestMaps.full(next));
     }
 
-    /** As OSDs and monitors send them: the difference to the map before. */
+    /** Delivers an OSD map as an incremental, as OSDs and monitors send it. */
     private void deliver(OsdMapIncremental.Builder change) {
         OsdMapIncremental increment = change.build().sealed(map);
         map = map.apply(increment);
