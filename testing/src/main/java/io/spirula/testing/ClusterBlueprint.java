@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
  * configuration.
  *
  * @param keyring the keys of the monitors, of {@code client.admin} and of every OSD
- * @param conf the text of a ceph.conf, which works for stock programs, too
+ * @param conf the text of a ceph.conf, which works for upstream Ceph's programs, too
  */
 public record ClusterBlueprint(Uuid fsid, Keyring keyring, List<EntityAddr> monitorAddrs, String conf) {
 

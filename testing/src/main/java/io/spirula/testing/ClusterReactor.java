@@ -19,7 +19,7 @@ record ClusterReactor(NettyReactor reactor, NettyReactor managers) implements Au
         return new ClusterReactor(NettyReactor.start("spirula-cluster"), NettyReactor.start("spirula-cluster-mgr"));
     }
 
-    /** Runs a task on the thread. Returns its result, or throws its exception. */
+    /** Runs a task on the cluster's reactor and waits for it. Returns its result, or throws its exception. */
     <T> T call(Supplier<T> task) {
         return await(done -> done.accept(task.get()));
     }
@@ -32,12 +32,12 @@ record ClusterReactor(NettyReactor reactor, NettyReactor managers) implements Au
         });
     }
 
-    /** Starts a task on the thread and waits until it reports its completion. */
+    /** Starts a task on the cluster's reactor and waits until it reports its completion. */
     <T> T await(Consumer<Consumer<T>> start) {
         try {
             return ReactorCall.await(reactor, start, PATIENCE);
         } catch (TimeoutException e) {
-            throw new IllegalStateException("the cluster's thread does not get on", e);
+            throw new IllegalStateException("timed out waiting for the cluster's reactor", e);
         }
     }
 

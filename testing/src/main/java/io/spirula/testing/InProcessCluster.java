@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A cluster within this process: one or more monitors with their managers, some OSDs, and metadata servers if they are
  * wanted, on free ports of 127.0.0.1 and two threads, with all data in memory. The cluster is healthy when
- * {@link Builder#start} returns. Closing it removes everything. Spirula's clients and stock ones can use it like any
- * other cluster.
+ * {@link Builder#start} returns. Closing it removes everything. Spirula's clients and upstream Ceph's can use it like
+ * any other cluster.
  *
  * <pre>{@code
  * try (InProcessCluster cluster = InProcessCluster.builder().osds(3).start();
@@ -238,8 +238,8 @@ public final class InProcessCluster implements AutoCloseable {
     }
 
     /**
-     * Writes {@code ceph.conf} and {@code keyring} to a folder and returns the path of the former, for {@code ceph -c},
-     * {@code rados -c} and other programs.
+     * Writes {@code ceph.conf} and {@code keyring} to a directory and returns the path of the former, for {@code ceph
+     * -c}, {@code rados -c} and other programs.
      */
     public Path writeConf(Path folder) {
         Path keyring = folder.resolve("keyring");
@@ -309,9 +309,10 @@ public final class InProcessCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until every OSD is up and in and the cluster is healthy. Ignores the health checks for pools without an
-     * application and for OSDs that the test must place. Throws IllegalStateException with the failed checks after a
-     * minute.
+     * Waits until every OSD is up and in and the cluster is healthy. Ignores the health checks
+     * {@code POOL_APP_NOT_ENABLED} and {@code OSD_NOT_PLACED}.
+     *
+     * @throws IllegalStateException with the failed checks if the cluster is not healthy within a minute
      */
     public void awaitHealthy() {
         awaitMap("every OSD is up", map -> IntStream.range(0, osds.size()).allMatch(i -> map.isUp(i) && map.isIn(i)));
@@ -328,7 +329,7 @@ public final class InProcessCluster implements AutoCloseable {
             found.removeAll(List.of("POOL_APP_NOT_ENABLED", "OSD_NOT_PLACED"));
             return found;
         } catch (IOException e) {
-            throw new IllegalStateException("the monitor's health is no JSON: " + health.utf8(), e);
+            throw new IllegalStateException("the monitor's health is not valid JSON: " + health.utf8(), e);
         }
     }
 
@@ -336,13 +337,18 @@ public final class InProcessCluster implements AutoCloseable {
         await(what, () -> condition.test(RadosInternals.latestOsdMap(probe())), () -> "");
     }
 
-    /** @param instead describes the state for the error after the deadline; may be empty */
+    /**
+     * Polls until a condition holds.
+     *
+     * @param instead describes the actual state for the error message; may return an empty string
+     * @throws IllegalStateException if the condition does not hold within a minute
+     */
     static void await(String what, BooleanSupplier condition, Supplier<String> instead) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
                 String state = instead.get();
-                throw new IllegalStateException("after " + PATIENCE.toSeconds() + " s it is still not so that " + what
+                throw new IllegalStateException("after " + PATIENCE.toSeconds() + " s still waiting until " + what
                         + (state.isEmpty() ? "" : ": " + state));
             }
             LockSupport.parkNanos(PAUSE_NANOS);

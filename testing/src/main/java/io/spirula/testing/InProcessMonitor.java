@@ -41,7 +41,11 @@ final class InProcessMonitor {
         return made;
     }
 
-    /** Starts the monitor. Called on the reactor. Throws UncheckedIOException if its address is in use. */
+    /**
+     * Starts the monitor. Called on the reactor.
+     *
+     * @throws java.io.UncheckedIOException if its address is in use
+     */
     void start() {
         if (daemon != null) {
             return;

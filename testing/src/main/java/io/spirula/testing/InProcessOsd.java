@@ -77,7 +77,7 @@ final class InProcessOsd {
                 ObjectClasses.installed(),
                 ObjectHooks.installed(),
                 LocationHook.NONE,
-                why -> LOG.error("osd.{} can't go on", id, why)));
+                why -> LOG.error("osd.{} cannot continue", id, why)));
         started.start();
         store = opened;
         daemon = started;

@@ -36,8 +36,8 @@ import java.util.TreeMap;
  * }</pre>
  *
  * <p>The image is made from the distribution by {@code it/system/container/image}, or from {@code tools/Dockerfile}.
- * Clients in this process and stock programs on this host reach the containers by their addresses, which requires a
- * Docker engine on this host and Linux. {@link #exec} works with any Docker engine.
+ * Clients in this process and upstream Ceph's programs on this host reach the containers by their addresses, which
+ * requires a Docker engine on this host and Linux. {@link #exec} works with any Docker engine.
  */
 public final class ContainerCluster implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(5);
@@ -96,8 +96,9 @@ public final class ContainerCluster implements AutoCloseable {
         }
 
         /**
-         * Starts the containers and returns once the cluster is healthy. Throws IllegalStateException with the reason
-         * if it is not within five minutes.
+         * Starts the containers and returns once the cluster is healthy.
+         *
+         * @throws IllegalStateException with the reason if the cluster is not healthy within five minutes
          */
         public ContainerCluster start() {
             ContainerCluster cluster = create(ClusterNetwork.create());
@@ -147,8 +148,8 @@ public final class ContainerCluster implements AutoCloseable {
     }
 
     /**
-     * Returns the path of a ceph.conf for clients on this host, including stock ones. It refers to the administrator's
-     * key.
+     * Returns the path of a ceph.conf for clients on this host, including upstream Ceph's. It refers to the
+     * administrator's key.
      */
     public Path conf() {
         return folder.resolve("ceph.conf");
@@ -215,8 +216,9 @@ public final class ContainerCluster implements AutoCloseable {
     public record Result(int code, String out, String err) {}
 
     /**
-     * Waits until all OSDs are up, all placement groups are clean and no health check fails. Throws
-     * IllegalStateException with the remaining problems after {@code most}.
+     * Waits until all OSDs are up, all placement groups are clean and no health check fails.
+     *
+     * @throws IllegalStateException with the remaining problems if the timeout expires
      */
     public void awaitHealthy(Duration most) {
         String missing = ClusterHealth.await(this::connect, osds, most, this::requireRunning);

@@ -43,7 +43,7 @@ final class DaemonContainer extends GenericContainer<DaemonContainer> {
     void setLink(String state) {
         ContainerCluster.Result result = exec("ip", "link", "set", "eth0", state);
         if (result.code() != 0) {
-            throw new IllegalStateException(name + ": the link does not go " + state + ": " + result.err());
+            throw new IllegalStateException(name + ": cannot set the network link " + state + ": " + result.err());
         }
     }
 
@@ -63,7 +63,7 @@ final class DaemonContainer extends GenericContainer<DaemonContainer> {
         try {
             getDockerClient().startContainerCmd(getContainerId()).exec();
         } catch (NotModifiedException e) {
-            throw new IllegalStateException(name + " runs already", e);
+            throw new IllegalStateException(name + " is already running", e);
         }
     }
 
