@@ -106,7 +106,7 @@ public record AdminCommands(Config config, PerfRegistry counters) {
                 this::inject);
     }
 
-    /** Lists all options. Ceph: md_config_t::show_config. */
+    /** Handles {@code config show}: lists all options with their current values. Ceph: md_config_t::show_config. */
     private Outcome show(CommandCall call) {
         Json all = Json.object().put("name", config.name().toString()).put("cluster", config.cluster());
         OptionTable.sorted().forEach(option -> all.put(option.name(), config.value(option)));
@@ -169,7 +169,10 @@ public record AdminCommands(Config config, PerfRegistry counters) {
         }
     }
 
-    /** Sets an option and returns the message about it. */
+    /**
+     * Sets a config option at run time, and returns the confirmation text for the reply, such as {@code name =
+     * 'value'}.
+     */
     private String apply(Option option, String value) {
         String normalized = config.settable(option, value);
         config.set(option.name(), normalized);
@@ -229,7 +232,10 @@ public record AdminCommands(Config config, PerfRegistry counters) {
         return answer(call, Json.object()).withText(said.toString());
     }
 
-    /** Adds the value to {@code --name} or {@code --no-name} of a boolean option. Returns other words unchanged. */
+    /**
+     * Rewrites {@code --name} to {@code --name=true} and {@code --no-name} to {@code --name=false} if it is a boolean
+     * option without a value. Returns other words unchanged.
+     */
     private static String withSwitchValue(String word, boolean noValueFollows) {
         String name = word.replaceFirst("^--(no[-_])?", "");
         Option option = word.startsWith("--") && noValueFollows ? OptionTable.find(name.replace('-', '_')) : null;

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Administration of a running daemon: applies the log levels of the options and serves the admin socket until it is
- * closed.
+ * Serves a daemon's admin socket until it is closed, and applies changes of the {@code debug_*} options to the daemon's
+ * log.
  */
 public final class AdminDesk implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminDesk.class);
@@ -29,8 +29,8 @@ public final class AdminDesk implements AutoCloseable {
     }
 
     /**
-     * Starts the administration. Must be called on the reactor. If the admin socket cannot be created, logs an error
-     * and continues without it.
+     * Registers the {@code log} commands and opens the admin socket. Must be called on the reactor. If the socket
+     * cannot be created, logs a warning and continues without it.
      */
     public static AdminDesk open(Config config, CommandTable commands, Reactor reactor, DaemonLog log) {
         addLogCommands(commands, log);

@@ -45,7 +45,11 @@ public final class AdminSocket implements AutoCloseable {
     private final ServerSocketChannel server;
     private final Thread thread;
 
-    /** Creates the socket. Throws IOException if that fails. */
+    /**
+     * Binds the admin socket and starts its thread.
+     *
+     * @throws IOException if the path cannot be bound, or another process listens on it
+     */
     public AdminSocket(Path path, CommandTable commands, Reactor reactor) throws IOException {
         this.path = path;
         this.commands = commands;
@@ -167,7 +171,7 @@ public final class AdminSocket implements AutoCloseable {
             server.close();
             Files.deleteIfExists(path);
         } catch (IOException e) {
-            LOG.info("the admin socket {} is left behind: {}", path, e.toString());
+            LOG.info("cannot remove the admin socket {}: {}", path, e.toString());
         }
         thread.interrupt();
     }

@@ -1,6 +1,6 @@
 package io.spirula.common.admin;
 
-/** The log of this process, for commands that change it. */
+/** Controls this process's log for admin commands: reopens the log file and sets debug levels. */
 public interface DaemonLog {
     DaemonLog NONE = new DaemonLog() {
         @Override

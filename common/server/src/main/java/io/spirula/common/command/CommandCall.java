@@ -72,7 +72,11 @@ public record CommandCall(
         }
     }
 
-    /** Parses a command's JSON. Throws {@link Refusal} if it is not an object with a prefix. */
+    /**
+     * Parses a command's JSON.
+     *
+     * @throws Refusal if it is not an object with a prefix
+     */
     public static CommandCall parse(List<String> command, Bytes input, Caller sender) {
         if (command.isEmpty() || command.get(0).isEmpty()) {
             throw new Refusal(Errno.EINVAL, "no command supplied");
@@ -86,7 +90,7 @@ public record CommandCall(
             throw new Refusal(Errno.EINVAL, "not JSON object " + shown(text));
         }
         try (JsonParser json = Jackson.factory().createParser(text)) {
-            arguments = object(json); // Like Ceph, this ignores text after the object. Stock's rbd sends some.
+            arguments = object(json); // Like Ceph, this ignores text after the object. Ceph's rbd sends some.
         } catch (IOException e) {
             throw new Refusal(Errno.EINVAL, "unparseable JSON " + shown(text));
         }
@@ -130,7 +134,9 @@ public record CommandCall(
         return CONTROL.matcher(start).replaceAll("?");
     }
 
-    /** Returns whether an argument is long or contains line breaks or similar characters. */
+    /**
+     * Returns whether any argument is longer than 512 characters or contains control characters, such as line breaks.
+     */
     public boolean isOdd() {
         return texts().values().stream()
                 .anyMatch(t -> t.length() > MAX_SHOWN || CONTROL.matcher(t).find());
@@ -138,7 +144,7 @@ public record CommandCall(
 
     private static Map<String, Object> object(JsonParser json) throws IOException {
         if (json.nextToken() != JsonToken.START_OBJECT) {
-            throw new IOException("not an object");
+            throw new IOException("the command is not a JSON object");
         }
         Map<String, Object> map = new LinkedHashMap<>();
         while (json.nextToken() == JsonToken.FIELD_NAME) {
@@ -200,7 +206,10 @@ public record CommandCall(
         return Mismatch.of(spec, arguments);
     }
 
-    /** Returns this call without the arguments that a signature does not contain. Every command has a format. */
+    /**
+     * Returns a copy of this call with only the arguments that the signature declares, and {@code format}, which every
+     * command accepts.
+     */
     public CommandCall limitedTo(CommandSpec spec) {
         Map<String, Object> declared = new LinkedHashMap<>(arguments);
         declared.keySet()
@@ -227,7 +236,10 @@ public record CommandCall(
         return texts;
     }
 
-    /** Commands differ in which of two capabilities for a service they use, so no condition may rely on either. */
+    /**
+     * Returns whether a {@code caps} argument consists of (service, caps) pairs without a duplicate service. Commands
+     * resolve duplicates differently, so a permission check must not rely on either value.
+     */
     private static boolean namesEachServiceOnce(List<?> pairs) {
         return 2
                         * IntStream.range(0, pairs.size() / 2)
@@ -250,7 +262,11 @@ public record CommandCall(
         return arguments.containsKey(name);
     }
 
-    /** Throws a refusal if one of these arguments is missing. */
+    /**
+     * Checks that the named arguments are present.
+     *
+     * @throws Refusal with EINVAL if one is missing
+     */
     public void require(String... names) {
         for (String name : names) {
             if (!has(name)) {
@@ -293,7 +309,10 @@ public record CommandCall(
         return list == null ? List.of() : list.stream().map(Object::toString).toList();
     }
 
-    /** Returns an integer argument. A value that needs a 64th bit is negative. */
+    /**
+     * Returns an integer argument, or {@code fallback} if it is missing. An unsigned value of 2^63 or more wraps to a
+     * negative one.
+     */
     public long integer(String name, long fallback) {
         return arguments.get(name) instanceof BigInteger large
                 ? large.longValue()
@@ -304,7 +323,10 @@ public record CommandCall(
         return Objects.requireNonNullElse(find(name, Double.class), fallback);
     }
 
-    /** Returns whether a switch is set: true, or its own name, which clients older than nautilus send. */
+    /**
+     * Returns whether a boolean argument is set. Its value is either true or, from clients older than Nautilus, the
+     * flag itself, such as {@code --force}.
+     */
     public boolean flag(String name) {
         Object value = arguments.get(name);
         if (value != null && !(value instanceof Boolean) && !value.equals(Mismatch.switchOf(name))) {

@@ -39,7 +39,10 @@ public record CommandSpec(
         return String.join(" ", words);
     }
 
-    /** Returns the letters that a sender needs. Commands that cancel work are described as reading, but change data. */
+    /**
+     * Returns the permissions ({@code rwx}) that a sender needs. The manager's {@code cancel} commands are declared as
+     * read-only but change state, so they require {@code rw}.
+     */
     public String requiredPermission() {
         return isForManager() && words.getLast().equals("cancel") ? "rw" : permission;
     }

@@ -52,7 +52,10 @@ public final class CommandTable {
         return byPrefix.values().stream().flatMap(List::stream).toList();
     }
 
-    /** Runs a call at once, for a daemon whose commands need no commit. */
+    /**
+     * Validates a command's arguments, runs its handler synchronously and returns the result. For daemons whose
+     * commands need no Paxos commit.
+     */
     public Outcome run(CommandCall call) {
         if (call.prefix().equals(DESCRIPTIONS)) {
             return Outcome.output(descriptions(all().stream().map(Command::spec).toList()));
@@ -85,8 +88,8 @@ public final class CommandTable {
     }
 
     /**
-     * Returns the command for a call, or null. Of several commands with the same words, this is the one with the most
-     * of the given arguments whose signature matches.
+     * Returns the registered command that matches a call, or null. Among commands with the same prefix, prefers the one
+     * that declares most of the given arguments, and then one whose signature matches.
      */
     public @Nullable Command find(CommandCall call) {
         List<Command> candidates = byPrefix.get(call.prefix());

@@ -78,7 +78,7 @@ public final class Json {
         return NODES.rawValueNode(new RawValue(compact));
     }
 
-    /** Returns the JSON value that {@code value} writes. */
+    /** Runs a callback against a JSON formatter, and returns its output as a raw value for {@link #put}. */
     public static Object written(Consumer<Formatter> value) {
         JsonFormatter out = JsonFormatter.compact();
         value.accept(out);

@@ -5,6 +5,6 @@ import java.util.function.Consumer;
 /** Runs a command that may reply after its handler has returned. */
 @FunctionalInterface
 public interface LaterHandler {
-    /** Runs a call. {@code done} gets the outcome once, at once or later. */
+    /** Runs a command, and passes its outcome to {@code done} exactly once, before or after this method returns. */
     void handle(CommandCall call, Consumer<Outcome> done);
 }

@@ -67,8 +67,8 @@ final class Mismatch {
     }
 
     /**
-     * Returns whether a value is a valid number for an argument. As in Ceph, a whole number is required only if the
-     * type has no others. In a list, numbers may come as text.
+     * Returns whether a value is a valid number for an argument. A single value must have exactly the given type. In a
+     * list, numbers may come as text.
      */
     private static boolean isNumber(Argument a, Object value, Class<?> type, ToDoubleFunction<String> parser) {
         try {

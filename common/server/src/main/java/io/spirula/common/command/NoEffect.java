@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The arguments and settings of commands that tune something which Spirula does not have. Scripts pass them, so they
- * are accepted, and the answer says that they have no effect.
+ * The command arguments and settings that tune Ceph features which Spirula does not have. Scripts pass them, so they
+ * are accepted and ignored, and the reply says so.
  */
 public final class NoEffect {
     private static final Map<String, String> ARGUMENTS = Map.of(
@@ -19,7 +19,7 @@ public final class NoEffect {
             "pg dump_json",
             "dumpcontents");
 
-    /** The patterns for the names of settings, by the command that changes them. */
+    /** Regular expressions for the names of the ignored settings, by the prefix of the command that sets them. */
     private static final Map<String, String> SETTINGS = Map.of(
             "fs set",
             "balancer",
@@ -39,7 +39,10 @@ public final class NoEffect {
         return name.equals(ARGUMENTS.get(prefix)) || SETTINGS.containsKey(prefix) && name.matches(SETTINGS.get(prefix));
     }
 
-    /** Returns the names of what has no effect in a call. For a change, these include the unknown arguments. */
+    /**
+     * Returns the names of the arguments and settings in a call that Spirula ignores. For a write command, these
+     * include arguments that its signature does not declare.
+     */
     public static List<String> in(CommandSpec spec, CommandCall received) {
         CommandCall declared = received.limitedTo(spec);
         List<String> names = new ArrayList<>();
@@ -56,7 +59,10 @@ public final class NoEffect {
         return names;
     }
 
-    /** Adds a first line to the text of a success, if there are names of things without an effect. */
+    /**
+     * Prepends a line that lists the ignored arguments to the message of a successful command. Returns the outcome
+     * unchanged if it is an error or the list is empty.
+     */
     public static Outcome noted(Outcome outcome, List<String> names) {
         return names.isEmpty() || outcome.result() != 0
                 ? outcome

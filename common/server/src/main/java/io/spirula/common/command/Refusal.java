@@ -1,10 +1,14 @@
 package io.spirula.common.command;
 
-/** Thrown to refuse a command, with an errno and a line for the sender. */
+/** Thrown to fail a command. The sender receives the errno and the message. */
 public final class Refusal extends RuntimeException {
     private final int errno;
 
-    /** @param errno the positive errno */
+    /**
+     * Creates the error for a command's reply.
+     *
+     * @param errno the positive errno
+     */
     public Refusal(int errno, String text) {
         super(text);
         this.errno = errno;

@@ -19,7 +19,12 @@ public final class AbsentCommands {
 
     private AbsentCommands() {}
 
-    /** Returns the handler for a kind of answer in the table, and the text that follows it there. */
+    /**
+     * Returns the stub handler for a row of {@code commands.tsv}.
+     *
+     * @param kind the first word of the row's answer column, such as {@code unsupported}
+     * @param detail the rest of that column: a message, a JSON value or a module name
+     */
     public static Handler handler(String kind, String detail) {
         return switch (kind) {
             // Manager modules answer in indented JSON regardless of the requested format.

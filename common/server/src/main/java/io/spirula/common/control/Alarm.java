@@ -13,7 +13,7 @@ public final class Alarm {
         this.reactor = reactor;
     }
 
-    /** Runs a task after a delay, in place of the one that was set before. */
+    /** Schedules a task to run after a delay, and cancels the previously scheduled task. */
     public void set(Duration delay, Runnable task) {
         cancel();
         timer = reactor.schedule(delay, task);

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Builds the answers of commands in the forms that many of them share. */
+/** Formats the output of monitor and manager commands as plain text or JSON. */
 public final class Answers {
     private Answers() {}
 
@@ -41,7 +41,7 @@ public final class Answers {
                 entries.entrySet(), e -> Json.object().put(key, e.getKey()).put(value, e.getValue()));
     }
 
-    /** Returns values separated by commas. */
+    /** Joins values with commas. */
     public static String joined(Collection<?> values) {
         return values.stream().map(String::valueOf).collect(Collectors.joining(","));
     }

@@ -47,7 +47,7 @@ public record ClusterUsage(OsdMap map, PgDigest digest) {
         return json;
     }
 
-    /** Adds the share of the placement groups in some states, if there are any. */
+    /** Adds the fraction of all PGs whose state matches a predicate to {@code json}, unless it is zero. */
     private void ratio(Json json, String name, LongPredicate ofState) {
         int count = digest.count(ofState);
         if (count > 0) {
@@ -55,7 +55,10 @@ public record ClusterUsage(OsdMap map, PgDigest digest) {
         }
     }
 
-    /** Adds the number and the share of the objects that have a problem, if there are any. */
+    /**
+     * Adds the count, total and ratio of degraded, misplaced or unfound objects to {@code json}, unless the count is
+     * zero.
+     */
     public static void problem(Json json, ObjectStats total, Counter counter, String name) {
         long n = total.get(counter);
         long copies =
@@ -181,7 +184,7 @@ public record ClusterUsage(OsdMap map, PgDigest digest) {
         return out.toString();
     }
 
-    /** Returns the line of {@code pg stat}. */
+    /** Returns the one-line summary that {@code ceph pg stat} prints. */
     public String oneLine() {
         ObjectStats total = digest.total();
         List<String> states = new ArrayList<>();

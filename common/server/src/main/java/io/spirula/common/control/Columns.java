@@ -8,7 +8,7 @@ import java.util.function.Function;
 /**
  * The columns of a text table, each with its heading and the function that returns its cell for a row.
  *
- * @param <T> the thing that a row shows
+ * @param <T> the type of a row
  */
 public final class Columns<T> {
     private final TextTable table = new TextTable();

@@ -24,7 +24,10 @@ import java.util.stream.Stream;
  */
 public final class CommandCatalog {
 
-    /** A line of the table. {@code answer} is the first word of that column, and {@code detail} the rest. */
+    /**
+     * A row of {@code commands.tsv}. {@code answer} is the first word of its answer column, and {@code detail} the
+     * rest.
+     */
     private record Line(CommandSpec spec, String answer, String detail) {
         static Line parse(String text) {
             String[] columns = text.split("\t", -1);
@@ -73,8 +76,8 @@ public final class CommandCatalog {
     /**
      * Adds all commands to a table.
      *
-     * @throws IllegalStateException if a handler lacks its line
-     * @throws NullPointerException if a line lacks its handler
+     * @throws IllegalStateException if a registered handler has no row in {@code commands.tsv}
+     * @throws NullPointerException if a row has no registered handler
      */
     public void addTo(CommandTable table) {
         Set<String> unused = new TreeSet<>(handlers.keySet());

@@ -15,7 +15,7 @@ import org.slf4j.event.Level;
 /** The configurations that daemons have reported. Ceph: DaemonState::config. */
 public final class DaemonConfigs {
     private static final Logger LOG = LoggerFactory.getLogger(DaemonConfigs.class);
-    /** The limit for an encoded configuration, which contains only the options that are set. */
+    /** The maximum size in bytes of a daemon's encoded config report, which contains only the options that are set. */
     private static final int BYTES_MAX = 128 << 10;
 
     /**
@@ -55,7 +55,10 @@ public final class DaemonConfigs {
         }
     }
 
-    /** Clients must not be able to fill the log. */
+    /**
+     * Returns the log level for an invalid config report: DEBUG if it is from a client, so that clients cannot flood
+     * the log, otherwise WARN.
+     */
     private static Level level(String daemon) {
         return daemon.startsWith("client.") ? Level.DEBUG : Level.WARN;
     }

@@ -139,8 +139,8 @@ public final class FsMapJson {
     }
 
     /**
-     * Returns the summary in {@code ceph status}. Ceph repeats the first members for every file system; this has the
-     * last one's.
+     * Returns the {@code fsmap} section of {@code ceph status}. Ceph repeats the keys {@code id}, {@code up},
+     * {@code in} and {@code max} for every file system; here they appear once, for the last file system.
      */
     public static Json summary(FsMap map) {
         Json json = Json.object().put("epoch", map.epoch()).put("btime", lastChange(map));

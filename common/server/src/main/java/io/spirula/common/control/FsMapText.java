@@ -106,7 +106,7 @@ public final class FsMapText {
         return count == 0 ? "" : before + count + after;
     }
 
-    /** Returns the line of {@code mds stat}. */
+    /** Returns the one-line summary that {@code ceph mds stat} prints. */
     public static String summary(FsMap map) {
         Collection<MdsMap> all = map.fileSystems().values();
         StringBuilder out = new StringBuilder();
@@ -141,7 +141,7 @@ public final class FsMapText {
                 + fs.in().size();
     }
 
-    /** Returns the line about the daemons in {@code ceph status}, or nothing if there is no file system. */
+    /** Returns the {@code mds:} line of {@code ceph status}, or an empty string if there is no file system. */
     public static String daemonsLine(FsMap map) {
         return map.fileSystems().isEmpty()
                 ? ""
@@ -152,7 +152,7 @@ public final class FsMapText {
                         + counted(", ", sum(map, fs -> fs.count(MdsState.STANDBY_REPLAY)), " hot standby") + "\n";
     }
 
-    /** Returns the line about the file systems in {@code ceph status}, or nothing if there is none. */
+    /** Returns the {@code volumes:} line of {@code ceph status}, or an empty string if there is none. */
     public static String volumesLine(FsMap map) {
         int all = map.fileSystems().size();
         int failed = sum(map, fs -> fs.failed().isEmpty() ? 0 : 1);

@@ -9,7 +9,7 @@ import java.time.Instant;
 /**
  * A muted health check. Ceph: health_mute_t.
  *
- * @param until the end of the mute; the epoch of time if it has none
+ * @param until the end of the mute; {@code Instant.EPOCH} if it does not expire
  * @param sticky whether the mute stays after the check has cleared
  * @param summary the check's summary when it was muted
  * @param count the check's count when it was muted

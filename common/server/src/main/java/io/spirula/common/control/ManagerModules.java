@@ -25,7 +25,7 @@ public final class ManagerModules {
     /** The modules that can be enabled in addition. */
     public static final List<String> OPTIONAL = List.of("dashboard", "iostat", "nfs", PROMETHEUS, "restful");
 
-    /** The modules by the first words of their commands. */
+    /** Maps a command prefix to the manager module that implements the command. */
     private static final TreeMap<String, String> BY_WORDS = new TreeMap<>(Map.ofEntries(
             Map.entry("alerts", "alerts"),
             Map.entry("balancer", "balancer"),

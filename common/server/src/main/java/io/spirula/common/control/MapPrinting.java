@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 public final class MapPrinting {
     private MapPrinting() {}
 
-    /** Returns an object with the members that {@code members} writes. */
+    /** Returns a JSON object whose fields a callback writes to a formatter. */
     public static Object dumped(Consumer<Formatter> members) {
         return Json.written(f -> f.object("", () -> members.accept(f)));
     }
 
-    /** Returns the JSON value that {@code value} writes. */
+    /** Runs a callback against a JSON formatter, and returns its output as a raw JSON value. */
     public static Object written(Consumer<Formatter> value) {
         return Json.written(value);
     }
@@ -58,7 +58,7 @@ public final class MapPrinting {
         return Json.object().put("addrvec", Json.list(addrs.list(), Json::address));
     }
 
-    /** Returns the epoch that a command names, of which only the lower 32 bits count, or {@code fallback}. */
+    /** Returns the lower 32 bits of a command's argument {@code epoch}, or of {@code fallback} if it is missing. */
     public static long epoch(CommandCall call, long fallback) {
         return call.integer("epoch", fallback) & 0xffff_ffffL;
     }

@@ -24,9 +24,9 @@ public final class MappingSpread {
     private int moved;
 
     /**
-     * Analyzes the placement groups of some pools.
+     * Counts the PGs of the given pools per OSD, under the current and a proposed OSD map.
      *
-     * @param next the other map; the same as {@code map} if there is none
+     * @param next the proposed map; the same as {@code map} if there is none
      */
     public MappingSpread(OsdMap map, OsdMap next, Collection<Long> pools) {
         this.map = map;

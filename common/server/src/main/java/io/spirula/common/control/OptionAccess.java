@@ -6,14 +6,19 @@ import io.spirula.common.config.OptionTable;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** Decides which options a key without the rights of {@code auth} may change and see. */
+/**
+ * Decides which config options a client may change and read if it lacks the monitor caps to manage keys ({@code auth}).
+ */
 public final class OptionAccess {
     private static final Pattern TUNED = Pattern.compile(
             "(debug|osd|mon|mds|mgr|paxos|rbd|bluestore|target)_.*|mgr/(balancer|crash|pg_autoscaler|progress)/.*");
     private static final Pattern PROTECTING =
             Pattern.compile("auth|class|hook|secur|_port|_[ug]id|(mon|mds)_allow|mon_.*log");
 
-    /** Bad values of these options end the quorum, without which nobody can correct them, or exhaust the memory. */
+    /**
+     * Matches the options whose bad values can break the monitor quorum, after which they cannot be corrected, or
+     * exhaust a monitor's memory.
+     */
     private static final Pattern VITAL =
             Pattern.compile("paxos_.*|mon_(accept|elect|lease|probe|sync|tick|max_osd|max_p).*");
 
@@ -22,8 +27,8 @@ public final class OptionAccess {
     private OptionAccess() {}
 
     /**
-     * Returns whether an option is a number, a switch or a choice that has no part in access control. Free texts are
-     * never tuning, because they name files, programs and addresses.
+     * Returns whether an option is a harmless tunable: a number, boolean or enum that affects neither access control
+     * nor the quorum. Free-form strings never qualify, because they name files, programs and addresses.
      */
     public static boolean isTuning(String name) {
         Option option = OptionTable.find(name);
@@ -42,7 +47,10 @@ public final class OptionAccess {
         return SECRET.matcher(name).find();
     }
 
-    /** Returns a value as the sender of a command may see it. An unknown option may be secret, too. */
+    /**
+     * Returns an option's value for a command's output, or {@code (hidden)} if the option is secret or unknown and the
+     * sender may not manage keys.
+     */
     public static String shown(String name, CommandCall call, String value) {
         boolean visible = call.sender().caps().managesKeys() || !isSecret(name) && OptionTable.find(name) != null;
         return visible || value.isEmpty() ? value : "(hidden)";

@@ -19,7 +19,9 @@ import java.util.function.IntPredicate;
 public final class OsdIds {
     private OsdIds() {}
 
-    /** Returns the lower 32 bits of the argument {@code id}. A negative result is not the id of any OSD. */
+    /**
+     * Returns the OSD id in a command's argument {@code id}, truncated to 32 bits, or -1 if the argument is missing.
+     */
     public static int of(CommandCall call) {
         return of(call, "id");
     }
@@ -91,7 +93,10 @@ public final class OsdIds {
         return List.copyOf(ids);
     }
 
-    /** Returns those of some OSDs that exist. Appends a sentence about each other one to {@code text}. */
+    /**
+     * Returns the given OSDs that exist in the map. For each other one, appends "osd.N does not exist." to
+     * {@code text}.
+     */
     public static List<Integer> existing(OsdMap map, Iterable<Integer> osds, StringBuilder text) {
         List<Integer> found = new ArrayList<>();
         for (int osd : osds) {
@@ -118,7 +123,7 @@ public final class OsdIds {
         return ids;
     }
 
-    /** Formats a placement group's members as Ceph does: {@code [3,NONE,0]}. */
+    /** Formats an up or acting set as Ceph does: {@code [3,NONE,0]}. */
     public static String members(List<Integer> osds) {
         return osds.toString().replace(" ", "").replace(Integer.toString(UpActing.NONE), "NONE");
     }

@@ -12,15 +12,15 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Computes the share of a pool's replicas that each OSD should store: its weight below the rule's take, multiplied by
- * its reweight. Ceph: CrushWrapper::get_rule_weight_osd_map.
+ * Computes the fraction of a pool's replicas that each OSD should store: its share of the CRUSH weight below the rule's
+ * {@code take} step, multiplied by its reweight. Ceph: CrushWrapper::get_rule_weight_osd_map.
  */
 public final class OsdShares {
     private OsdShares() {}
 
     /**
-     * Returns the shares. Their sum is 1 for each take of the rule, or less if OSDs have a reweight below 1. OSDs
-     * without a share are omitted.
+     * Returns each OSD's expected fraction of a pool's replicas, by OSD id, omitting zeros. The sum is 1 for each
+     * {@code take} step of the CRUSH rule, or less if OSDs have a reweight below 1.
      */
     public static NavigableMap<Integer, Double> of(OsdMap map, PgPool pool) {
         TreeMap<Integer, Double> shares = new TreeMap<>();

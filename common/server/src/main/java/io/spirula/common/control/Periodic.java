@@ -3,7 +3,7 @@ package io.spirula.common.control;
 import io.spirula.common.env.Clock;
 import java.time.Duration;
 
-/** Tells a frequently called task when a period has passed. The first period begins at the start. */
+/** Rate-limits work in a frequently called task to once per period. The first period begins at construction. */
 public final class Periodic {
     private final Clock clock;
     private long lastNanos;

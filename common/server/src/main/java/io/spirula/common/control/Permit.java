@@ -7,7 +7,7 @@ import io.spirula.common.types.Errno;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a command is permitted. It receives the same call as the handler. */
+/** Decides whether the sender of a command is authorized to run it. */
 @FunctionalInterface
 public interface Permit {
     /** Permits every command. Used for this process's own commands, and for those that have been checked before. */
@@ -17,7 +17,10 @@ public interface Permit {
     @Nullable
     Outcome refusal(CommandSpec spec, CommandCall call);
 
-    /** Returns whether a permitted command of a manager module may work on what the arguments name, such as a pool. */
+    /**
+     * Returns whether the sender may run a manager module's command with the given arguments, such as a particular
+     * pool.
+     */
     default boolean allows(CommandSpec spec, Map<String, String> arguments) {
         return true;
     }
@@ -27,7 +30,7 @@ public interface Permit {
         return Outcome.refused(Errno.EINVAL, "command not known");
     }
 
-    /** Returns a permit for what both this and another one permit. */
+    /** Returns an authorizer that allows a command only if both this one and {@code other} allow it. */
     default Permit and(Permit other) {
         Permit first = this;
         return new Permit() {

@@ -44,7 +44,7 @@ public record PgDigest(
             0);
 
     /**
-     * The sums of one pool.
+     * The aggregated PG statistics of one pool.
      *
      * @param space the space in all stores; null if none has reported it
      * @param quotaBytes the bytes that count against the pool's quota
@@ -73,7 +73,10 @@ public record PgDigest(
         osdEpochs = Collections.unmodifiableSortedMap(new TreeMap<>(osdEpochs));
     }
 
-    /** Returns the sums of a pool. They are zero and incomplete if the manager does not know the pool yet. */
+    /**
+     * Returns a pool's aggregated PG statistics. They are zero and marked incomplete if the manager does not know the
+     * pool yet.
+     */
     public Pool pool(long id) {
         return pools.getOrDefault(id, Pool.UNKNOWN);
     }

@@ -66,7 +66,10 @@ public record PoolSpace(
                 : of(map, pool, digest.pool(id).stats(), digest.pool(id).space(), digest.osds());
     }
 
-    /** Ceph: PGMap::get_rule_avail. */
+    /**
+     * Returns the bytes of data that a pool can still store until its first OSD reaches the full ratio (MAX AVAIL).
+     * Ceph: PGMap::get_rule_avail.
+     */
     private static long available(OsdMap map, PgPool pool, Map<Integer, OsdStat> osds) {
         CrushMap crush = map.crushMap();
         Map<Integer, Double> weights = new TreeMap<>();

@@ -12,17 +12,21 @@ import java.util.List;
 public final class Pools {
     private Pools() {}
 
-    /** A pool with its id and its name. */
+    /** A pool that was looked up by name, with its id. */
     public record Named(long id, PgPool pool) {}
 
-    /** Returns the pool that a command names. Refuses the command if there is none. */
+    /**
+     * Looks up a pool by name.
+     *
+     * @throws io.spirula.common.command.Refusal with ENOENT if the pool does not exist
+     */
     public static Named named(OsdMap map, String name) {
         long id = map.poolId(name);
         PgPool pool = orMissing(map.pool(id), "unrecognized pool '" + name + "'");
         return new Named(id, pool);
     }
 
-    /** Returns whether the pool of a placement group exists and has that many groups. */
+    /** Returns whether a PG exists in the map: its pool exists, and its seed is below the pool's {@code pg_num}. */
     public static boolean contain(OsdMap map, PgId pg) {
         PgPool pool = map.pool(pg.pool());
         return pool != null && Integer.compareUnsigned(pg.seed(), pool.pgNum()) < 0;

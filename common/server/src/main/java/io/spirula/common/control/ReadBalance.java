@@ -19,9 +19,9 @@ import java.util.function.ToIntFunction;
  */
 public final class ReadBalance {
     /**
-     * The result of mapping all groups of a pool.
+     * The highest number of a pool's PGs that any one OSD is the up primary or the acting primary of.
      *
-     * @param osds the number of OSDs that have groups
+     * @param osds the number of OSDs in the up sets of the pool's PGs
      */
     private record Primaries(int osds, int mostUp, int mostActing) {
         static Primaries of(List<UpActing> mappings) {
@@ -41,7 +41,10 @@ public final class ReadBalance {
         }
     }
 
-    /** The results for the pools in {@link #knownEpoch}. Monitoring asks for the same map again and again. */
+    /**
+     * Caches the primary counts by pool id for the OSD map of {@link #knownEpoch}, because monitoring tools dump the
+     * same map repeatedly.
+     */
     private final Map<Long, Primaries> primaries = new HashMap<>();
 
     private int knownEpoch;

@@ -6,8 +6,8 @@ import io.spirula.common.types.Errno;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checks by which a command is refused. Each throws a {@link Refusal}, which becomes the command's answer. The text
- * is computed even if the check passes, so it must not depend on the failure.
+ * Precondition checks for command handlers. A failed check throws a {@link Refusal}, which becomes the command's error
+ * reply. The message is computed even if the check passes, so it must not depend on the failure.
  */
 public final class Refusals {
     private Refusals() {}

@@ -20,22 +20,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shares a daemon's reactor and memory between the keys of clients, however many connections each key has. Daemons and
- * keys that manage keys are not limited.
+ * Shares a daemon's reactor time and memory fairly between client entities (cephx keys), however many connections each
+ * has. Daemons and clients that may manage keys are not limited.
  *
- * <p>The time that a request takes becomes a debt of its key, which passing time pays off. While the debt exceeds
- * {@link #BURST}, or too many of its requests are in flight, the key's requests wait in the order of their arrival.
- * They wait encoded, so that their size is known. The messenger counts them and stops reading from the client.
+ * <p>Each request's processing time is added to its entity's debt, which decreases in real time, as in a leaky bucket.
+ * While the debt exceeds {@link #BURST}, or too many of its requests are in flight, the entity's requests are queued in
+ * arrival order. They are queued encoded, so that their size is known. They count against the messenger's throttle,
+ * which stops reading from the client.
  */
 public final class RequestQueue {
     private static final Logger LOG = LoggerFactory.getLogger(RequestQueue.class);
     private static final long BURST = Duration.ofSeconds(5).toNanos();
     private static final long CHARGE_MAX = Duration.ofSeconds(10).toNanos();
 
-    /** The debt for a unit of time: a key gets a quarter of the reactor. */
+    /**
+     * The factor by which processing time is charged to a client entity. At 4, one entity gets at most a quarter of the
+     * reactor's time.
+     */
     private static final int PRICE = 4;
 
-    /** The debt for receiving a request and sending its answer, which the handler's time does not include. */
+    /**
+     * The nanoseconds charged to a client for receiving a request and sending its reply, which the handler's measured
+     * time does not include.
+     */
     private static final long REQUEST_CHARGE = Duration.ofMillis(1).toNanos() / 2;
 
     private static final long RECORD_CHARGE = Duration.ofMillis(10).toNanos();
@@ -43,22 +50,32 @@ public final class RequestQueue {
     private static final long SUBSCRIBER_CHARGE = Duration.ofMillis(1).toNanos() / 20;
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
-    /** The bytes that a request counts in addition to its message. */
+    /** The fixed overhead in bytes that is added to each request's message size for the memory limits. */
     private static final int OVERHEAD_BYTES = 4 << 10;
 
     private static final long WAITING_BYTES_MAX = 32 << 20;
     private static final long IN_FLIGHT_BYTES_MAX = 32 * OVERHEAD_BYTES;
 
-    /** The time after which a request without an answer stops holding up its key's other requests. */
+    /**
+     * The time after which an unanswered request no longer counts as in flight, so that it stops blocking the client's
+     * other requests.
+     */
     private static final Duration IN_FLIGHT_MAX = Duration.ofSeconds(10);
 
-    /** The further time for which its bytes count. By then the monitor has dropped the request. */
+    /**
+     * The time for which an overdue request still counts against its client's memory limit. By then the monitor has
+     * dropped the request.
+     */
     private static final Duration OVERDUE_MAX = Duration.ofMinutes(10);
 
-    /** Handles a request when it is its turn. */
+    /** Handles a client's request when it leaves the queue. */
     @FunctionalInterface
     public interface Handler {
-        /** @param done must be called when the request has been answered or dropped */
+        /**
+         * Processes a dequeued request.
+         *
+         * @param done must be called when the request has been answered or dropped
+         */
         void handle(Message message, Runnable done);
     }
 
@@ -71,6 +88,8 @@ public final class RequestQueue {
     private boolean measuring;
 
     /**
+     * Creates an empty queue for the requests that run on a daemon's reactor.
+     *
      * @param sessions returns the number of sessions, each of which may receive the maps of a commit
      * @param lastCommitted returns the version of the last commit
      */
@@ -84,7 +103,10 @@ public final class RequestQueue {
         return reactor.clock().nanoTime();
     }
 
-    /** Handles a request now or later. Returns false, and drops it, if too many bytes of its key are waiting. */
+    /**
+     * Runs a client's request now, or queues it if the client entity {@code key} is over its limits. Returns false and
+     * drops the request if the entity has too many bytes queued.
+     */
     public boolean submit(EntityName key, MonCaps caps, Connection connection, Message message, Handler handler) {
         if (key.type() != EntityType.CLIENT || caps.managesKeys()) {
             handler.handle(message, () -> {});
@@ -93,7 +115,7 @@ public final class RequestQueue {
         return shares.computeIfAbsent(key, Share::new).submit(connection, message, handler);
     }
 
-    /** Runs work of a request, and charges its time to a key. */
+    /** Runs work for a request, and charges the elapsed time to the rate limit of the client entity {@code key}. */
     public void runFor(EntityName key, Runnable work) {
         if (measuring) {
             work.run();
@@ -109,17 +131,23 @@ public final class RequestQueue {
         chargeTime(key, now() - start);
     }
 
-    /** Charges a key for the time of work that ran elsewhere, such as in the manager. */
+    /** Charges work that ran elsewhere, such as in the manager, to the rate limit of the client entity {@code key}. */
     public void chargeTime(EntityName key, long nanos) {
         charge(key, PRICE * nanos);
     }
 
-    /** Charges a key for records that all monitors store, such as entries of the log. */
+    /**
+     * Charges records that all monitors must store, such as cluster log entries, to the rate limit of the client entity
+     * {@code key}.
+     */
     public void chargeRecords(EntityName key, int count) {
         charge(key, count * RECORD_CHARGE);
     }
 
-    /** Charges a key once for the next commit, whose maps all sessions may have subscribed to. */
+    /**
+     * Charges the next Paxos commit to the rate limit of the client entity {@code key}, at most once per commit. The
+     * cost grows with the number of sessions, which may all receive the new maps.
+     */
     public void chargeCommit(EntityName key) {
         Share share = shares.get(key);
         if (share != null && share.chargedVersion != lastCommitted.getAsLong()) {
@@ -135,7 +163,7 @@ public final class RequestQueue {
         }
     }
 
-    /** Drops the requests of closed connections, and forgets idle keys. */
+    /** Drops the queued requests of closed connections, and removes the state of idle client entities. */
     public void tick() {
         shares.values().forEach(Share::dropClosed);
         shares.values()
@@ -143,7 +171,7 @@ public final class RequestQueue {
                         share.waiting.isEmpty() && share.inFlightBytes + share.overdueBytes == 0 && share.debt() == 0);
     }
 
-    /** The requests and the debt of one key. */
+    /** The request queue and the rate limit state of one client entity. */
     private final class Share {
         private final EntityName key;
         private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -230,7 +258,10 @@ public final class RequestQueue {
             }
         }
 
-        /** Starts one request in each turn of the reactor, so that other clients' requests are read in between. */
+        /**
+         * Schedules the next queued request for when the client's rate limit allows it. Each request runs in its own
+         * reactor task, so that other clients' requests are interleaved.
+         */
         private void schedule() {
             if (!scheduled && !waiting.isEmpty() && inFlightBytes < IN_FLIGHT_BYTES_MAX) {
                 scheduled = true;

@@ -157,7 +157,10 @@ public record SpaceReport(OsdMap map, PgDigest digest) {
         return columns;
     }
 
-    /** Adds the column of a size. In detail, the parts of the size follow it. */
+    /**
+     * Adds a size column to the pool table of {@code ceph df}. With {@code detail}, also adds its (DATA) and (OMAP)
+     * columns.
+     */
     private static void size(
             Columns<Pool> columns,
             String heading,

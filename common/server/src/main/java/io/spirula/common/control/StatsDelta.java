@@ -2,11 +2,14 @@ package io.spirula.common.control;
 
 import io.spirula.common.pg.ObjectStats;
 
-/** The clients' operations in the last seconds, and the length of that period. Both are zero if unknown. */
+/**
+ * The change of the PG statistics over the last few seconds, from which I/O and recovery rates are computed. Both
+ * components are zero if unknown.
+ */
 public record StatsDelta(ObjectStats stats, double seconds) {
     public static final StatsDelta ZERO = new StatsDelta(ObjectStats.ZERO, 0);
 
-    /** Returns a counter's increase per second. The counters of KiB give bytes. */
+    /** Returns a counter's increase per second. For counters in KiB, the result is in bytes per second. */
     public long rate(ObjectStats.Counter counter) {
         boolean inKib = counter == ObjectStats.Counter.READ_KIB || counter == ObjectStats.Counter.WRITE_KIB;
         long count = stats.get(counter) << (inKib ? 10 : 0);

@@ -37,9 +37,10 @@ public record DaemonOptions(Config config, boolean mkfs, Map<String, String> val
     private static final Set<String> TAKEN = Set.of("--osdspec-affinity");
 
     /**
-     * Parses the command line of a daemon. Throws ConfigException with a message for the user.
+     * Parses the command line of a daemon.
      *
      * @param valued the daemon's own options that have a value
+     * @throws ConfigException with a message for the user
      */
     public static DaemonOptions parse(
             List<String> arguments, EntityType type, Set<String> valued, Map<String, String> environment) {
@@ -83,7 +84,11 @@ public record DaemonOptions(Config config, boolean mkfs, Map<String, String> val
         return uuid("fsid", values.getOrDefault("--fsid", config.get(FSID)));
     }
 
-    /** Parses a UUID. Returns null for an empty text, and throws ConfigException if it is invalid. */
+    /**
+     * Parses a UUID. Returns null for a blank text.
+     *
+     * @throws ConfigException if the text is not a UUID
+     */
     public static @Nullable Uuid uuid(String what, String text) {
         if (text.isBlank()) {
             return null;
@@ -96,10 +101,10 @@ public record DaemonOptions(Config config, boolean mkfs, Map<String, String> val
     }
 
     /**
-     * Returns the daemon's keyring. If there is no key, the keyring is empty without cephx; with cephx, throws
-     * ConfigException.
+     * Loads the daemon's keyring, which may be empty if cephx is disabled.
      *
      * @param usual the keyring file that applies if the configuration names none
+     * @throws ConfigException if the keyring is unreadable, or if it has no key and cephx is required
      */
     public Keyring keyring(String usual) {
         Keyring keyring;

@@ -45,8 +45,11 @@ public final class DaemonProgram {
     private volatile boolean signalled;
 
     /**
+     * Creates the runner of a daemon's process.
+     *
      * @param name the name of the command
-     * @param mendable the daemon's exceptions whose message is meant for the user
+     * @param mendable the exception types for errors that the user can correct, which are reported in one line without
+     *     a stack trace
      */
     public DaemonProgram(String name, Set<Class<? extends RuntimeException>> mendable) {
         this.name = name;
@@ -132,7 +135,10 @@ public final class DaemonProgram {
         return ABORTED;
     }
 
-    /** Netty and the JDK report EMFILE with exceptions of many types, so only the message identifies it. */
+    /**
+     * Returns whether an exception or one of its causes is EMFILE (too many open files). Netty and the JDK report it
+     * with many exception types, so only the message identifies it.
+     */
     private static boolean lacksDescriptors(Throwable why) {
         return Stream.iterate(why, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)
@@ -179,8 +185,8 @@ public final class DaemonProgram {
     }
 
     /**
-     * Forgets the failure of a daemon that has ended, so that the program can start it again. Returns false if the
-     * process was told to end.
+     * Clears the recorded failure, so that the program can restart its daemon. Returns false if a shutdown was
+     * requested.
      */
     public synchronized boolean prepareRestart() {
         failure = null;
@@ -197,7 +203,7 @@ public final class DaemonProgram {
         }
     }
 
-    /** Waits for a step of the start. Returns false if the process is told to end or the daemon has failed. */
+    /** Waits for a startup step to complete. Returns false if a shutdown is requested or the daemon has failed. */
     @SuppressWarnings("FutureReturnValueIgnored") // The callback cannot fail.
     synchronized boolean await(CompletableFuture<?> step) throws InterruptedException {
         step.whenComplete((result, error) -> wake());
@@ -221,7 +227,7 @@ public final class DaemonProgram {
         return failure;
     }
 
-    /** Throws the reason of a failure, if the daemon has {@link #failed}. */
+    /** Rethrows the exception that was passed to {@link #failed}, if there is one. */
     public void rethrow() {
         RuntimeException why = failure;
         if (why != null) {

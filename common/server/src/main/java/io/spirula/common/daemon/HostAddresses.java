@@ -30,7 +30,7 @@ import java.util.Map;
 /**
  * Chooses a daemon's addresses and ports if the configuration does not name them. The public address is in
  * {@code public_network} and the cluster address in {@code cluster_network}. Without these options, both are the
- * address that routes to the monitors; a stock daemon learns that one from its monitor. Ceph: pick_addresses.
+ * address that routes to the monitors; an upstream Ceph daemon learns that one from its monitor. Ceph: pick_addresses.
  */
 public final class HostAddresses {
     private static final int LAST_PORT = 65_535;
@@ -38,8 +38,9 @@ public final class HostAddresses {
     private HostAddresses() {}
 
     /**
-     * Returns the configuration with {@code public_addr} and {@code cluster_addr} set. Throws ConfigException if this
-     * host has no address in a configured network.
+     * Returns the configuration with {@code public_addr} and {@code cluster_addr} set.
+     *
+     * @throws ConfigException if this host has no address in a configured network
      */
     public static Config choose(Config config, List<EntityAddrs> monitors) {
         Map<String, String> chosen = new LinkedHashMap<>();
@@ -60,7 +61,8 @@ public final class HostAddresses {
 
     /**
      * Returns the configuration with {@code public_addr} set from {@code public_network}, unless it names an address.
-     * Throws ConfigException if this host has no address in the network.
+     *
+     * @throws ConfigException if this host has no address in the network
      */
     public static Config withPublic(Config config) {
         String network = config.get(PUBLIC_NETWORK);
@@ -72,8 +74,9 @@ public final class HostAddresses {
     }
 
     /**
-     * Returns the ports that a daemon may listen on if its configuration names none. Throws ConfigException if the
-     * range is invalid.
+     * Returns the ports that a daemon may listen on if its configuration names none.
+     *
+     * @throws ConfigException if the range is invalid
      */
     public static PortRange ports(Config config) {
         long first = config.get(MS_BIND_PORT_MIN);
@@ -86,7 +89,7 @@ public final class HostAddresses {
         return new PortRange((int) first, (int) last);
     }
 
-    /** Returns the first address in the first network of a list that contains any of {@code addresses}. */
+    /** Tries the listed networks in order, and returns the first of {@code addresses} that lies in one of them. */
     static String within(String option, String networks, List<InetAddress> addresses) {
         for (String text : networks.strip().split("[,;\\s]+")) {
             IpNetwork network = IpNetwork.parse(text);

@@ -49,7 +49,8 @@ public final class HostFacts {
     }
 
     /**
-     * Returns the first group of the first line in a file that matches a pattern, or an empty text if there is none.
+     * Returns the first capturing group of the first line in a file that matches a pattern, or an empty text if there
+     * is none.
      */
     private static String value(Path file, String pattern) {
         Pattern line = Pattern.compile(pattern);

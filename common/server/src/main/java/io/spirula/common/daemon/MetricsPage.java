@@ -26,16 +26,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The page {@code /metrics} of a daemon. It is open before the daemon exists, so that the daemon can report the page's
- * address when it joins the cluster.
+ * A daemon's Prometheus endpoint, {@code /metrics}. It listens before the daemon starts, so that the daemon can report
+ * its address when it joins the cluster.
  */
 public final class MetricsPage implements AutoCloseable {
-    /** The time that a request waits for the daemon. Prometheus waits for 10 s. */
+    /** The time that a scrape waits for the daemon's reactor. Prometheus's own timeout is 10 s. */
     public static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(MetricsPage.class);
 
-    /** Writes the metrics. It is called on the thread of a request. */
+    /** Collects a daemon's metrics for one scrape. Called on the thread of the HTTP request. */
     public interface Source {
         MetricsText read() throws TimeoutException;
     }
@@ -45,10 +45,10 @@ public final class MetricsPage implements AutoCloseable {
     private volatile @Nullable Source source;
 
     /**
-     * Opens the page on {@code exporter_addr} and {@code exporter_http_port}. Throws ConfigException if the configured
-     * port is not available.
+     * Starts the metrics endpoint on {@code exporter_addr} and {@code exporter_http_port}.
      *
      * @param host the address for clients, which applies if the configuration names none
+     * @throws ConfigException if the configured port is not available
      */
     public MetricsPage(Config config, String host) {
         this.host = host;
@@ -71,7 +71,7 @@ public final class MetricsPage implements AutoCloseable {
                         e);
             }
         }
-        // Messengers take the first free port of the range, so the page takes the last one.
+        // Messengers take the first free port of the range, so this endpoint takes the last one.
         PortRange ports = HostAddresses.ports(config);
         String why = "";
         for (int free = ports.last(); free >= ports.first(); free--) {
@@ -81,7 +81,7 @@ public final class MetricsPage implements AutoCloseable {
                 why = String.valueOf(e.getMessage());
             }
         }
-        LOG.warn("no metrics page: no port of {} is free on {}: {}", ports, address, why);
+        LOG.warn("cannot serve metrics: no port of {} is free on {}: {}", ports, address, why);
         return null;
     }
 
@@ -90,7 +90,7 @@ public final class MetricsPage implements AutoCloseable {
         return HttpServer.listen(new InetSocketAddress(at, port), null, this::answer);
     }
 
-    /** Returns the page's host and port, or an empty text if there is no page. */
+    /** Returns the metrics endpoint's host and port, or an empty string if it is not listening. */
     public String address() {
         if (server == null) {
             return "";
@@ -107,7 +107,7 @@ public final class MetricsPage implements AutoCloseable {
                 .counters(ReactorCall.get(reactor, () -> counters.read(PerfCounters.SHOWN), PATIENCE), labels);
     }
 
-    /** Begins to answer with metrics. */
+    /** Sets the source of the metrics. Until then, scrapes get status 503. */
     public void show(Source metrics) {
         source = metrics;
     }
@@ -118,7 +118,10 @@ public final class MetricsPage implements AutoCloseable {
                 : PageResponse.of(404, "text/plain", "there is only /metrics here\n");
     }
 
-    /** Answers a request for metrics. Without a source, the daemon is still starting. */
+    /**
+     * Answers an HTTP request for metrics. Returns status 503 if {@code source} is null, which means that the daemon is
+     * still starting.
+     */
     public static PageResponse answer(PageRequest request, @Nullable Source source) {
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             return PageResponse.of(405, "text/plain", "metrics can only be read\n")

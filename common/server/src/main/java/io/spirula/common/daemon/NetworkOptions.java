@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the monitors' options that apply only at a start, such as networks, ports and encryption, in a short session
- * before a daemon binds. The methods of authentication stay local: the right to set options must not suffice to turn
- * cephx off. Ceph: MonClient::get_monmap_and_config.
+ * Fetches the options of the central config database that apply only at startup, such as networks, ports and
+ * encryption, in a short monitor session before a daemon binds. Authentication methods are only read locally, so that
+ * permission to set options is not enough to turn cephx off. Ceph: MonClient::get_monmap_and_config.
  */
 public final class NetworkOptions {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkOptions.class);
@@ -54,8 +54,8 @@ public final class NetworkOptions {
     }
 
     /**
-     * Returns a configuration with the monitors' options, which local ones override. Returns null if the program was
-     * told to end or has failed, as it does if the monitors refuse it or do not answer.
+     * Returns the local configuration with the monitors' startup options added as defaults. Returns null if a shutdown
+     * was requested or the daemon has failed, which includes the monitors rejecting it or not answering.
      */
     public @Nullable Config addTo(Config local, EntityId self) throws InterruptedException {
         LOG.info("{} asks the monitors for its options", local.name());

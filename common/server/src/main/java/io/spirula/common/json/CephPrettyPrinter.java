@@ -6,7 +6,10 @@ import java.io.IOException;
 
 /** Ceph's layout {@code json-pretty}: a line for each value, four spaces per level, and a newline at the end. */
 final class CephPrettyPrinter extends MinimalPrettyPrinter {
-    /** Deeper levels are indented no further, because clients choose the depth of what they report. */
+    /**
+     * The maximum indentation level. It bounds the output size, because clients control the nesting depth of the JSON
+     * that they report.
+     */
     private static final int INDENTS_MAX = 16;
 
     private static final String INDENT = "    ";

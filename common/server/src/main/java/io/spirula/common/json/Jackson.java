@@ -16,7 +16,10 @@ public final class Jackson {
 
     private Jackson() {}
 
-    /** By default, a factory keeps thousands of the names that it has parsed, and clients choose their length. */
+    /**
+     * Creates a factory that does not cache field names. By default, Jackson retains thousands of parsed names, whose
+     * length clients control.
+     */
     private static JsonFactory newFactory() {
         return new JsonFactoryBuilder()
                 .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)

@@ -79,7 +79,10 @@ public final class JsonFormatter implements Formatter {
         return formatter;
     }
 
-    /** Writes carriage returns, backspaces and form feeds with two characters, as Ceph's Python modules do. */
+    /**
+     * Makes this formatter escape carriage return, backspace and form feed in JSON's short form, such as {@code \r}, as
+     * Ceph's Python modules do.
+     */
     public JsonFormatter withShortEscapes() {
         out.setCharacterEscapes(SHORT_ESCAPES);
         return this;

@@ -16,8 +16,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The manager as the monitor in its process sees it. The monitor calls these methods on its own reactor. They return at
- * once, and take effect on the manager's reactor in the order of the calls. Callbacks run on the manager's reactor.
+ * The interface through which a monitor calls the manager that runs in its process. The monitor calls these methods on
+ * its own reactor. They do not block, and take effect on the manager's reactor in call order. Callbacks run on the
+ * manager's reactor.
  */
 public interface ManagerLink {
     /** Creates a manager, without starting it. */
@@ -34,7 +35,10 @@ public interface ManagerLink {
      * @param state the monitor's state before it has started
      */
     record Context(String monitor, Config monitorConfig, Config config, MonitorState state) {
-        /** Returns the authentication that the manager requires. The monitor's own sections of ceph.conf hold, too. */
+        /**
+         * Returns the manager's authentication settings: the monitor's, including its sections of ceph.conf, with the
+         * manager's own connection modes.
+         */
         public AuthSettings authSettings() {
             Config local = monitorConfig.with(Map.of());
             local.setMonitors(Map.of(
@@ -56,18 +60,21 @@ public interface ManagerLink {
     /** Starts listening on a port of a host, and then calls {@link MonitorLink#listening}. */
     void start(String host);
 
-    /** Passes the monitor's state after a change. A manager that lags far behind skips states. */
+    /**
+     * Passes a new snapshot of the monitor's committed state to the manager. A manager that lags far behind skips
+     * snapshots.
+     */
     void update(MonitorState state);
 
     /**
      * Runs one of the manager's commands, which its sender is permitted to use.
      *
-     * @param allowed tells whether the sender may use the command with given arguments, such as a pool
+     * @param allowed decides whether the sender may use the command with given arguments, such as a pool
      */
     void run(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply);
 
     /**
-     * Asks for a report with current statistics and health checks.
+     * Asks the manager for a report with current PG statistics and health checks.
      *
      * @param withPgDump whether the report must have {@link ManagerReport#pgDump}
      */

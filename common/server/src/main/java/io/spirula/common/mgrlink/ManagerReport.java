@@ -12,7 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The manager's report to its monitor. Nothing in it changes later. Ceph: MMonMgrReport.
+ * The manager's report to its monitor. It is immutable. Ceph: MMonMgrReport.
  *
  * @param checks the health checks of the manager and its modules that have failed
  * @param activePgs the PGs that OSDs have reported as active since the last report, so that their creation has ended

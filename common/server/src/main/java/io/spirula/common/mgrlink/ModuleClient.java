@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A client through which a module of the manager works. The monitors create its key when it is first needed. */
+/**
+ * The client identities with which manager modules access rbd images and CephFS. The monitors create each key on first
+ * use.
+ */
 public enum ModuleClient {
     RBD("rbd-task"),
     VOLUMES("fs-volumes");
@@ -35,8 +38,8 @@ public enum ModuleClient {
     }
 
     /**
-     * Returns whether a key is missing, or is from a version that needed fewer services. Other capabilities are an
-     * operator's.
+     * Returns whether this client's key must be created or updated: it is missing, or has only a subset of the current
+     * caps, as from an older version. A key with any other caps was edited by an operator and is kept.
      */
     public boolean needsNewKey(@Nullable EntityAuth known) {
         return known == null

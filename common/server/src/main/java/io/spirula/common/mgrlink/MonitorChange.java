@@ -12,7 +12,7 @@ public sealed interface MonitorChange {
     /** Sets a value of the config-key store, or removes it if {@code value} is null. */
     record StoreValue(String key, @Nullable Bytes value) implements MonitorChange {}
 
-    /** Sets the address of a module's pages in the manager map, or removes it if {@code url} is empty. */
+    /** Sets the address of a module's HTTP service in the manager map, or removes it if {@code url} is empty. */
     record PublishService(String module, String url) implements MonitorChange {}
 
     /** Creates the key of a module's client, unless it exists and is up to date. */

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The monitor as the manager in its process sees it. The manager calls these methods on its own reactor. They return at
- * once, and take effect on the monitor's reactor in the order of the calls.
+ * The interface through which a manager calls the monitor in whose process it runs. The manager calls these methods on
+ * its own reactor. They do not block, and take effect on the monitor's reactor in call order.
  *
  * <p>Callbacks run on the monitor's reactor. The manager receives a state with a request's changes before the reply.
  * Requests that are in flight when the {@linkplain MonitorState#term term} ends may never be answered.
@@ -29,22 +29,24 @@ public interface MonitorLink {
     /** The authenticated sender of a command to the manager's address. */
     record Client(AuthenticatedPeer peer, EntityId id, EntityAddrs addrs, EntityAddr socketAddr) {}
 
-    /** Tells the address that the manager map names while this manager is active. Ceph: MMgrBeacon. */
+    /**
+     * Reports the manager's addresses, which the manager map publishes while this manager is active. Ceph: MMgrBeacon.
+     */
     void listening(EntityAddrs addrs);
 
-    /** Passes a report that the monitor has not asked for. */
+    /** Sends the monitor an unsolicited report of PG statistics and health checks. */
     void report(ManagerReport report);
 
     /**
-     * Makes changes with the manager's own rights, and commits them together. A change that is refused does not keep
-     * the others from being made.
+     * Applies changes to the monitors' state with the manager's own permissions, in one commit. A refused change does
+     * not prevent the others.
      *
      * @param reply receives the first refusal, or else the outcome of the last change
      */
     void submit(List<MonitorChange> changes, Consumer<Outcome> reply);
 
     /**
-     * Checks and audits a command that has arrived at the manager's address, and has it run.
+     * Authorizes, audits and runs a command that a client has sent to the manager's address.
      *
      * @param command an {@code MgrCommand} or a {@code Command}
      */
@@ -56,7 +58,9 @@ public interface MonitorLink {
     /** Records a denied request that is not a command in the audit log. */
     void denied(CommandCall.Caller sender, String request);
 
-    /** Counts time that the manager has spent for a key against the key's share of the monitor. */
+    /**
+     * Charges the time that the manager has spent on a client's requests to that client's rate limit at the monitor.
+     */
     void charge(EntityName key, long nanos);
 
     /** Writes an entry to a channel of the cluster log, under the manager's name. */
@@ -68,6 +72,6 @@ public interface MonitorLink {
     /** Reads the answer to {@code mon_status}. */
     void readMonStatus(Consumer<Json> reply);
 
-    /** Reads the monitor's performance counters that pages with metrics show. */
+    /** Reads the monitor's performance counters that are exported as Prometheus metrics. */
     void readCounters(Consumer<List<PerfReading>> reply);
 }

@@ -17,7 +17,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * The committed state of a monitor at one time, as far as the manager reads it. Nothing in it changes later.
+ * An immutable snapshot of the committed monitor state that the manager reads.
  *
  * @param term a number that increases whenever the monitor stops leading
  * @param quorum the ranks of the quorum's members; empty while there is none
@@ -46,18 +46,18 @@ public record MonitorState(
         SortedMap<EntityName, EntityAuth> keys,
         RotatingSecrets serviceSecrets,
         Map<String, DaemonConfigs.State> monitorConfigs) {
-    /** The start of the keys that belong to the manager's modules. */
+    /** The prefix of the config-key entries that belong to the manager's modules. */
     public static final String STORE_PREFIX = "mgr/";
 
-    /** The role of the manager, which follows from its monitor's place in the quorum. */
+    /** The role of the manager, which follows from its monitor's role in the quorum. */
     public enum Role {
-        /** Another monitor leads, or none has led yet. */
+        /** The manager is a standby: another monitor is the leader, or none has been elected yet. */
         STANDBY,
-        /** The monitor leads. */
+        /** The manager is active, because its monitor is the leader. */
         ACTIVE,
         /**
-         * The monitor is in an election after it has led, or has won one and still recovers. Its state may be outdated,
-         * so the manager has sessions and statistics but changes nothing.
+         * The manager's monitor was the leader and is in an election, or has won one and is in Paxos recovery. Its
+         * state may be outdated, so the manager keeps its sessions and statistics but changes nothing.
          */
         PAUSED
     }

@@ -1,4 +1,4 @@
 package io.spirula.common.mgrlink;
 
-/** The directory of a subvolume's files, and the pool and namespace of their objects. */
+/** The location of a CephFS subvolume: its directory, and the RADOS pool and namespace of its file data. */
 public record SubvolumePlace(String path, String pool, String namespace) {}

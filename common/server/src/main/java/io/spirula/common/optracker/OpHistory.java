@@ -29,8 +29,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * The finished operations that commands show: the slowest recent ones, and all recent ones above a threshold. Ceph:
- * OpHistory, OpTracker.
+ * Keeps finished operations for {@code dump_historic_ops} and {@code dump_historic_slow_ops}: the slowest recent ones,
+ * and the recent ones above a threshold. Ceph: OpHistory, OpTracker.
  */
 public final class OpHistory {
     private static final double NANOS = 1e9;
@@ -39,7 +39,7 @@ public final class OpHistory {
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'+0000'").withZone(ZoneOffset.UTC);
 
-    /** A finished operation with its events and its duration. */
+    /** A snapshot of a finished or in-flight operation, with its events and its duration in nanoseconds. */
     private record Done(TrackedOp.About about, List<OpTimeline.Event> events, long nanos) {
         static Done of(TrackedOp op, long nanos) {
             return new Done(op.about(), op.timeline().events(), nanos);
@@ -50,7 +50,7 @@ public final class OpHistory {
         }
     }
 
-    /** The options of one type of daemon. */
+    /** The config options that control the op history of one type of daemon. */
     public record Options(
             Setting<Boolean> enabled,
             Setting<Long> size,
@@ -159,13 +159,13 @@ public final class OpHistory {
                 .toList();
     }
 
-    /** Returns the operations in progress, the oldest first. */
+    /** Returns the operations in flight, the oldest first. */
     public Json inFlight(Iterable<? extends TrackedOp> ops, List<String> filter) {
         List<Json> list = listed(ops, 0, filter);
         return Json.object().put("ops", list).put("num_ops", list.size());
     }
 
-    /** Returns the operations in progress that are older than the complaint time. */
+    /** Returns the operations in flight that are older than the complaint time. */
     public Json blocked(Iterable<? extends TrackedOp> ops, List<String> filter) {
         Duration complaint = config.get(options.complaint);
         List<Json> list = listed(ops, complaint.toNanos(), filter);

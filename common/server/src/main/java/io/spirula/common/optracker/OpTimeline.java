@@ -7,7 +7,7 @@ import java.util.List;
 
 /** The events during the processing of a request, with their times and Ceph's names. Ceph: TrackedOp::mark_event. */
 public final class OpTimeline {
-    /** The limit of events, because a request may wait for the same condition many times. */
+    /** The maximum number of events recorded per request. A request may wait for the same condition many times. */
     private static final int MAX = 64;
 
     /**

@@ -3,21 +3,24 @@ package io.spirula.common.optracker;
 import io.spirula.common.command.Json;
 import java.util.List;
 
-/** A request whose progress commands can show. Ceph: TrackedOp. */
+/** A request that the op tracker lists, for example in {@code dump_ops_in_flight}. Ceph: TrackedOp. */
 public interface TrackedOp {
     OpTimeline timeline();
 
     /** Returns the request's current description. */
     About about();
 
-    /** The description of a request, which is kept after the request. It does not contain the payload. */
+    /**
+     * The description of a request, which the op history keeps after the request has finished. It does not contain the
+     * payload.
+     */
     interface About {
         String description();
 
         /** Returns the address of the request's sender, by which commands filter requests. */
         String address();
 
-        /** Returns the details of the request that commands show in addition to its times. */
+        /** Returns the {@code type_data} section of the request's entry in op tracker dumps. */
         Json typeData(boolean finished, List<Object> events);
     }
 }

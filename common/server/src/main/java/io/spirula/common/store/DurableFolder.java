@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 public final class DurableFolder {
     private DurableFolder() {}
 
-    /** Syncs the files in a folder, the folder itself, and all folders above it, which contain the names. */
+    /**
+     * Fsyncs the files in a directory, the directory itself and all its ancestors, so that the new directory entries
+     * are durable.
+     */
     public static void sync(Path folder) throws IOException {
         List<Path> files;
         try (Stream<Path> all = Files.list(folder)) {
@@ -29,7 +32,7 @@ public final class DurableFolder {
             try {
                 force(above);
             } catch (AccessDeniedException e) {
-                return; // The folder existed before: no process can create a folder inside one that it may not read.
+                return; // An ancestor that this process may not read existed before, so it needs no sync.
             }
         }
     }

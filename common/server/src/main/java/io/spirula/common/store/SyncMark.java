@@ -10,9 +10,9 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the sequence number up to which a database's log was durable at its last sync. If the log is damaged in the
- * middle, the database takes the damage for the end of the log and silently drops the rest. Comparing with the recorded
- * number reveals the loss of acknowledged writes.
+ * Records the sequence number up to which a database's write-ahead log was durable at its last sync. If the log is
+ * damaged in the middle, the database takes the damage for the end of the log and silently drops the rest. Comparing
+ * with the recorded number reveals the loss of acknowledged writes.
  *
  * <p>The file is overwritten after each sync of the log and never synced itself. After a power failure it therefore
  * cannot contain a number that the log does not reach. After the end of the process alone, it contains the newest
@@ -27,7 +27,9 @@ public final class SyncMark implements AutoCloseable {
     private @Nullable ByteBuffer mapped;
     private long noted;
 
-    /** Maps the first bytes of a file into memory. Its owner ends the mapping after the mark was closed. */
+    /**
+     * Maps the first bytes of a file into memory. The provider must unmap them after the {@link SyncMark} is closed.
+     */
     public interface Mapper {
         ByteBuffer map(FileChannel file, int length) throws IOException;
     }
@@ -37,13 +39,19 @@ public final class SyncMark implements AutoCloseable {
         noted = stored(file);
     }
 
-    /** Opens the mark in {@code directory} and creates it if there is none. */
+    /**
+     * Opens the file in {@code directory} that records the last synced WAL sequence number, and creates it if it is
+     * missing.
+     */
     public static SyncMark open(Path directory) throws IOException {
         return new SyncMark(FileChannel.open(
                 directory.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
     }
 
-    /** Returns the number of the mark in {@code directory}, or 0 if there is none. Writes nothing. */
+    /**
+     * Returns the last synced WAL sequence number that is recorded in {@code directory}, or 0 if there is none. Writes
+     * nothing.
+     */
     public static long read(Path directory) throws IOException {
         try (FileChannel file = FileChannel.open(directory.resolve(FILE))) {
             return stored(file);
@@ -52,7 +60,7 @@ public final class SyncMark implements AutoCloseable {
         }
     }
 
-    /** Returns the stored number, or 0 if the file is new or damaged. */
+    /** Returns the sequence number in the marker file, or 0 if the file is new or damaged. */
     private static long stored(FileChannel file) throws IOException {
         ByteBuffer in = ByteBuffer.allocate(LENGTH);
         while (in.hasRemaining() && file.read(in, in.position()) > 0) {
@@ -62,19 +70,22 @@ public final class SyncMark implements AutoCloseable {
         return sound ? in.getLong(0) : 0;
     }
 
-    /** Returns the newest sequence number that the log must contain. */
+    /** Returns the newest sequence number that the write-ahead log must contain. */
     public long sequence() {
         return noted;
     }
 
-    /** Records that the log is durable up to {@code sequence}. May be called from any thread, but not concurrently. */
+    /**
+     * Records that the write-ahead log is durable up to {@code sequence}. May be called from any thread, but not
+     * concurrently.
+     */
     public void note(long sequence) throws IOException {
         if (sequence != noted) {
             store(sequence);
         }
     }
 
-    /** Makes later notes cost no system call. */
+    /** Memory-maps the marker file, so that {@link #note} needs no system call. */
     public void map(Mapper mapper) throws IOException {
         store(noted); // The file gets its space here, where a full disk is an ordinary error.
         mapped = mapper.map(file, LENGTH);

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CommandCallTest {
-    /** Stock's {@code rbd perf image iostat} sends a stray quote, and Ceph 16.2.15 accepts it. */
+    /** Upstream Ceph's {@code rbd perf image iostat} sends a stray quote, and Ceph 16.2.15 accepts it. */
     @Test
     void textAfterTheObjectIsIgnored() {
         for (String rest : List.of("\"", " x", "{}")) {

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests the encoding and decoding of every message type, with messages recorded from stock Ceph and constructed ones.
+ * Tests the encoding and decoding of every message type, with messages recorded from upstream Ceph and constructed
+ * ones.
  */
 class EveryMessageTest {
     /** The largest segment that is truncated at every byte. Longer ones are truncated at this number of places. */

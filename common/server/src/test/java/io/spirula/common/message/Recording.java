@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.zip.GZIPInputStream;
 
 /**
- * A message that a program of stock Ceph 16.2.15 sent, without its msgr2 frame. The resource contains the messages one
- * after the other, in little-endian order: type, version, compat version and priority (16 bits each), transaction id
- * (64), data offset (16), the segments' lengths (32 each), the segments.
+ * A message that a program of upstream Ceph 16.2.15 sent, without its msgr2 frame. The resource contains the messages
+ * one after the other, in little-endian order: type, version, compat version and priority (16 bits each), transaction
+ * id (64), data offset (16), the segments' lengths (32 each), the segments.
  */
 record Recording(String name, Payload payload) {
     static List<Recording> all() {

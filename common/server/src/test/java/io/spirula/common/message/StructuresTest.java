@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests the encodings of the structures inside recorded messages of stock Ceph. */
+/** Tests the encodings of the structures inside recorded messages of upstream Ceph. */
 class StructuresTest {
     private static final Bytes TAIL = Bytes.of("what a later version appends");
 

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * is disconnected, and memory is limited by the number of requests and the size of their bodies.
  */
 public final class HttpServer implements AutoCloseable {
-    /** Answers requests. Any number of threads may call it at the same time, and it may block. */
+    /** Handles the server's HTTP requests. Any number of threads may call it concurrently, and it may block. */
     public interface Handler {
         PageResponse handle(PageRequest request);
     }

@@ -57,14 +57,17 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
     private static final int MAX_BODY_BYTES = 1 << 20;
     private static final int MAX_DRAINED_BYTES = 16 * MAX_BODY_BYTES;
-    /** The most parts of pipelined requests that wait. Beyond that, the connection ends and the client sends again. */
+    /**
+     * The maximum number of queued heads and body chunks of pipelined requests. Beyond it, the connection is closed and
+     * the client must resend.
+     */
     private static final int MAX_WAITING_PARTS = 128;
 
     private static final int SEND_CHUNK_BYTES = 32 << 10;
     private static final int RECEIVE_SECONDS = 30;
     private static final int SEND_SECONDS = 60;
 
-    /** The phases of a request, in their order. Each has a deadline, except for the handler's. */
+    /** The phases of an HTTP request, in order. Each has a timeout, except for {@code HANDLING}. */
     private enum Phase {
         HEAD,
         BODY,
@@ -73,7 +76,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
         CLOSING
     }
 
-    /** A request whose head has arrived. */
+    /** An HTTP request whose headers have arrived and whose body is being received. */
     private record Incoming(HttpRequest head, URI target, ByteArrayOutputStream body) {}
 
     private final Channel channel;
@@ -87,7 +90,9 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
     private @Nullable Incoming incoming;
     private boolean holdsSlot;
     private boolean inputEnded;
-    /** Whether bytes of the client remain unanswered, so that no further request can be read. */
+    /**
+     * Whether input from the client was discarded, so that the connection must be closed after the current response.
+     */
     private boolean inputDropped;
 
     private HttpServerConnection(
@@ -103,7 +108,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
         this.handlerThreads = handlerThreads;
     }
 
-    /** Makes a new channel serve HTTP. */
+    /** Adds the HTTP codec and a connection handler to the pipeline of a new channel. */
     static void addTo(
             ChannelPipeline pipeline,
             InetAddress client,
@@ -245,7 +250,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
         send(refusal(status, code, why));
     }
 
-    /** Returns a refusal in the form that the management API gives its own. */
+    /** Returns an HTTP error response with a JSON body, in the error format of the management API. */
     private static PageResponse refusal(int status, String code, String why) {
         Json reason = Json.object().put("status", status).put("code", code).put("detail", why);
         return PageResponse.of(

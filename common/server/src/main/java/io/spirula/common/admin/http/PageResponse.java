@@ -11,7 +11,7 @@ public record PageResponse(int status, Map<String, String> headers, byte[] body)
         return new PageResponse(status, Map.of("Content-Type", contentType), text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns this response with another header. */
+    /** Returns a copy of this response with an additional header. */
     public PageResponse with(String name, String value) {
         Map<String, String> more = new TreeMap<>(headers);
         more.put(name, value);

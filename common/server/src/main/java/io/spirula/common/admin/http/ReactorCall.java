@@ -9,7 +9,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Calls from other threads to a daemon's reactor, with a deadline. */
+/** Runs a task on a daemon's reactor from another thread, and blocks until its result or a timeout. */
 public final class ReactorCall {
     private ReactorCall() {}
 

@@ -6,9 +6,9 @@ import java.util.HexFormat;
 import java.util.Map;
 
 /**
- * Limits the connections, or the requests in flight. An IPv6 network of 64 bits counts as one address. An address gets
- * another slot only while it holds fewer than are free, so one address can take half of them, the next a quarter, and
- * so on.
+ * Limits the HTTP server's connections or in-flight requests per client IP address; an IPv6 /64 counts as one address.
+ * An address gets another slot only while it holds fewer slots than are free, so one address can take half of them, the
+ * next a quarter, and so on.
  */
 final class RequestSlots {
     private final Map<String, Integer> held = new HashMap<>();

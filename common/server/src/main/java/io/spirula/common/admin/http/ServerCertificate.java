@@ -64,7 +64,7 @@ public record ServerCertificate(String chain, String key) {
             Set.of("PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY", "ENCRYPTED PRIVATE KEY");
 
     /**
-     * Creates a certificate that its own key signs. Browsers warn of it until a user trusts it.
+     * Creates a self-signed certificate and its key. Browsers warn of it until a user trusts it.
      *
      * @param name the subject's common name, which is also its first subjectAltName
      * @param hosts the DNS names and IP addresses by which clients reach the server; other texts are left out

@@ -66,7 +66,11 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
         throw new IllegalArgumentException("both Transfer-Encoding and Content-Length");
     }
 
-    /** @throws ProtocolException if a part of a request was malformed. The message repeats nothing of the request. */
+    /**
+     * Checks that Netty has decoded a request's head or body chunk without an error.
+     *
+     * @throws ProtocolException if the input was malformed; the message does not quote it
+     */
     static void checkDecoded(HttpObject part) throws ProtocolException {
         DecoderResult result = part.decoderResult();
         require(!(result.cause() instanceof TooLongFrameException), "the head is too large");

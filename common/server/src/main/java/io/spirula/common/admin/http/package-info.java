@@ -1,6 +1,6 @@
 /**
- * The HTTP server for the pages of a daemon, such as its metrics, its calls to the daemon's reactor, and the
- * certificates of servers.
+ * The HTTP server for a daemon's metrics, the dashboard and the management API, with TLS certificates and blocking
+ * calls from request threads to the daemon's reactor.
  */
 @org.jspecify.annotations.NullMarked
 package io.spirula.common.admin.http;

@@ -56,7 +56,10 @@ sealed interface ArgumentRule {
         }
     }
 
-    /** A condition of a profile on the parsed argument. The grammar of capabilities cannot express it. */
+    /**
+     * A constraint that is an arbitrary predicate on the argument's value. Only built-in profiles use it, because the
+     * caps grammar cannot express it.
+     */
     record Parsed(Predicate<String> condition) implements ArgumentRule {
         @Override
         public boolean accepts(String given) {
@@ -73,8 +76,8 @@ sealed interface ArgumentRule {
     }
 
     /**
-     * Returns whether the arguments satisfy all rules. Rules that limit a key's capabilities for one service permit
-     * none for the services that they do not name.
+     * Returns whether a command's arguments satisfy all constraints. If any {@code caps_*} argument (as of {@code auth
+     * get-or-create}) is constrained, then {@code caps_*} arguments without a constraint are denied.
      */
     static boolean accept(Map<String, ArgumentRule> rules, Map<String, String> arguments) {
         Predicate<String> isCaps = name -> name.startsWith("caps_");

@@ -6,14 +6,14 @@ import io.spirula.common.types.EntityAddr;
 public final class BlocklistAddress {
     private static final String OCTET = "(25[0-5]|2[0-4][0-9]|[01]?[0-9]{1,2})";
 
-    /** The texts that the JDK parses or refuses without asking the DNS. */
+    /** Matches IP address literals, which {@code InetAddress} parses or rejects without a DNS lookup. */
     private static final String LITERAL = "(" + OCTET + "\\.){3}" + OCTET + "|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]+";
 
     private BlocklistAddress() {}
 
     /**
-     * Parses an address in any of the usual notations. The protocol does not matter, because entries apply to all
-     * protocols.
+     * Parses an address in any of the usual notations. The protocol does not matter, because blocklist entries apply to
+     * all protocols.
      *
      * @throws IllegalArgumentException if the text is not an address
      */

@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text of a capability during parsing. A parsing method advances the position if the text matches, and leaves it
+ * A scanner over a capability string. Each parsing method advances the position if the text matches, and leaves it
  * unchanged otherwise. Callers try the alternatives in order and keep the first match, as Ceph's grammars do
  * (Boost.Spirit).
  */
@@ -17,7 +17,11 @@ final class CapText {
     private final String blanks;
     private int at;
 
-    /** @param blanks the characters that separate words */
+    /**
+     * Creates a scanner at the start of a capability string.
+     *
+     * @param blanks the characters that separate words
+     */
     CapText(String text, String blanks) {
         this.text = text;
         this.blanks = blanks;
@@ -92,7 +96,10 @@ final class CapText {
         return true;
     }
 
-    /** Consumes an introduction and the value that follows it. Returns null if either is missing. */
+    /**
+     * Consumes a prefix, such as {@code pool=}, and returns the value that follows it. If either is missing, resets the
+     * position and returns null.
+     */
     @Nullable
     String valueAfter(BooleanSupplier introduction, Supplier<@Nullable String> reader) {
         int start = at;

@@ -5,8 +5,9 @@ public final class Caps {
     private Caps() {}
 
     /**
-     * Checks the text of capabilities for a service. Throws CapsSyntaxException with Ceph's message if the text is
-     * invalid or the service unknown.
+     * Checks the syntax of a caps string for a service: {@code mon}, {@code osd}, {@code mgr} or {@code mds}.
+     *
+     * @throws CapsSyntaxException with Ceph's message if the text is invalid or the service unknown
      */
     public static void check(String service, String text) {
         switch (service) {

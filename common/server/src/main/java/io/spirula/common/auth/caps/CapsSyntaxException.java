@@ -9,7 +9,7 @@ public final class CapsSyntaxException extends RuntimeException {
         this.text = text;
     }
 
-    /** Returns the error message of Ceph's monitors. */
+    /** Returns the parse error, worded as Ceph's monitors word it. */
     public String text() {
         return text;
     }

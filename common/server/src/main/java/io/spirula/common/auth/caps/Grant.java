@@ -53,7 +53,11 @@ record Grant(
         return new Grant(Scope.COMMAND, prefix, arguments, Permissions.NONE, null, "");
     }
 
-    /** Parses the grants of a capability. Throws CapsSyntaxException if the text is invalid. */
+    /**
+     * Parses the grants of a caps string.
+     *
+     * @throws CapsSyntaxException if the text is invalid
+     */
     static List<Grant> parseAll(Grants.Dialect dialect, String text) {
         boolean mgr = dialect == Grants.Dialect.MGR;
         List<Grants.Form<Grant>> forms = List.of(
@@ -99,7 +103,10 @@ record Grant(
         return scope == Scope.EVERYTHING && permissions.any() && fileSystem.isEmpty();
     }
 
-    /** Returns whether the grants that apply to a request give the required letters of {@code rwx} together. */
+    /**
+     * Returns whether the grants that match a request together provide the required permissions, given as letters of
+     * {@code rwx}.
+     */
     static boolean allow(List<Grant> grants, String letters, Predicate<Grant> applies) {
         Permissions wanted = Permissions.of(letters);
         Permissions granted = Permissions.NONE;

@@ -31,7 +31,7 @@ final class Grants {
         }
     }
 
-    /** One of the ways to write a grant. */
+    /** The parser of one syntactic form of a grant, such as {@code allow rw} or {@code profile rbd}. */
     interface Form<G> {
         /** Parses a grant. Returns null if the text has another form; the position is then undefined. */
         @Nullable
@@ -41,9 +41,10 @@ final class Grants {
     private static final String ALL_BLANKS = " \n\t\r\f\u000b";
 
     /**
-     * Parses a list of grants. Throws CapsSyntaxException with Ceph's message if the text is invalid.
+     * Parses a list of grants.
      *
      * @param forms the forms of a grant, of which the first that matches applies
+     * @throws CapsSyntaxException with Ceph's message if the text is invalid
      */
     static <G> List<G> parse(Dialect dialect, String text, List<Form<G>> forms) {
         CapText in = new CapText(text, dialect.blanks);

@@ -17,16 +17,16 @@ public final class MdsCaps {
     public static final int CHOWN = 1 << 4;
     public static final int CHGRP = 1 << 5;
 
-    /** The access that changes a layout or a quota. It requires the letter {@code p}. */
+    /** The access bit for changing a layout or a quota. It requires the flag {@code p} in the MDS caps. */
     public static final int SET_VXATTR = 1 << 6;
 
-    /** The access that creates, renames or removes a snapshot. It requires the letter {@code s}. */
+    /** The access bit for creating, renaming or removing a snapshot. It requires the flag {@code s} in the MDS caps. */
     public static final int SNAPSHOT = 1 << 7;
 
-    /** The access that writes although a pool is full. It requires the letter {@code f}. */
+    /** The access bit for writing although a pool is full. It requires the flag {@code f} in the MDS caps. */
     public static final int FULL = 1 << 8;
 
-    /** The user on whose behalf a client sends a request, with its main group and its other groups. */
+    /** The user on whose behalf a client sends a request, with its primary and supplementary POSIX groups. */
     public record Caller(long uid, long gid, List<Long> groups) {}
 
     /** The user and the group of a file. */
@@ -39,7 +39,11 @@ public final class MdsCaps {
         this.grants = grants;
     }
 
-    /** Checks the text of capabilities. Throws CapsSyntaxException with Ceph's message if it is invalid. */
+    /**
+     * Checks the syntax of a caps string.
+     *
+     * @throws CapsSyntaxException with Ceph's message if it is invalid
+     */
     public static void check(String text) {
         MdsGrant.parseAll(text);
     }
@@ -90,8 +94,9 @@ public final class MdsCaps {
     }
 
     /**
-     * Returns the rules for the client's own checks. Grants add up, but a client follows only one rule, so the most
-     * generous ones come last. Unlike in Ceph, a grant for one user also has a rule that refuses the others.
+     * Returns the rules that the MDS sends to a client for its local permission checks. Grants are additive, but a
+     * client applies only one rule, so the most permissive rules come last. Unlike in Ceph, a grant for one uid also
+     * yields a rule that denies all other users.
      */
     public List<CapAuth> capAuths() {
         List<CapAuth> rules = new ArrayList<>();
@@ -108,7 +113,7 @@ public final class MdsCaps {
         return rules.stream().allMatch(rule -> rule.writers() == CapAuth.Writers.ALL) ? List.of() : rules;
     }
 
-    /** Returns those of a caller's groups that can change the answer of {@link #allows}. */
+    /** Returns the caller's POSIX groups that some grant names. Only these can affect the result of {@link #allows}. */
     public List<Long> relevantGroups(List<Long> groups) {
         return grants.stream()
                 .flatMap(g -> g.gids().stream())
@@ -116,22 +121,31 @@ public final class MdsCaps {
                 .toList();
     }
 
-    /** Returns whether the caller can change the answer of {@link #allows}. */
+    /**
+     * Returns whether the result of {@link #allows} depends on the caller's uid or gids, because a grant has a uid or
+     * {@code root_squash}.
+     */
     public boolean dependsOnUser() {
         return grants.stream().anyMatch(g -> g.rootSquash() || g.uid() != MdsGrant.ANY_USER);
     }
 
-    /** Returns whether the path of a file can change the answer of {@link #allows}. If not, callers may pass any. */
+    /** Returns whether any grant is restricted to a path. If none is, {@link #allows} ignores its path argument. */
     public boolean dependsOnPath() {
         return grants.stream().anyMatch(g -> !g.path().isEmpty());
     }
 
-    /** Returns the length in bytes of the longest path of a grant. Names that begin after it change no answer. */
+    /**
+     * Returns the length in bytes of the longest path in a grant. Path components that start beyond this length cannot
+     * affect an access check.
+     */
     public int longestPath() {
         return grants.stream().mapToInt(g -> g.path().size()).max().orElse(0);
     }
 
-    /** Returns whether the path of a grant is a directory other than the root, or lies below it. */
+    /**
+     * Returns whether any grant is restricted to {@code directory} or to a path below it. The directory must not be the
+     * root.
+     */
     public boolean hasGrantIn(Bytes directory) {
         Bytes relative = relative(directory);
         return grants.stream()

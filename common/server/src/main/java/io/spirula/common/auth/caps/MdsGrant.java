@@ -24,11 +24,17 @@ record MdsGrant(
         @Nullable Network network) {
     static final long ANY_USER = -1;
 
-    /** The permissions, the longest first, because the first match counts. */
+    /**
+     * The permission strings of MDS caps. Longer ones precede their prefixes, because the parser takes the first match.
+     */
     private static final List<String> SPECS =
             List.of("*", "all", "rwfps", "rwps", "rwfp", "rwfs", "rwp", "rws", "rwf", "rw", "r");
 
-    /** Parses the grants of a capability. Throws CapsSyntaxException if the text is invalid. */
+    /**
+     * Parses the grants of a caps string.
+     *
+     * @throws CapsSyntaxException if the text is invalid
+     */
     static List<MdsGrant> parseAll(String text) {
         // The word alone is an old form, which the keys of metadata servers still have.
         return Grants.parse(Grants.Dialect.MDS, text.equals("allow") ? "allow rwps" : text, List.of(MdsGrant::read));
@@ -45,7 +51,10 @@ record MdsGrant(
         return null;
     }
 
-    /** Parses the conditions of a grant. As in Ceph, a user goes with neither a file system nor root_squash. */
+    /**
+     * Parses the restrictions that follow a grant's permissions. As in Ceph, {@code uid} cannot be combined with
+     * {@code fsname} or {@code root_squash}.
+     */
     private static MdsGrant read(String letters, CapText in) {
         String fileSystem = value(in, "fsname", CapText::nameOfFileSystem);
         String path = value(in, "path", CapText::stringOrEmpty);

@@ -17,14 +17,19 @@ public final class MgrCaps {
         this.grants = grants;
     }
 
-    /** Checks the text of capabilities. Throws CapsSyntaxException with Ceph's message if it is invalid. */
+    /**
+     * Checks the syntax of a caps string.
+     *
+     * @throws CapsSyntaxException with Ceph's message if it is invalid
+     */
     public static void check(String text) {
         parse(text);
     }
 
     /**
-     * Parses capabilities and returns them in the form that Ceph prints. Throws CapsSyntaxException if they are
-     * invalid.
+     * Parses capabilities and returns them in the form that Ceph prints.
+     *
+     * @throws CapsSyntaxException if they are invalid
      */
     public static String print(String text) {
         return parse(text).stream()
@@ -49,7 +54,11 @@ public final class MgrCaps {
         }
     }
 
-    /** Parses the grants of a capability. Throws CapsSyntaxException if the text or one of its profiles is invalid. */
+    /**
+     * Parses the grants of a caps string.
+     *
+     * @throws CapsSyntaxException if the text or one of its profiles is invalid
+     */
     private static List<Grant> parse(String text) {
         List<Grant> grants = Grant.parseAll(Grants.Dialect.MGR, text);
         String wrong = grants.stream()
@@ -75,7 +84,7 @@ public final class MgrCaps {
         };
     }
 
-    /** Returns the grants of a profile. Returns any other grant itself. */
+    /** Expands a profile into its grants. Returns a grant that is not a profile unchanged, as a list of one. */
     private static List<Grant> expanded(Grant grant) {
         if (grant.scope() != Grant.Scope.PROFILE) {
             return List.of(grant);

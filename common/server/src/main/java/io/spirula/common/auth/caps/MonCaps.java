@@ -21,14 +21,19 @@ public final class MonCaps {
         this.grants = grants;
     }
 
-    /** Checks the text of capabilities. Throws CapsSyntaxException with Ceph's message if it is invalid. */
+    /**
+     * Checks the syntax of a caps string.
+     *
+     * @throws CapsSyntaxException with Ceph's message if it is invalid
+     */
     public static void check(String text) {
         Grant.parseAll(Grants.Dialect.MON, text);
     }
 
     /**
-     * Parses capabilities and returns them in the form that Ceph prints. Throws CapsSyntaxException if they are
-     * invalid.
+     * Parses capabilities and returns them in the form that Ceph prints.
+     *
+     * @throws CapsSyntaxException if they are invalid
      */
     public static String print(String text) {
         return Grant.parseAll(Grants.Dialect.MON, text).stream()
@@ -64,7 +69,10 @@ public final class MonCaps {
         return allows("auth", "rwx");
     }
 
-    /** Returns the grants that can widen a limit to some file systems, or all grants if there is no such limit. */
+    /**
+     * Returns the grants that decide which file systems the client may access: all grants if none has an
+     * {@code fsname}, otherwise only the global grants and the grants for {@code fs} or {@code mds}.
+     */
     private Stream<Grant> aboutFileSystems() {
         boolean limited = grants.stream().anyMatch(g -> !g.fileSystem().isEmpty());
         return grants.stream()

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  */
 final class MonProfiles {
     private static final ArgumentRule ONE_INSTANCE = new ArgumentRule.Parsed(BlocklistAddress::isInstance);
-    /** Matches the OSD capabilities that a new key for block devices may have. */
+    /** Matches the OSD capabilities that a key created with a {@code bootstrap-rbd} profile may have. */
     private static final ArgumentRule RBD_CAPS = new ArgumentRule.Parsed(MonProfiles::hasOnlyRbdProfiles);
 
     private MonProfiles() {}
@@ -30,7 +30,7 @@ final class MonProfiles {
         }
     }
 
-    /** Returns the grants of a profile. Returns any other grant itself. */
+    /** Expands a profile into its grants. Returns a grant that is not a profile unchanged, as a list of one. */
     static List<Grant> expanded(Grant grant, EntityName holder) {
         if (grant.scope() != Grant.Scope.PROFILE) {
             return List.of(grant);
@@ -89,7 +89,7 @@ final class MonProfiles {
         }
     }
 
-    /** Grants a daemon access to its private part of the configuration keys. */
+    /** Grants a daemon access to its own {@code daemon-private/} entries in the config-key store. */
     private static void ownKeys(EntityName holder, List<Grant> grants) {
         Map<String, ArgumentRule> own = Map.of("key", new ArgumentRule.Prefix("daemon-private/" + holder + "/"));
         for (String verb : List.of("get", "put", "set", "exists", "delete")) {

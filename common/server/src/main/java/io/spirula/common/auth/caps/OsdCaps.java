@@ -22,14 +22,19 @@ public final class OsdCaps {
         allowsAll = grants.stream().anyMatch(OsdGrant::isEverything);
     }
 
-    /** Checks the text of capabilities. Throws CapsSyntaxException with Ceph's message if it is invalid. */
+    /**
+     * Checks the syntax of a caps string.
+     *
+     * @throws CapsSyntaxException with Ceph's message if it is invalid
+     */
     public static void check(String text) {
         OsdGrant.parseAll(text);
     }
 
     /**
-     * Parses capabilities and returns them in the form that Ceph prints. Throws CapsSyntaxException if they are
-     * invalid.
+     * Parses capabilities and returns them in the form that Ceph prints.
+     *
+     * @throws CapsSyntaxException if they are invalid
      */
     public static String print(String text) {
         return OsdGrant.parseAll(text).stream()
@@ -81,8 +86,8 @@ public final class OsdCaps {
     }
 
     /**
-     * Returns whether an operation is permitted. One grant must permit its reads and writes. That grant and the earlier
-     * ones together must permit all of its calls.
+     * Returns whether an operation is permitted. A single grant must permit its reads and writes. That grant and the
+     * earlier ones together must permit all of its class method calls.
      */
     public boolean allows(Target target, Needs needs) {
         if (allowsAll) {
@@ -113,7 +118,7 @@ public final class OsdCaps {
     }
 
     /**
-     * A part of a pool.
+     * The objects of a pool that a grant covers, selected by namespace and name prefix.
      *
      * @param namespace matches by prefix if it ends with {@code *}
      * @param prefix the prefix of the objects' names
@@ -133,8 +138,8 @@ public final class OsdCaps {
     }
 
     /**
-     * Returns the parts of a pool for which the client may manage snapshots, because it may write them. Ceph:
-     * is_unmanaged_snap_op_permitted.
+     * Returns the namespaces and object prefixes of a pool in which the client may write, and therefore may create and
+     * remove self-managed snapshots. Ceph: is_unmanaged_snap_op_permitted.
      *
      * @param pool the pool's name, or null if the pool does not exist
      */
@@ -143,13 +148,16 @@ public final class OsdCaps {
                 m -> m.isEverything() || !m.pool().isEmpty() && m.pool().equals(pool));
     }
 
-    /** Returns the parts of a pool that the client may write from some address and with some tags of the pool. */
+    /**
+     * Returns the namespaces and object prefixes of a pool that a caps string could make writable, ignoring its
+     * restrictions to networks and pool tags.
+     */
     public static List<Part> reachableParts(String text, @Nullable String pool) {
         return fromAnyAddress(text)
                 .writtenParts(m -> m.pool().isEmpty() || m.pool().equals(pool));
     }
 
-    /** Parses capabilities without their limits to networks. An invalid text grants nothing. */
+    /** Parses capabilities and ignores their {@code network} restrictions. An invalid text grants nothing. */
     public static OsdCaps fromAnyAddress(String text) {
         try {
             return new OsdCaps(OsdGrant.parseAll(text).stream()
@@ -160,7 +168,10 @@ public final class OsdCaps {
         }
     }
 
-    /** Returns the parts that the client may write in a pool with the given application metadata. */
+    /**
+     * Returns the namespaces and object prefixes that the client may write in a pool with the given application
+     * metadata.
+     */
     public List<Part> writableParts(@Nullable String pool, Map<String, ? extends Map<String, String>> applications) {
         return writtenParts(m -> (m.pool().isEmpty() || m.pool().equals(pool))
                 && (m.tag() == null || m.tag().matches(applications)));

@@ -57,7 +57,11 @@ record OsdGrant(
         }
     }
 
-    /** Parses the grants of a capability. Throws CapsSyntaxException if the text is invalid. */
+    /**
+     * Parses the grants of a caps string.
+     *
+     * @throws CapsSyntaxException if the text is invalid
+     */
     static List<OsdGrant> parseAll(String text) {
         return Grants.parse(
                 Grants.Dialect.OSD, text, List.of(OsdGrant::specFirst, OsdGrant::matchFirst, OsdGrant::profile));
@@ -86,8 +90,8 @@ record OsdGrant(
     }
 
     /**
-     * Returns the grants of a profile, or none if the profile is unknown. Returns any other grant itself. Source:
-     * OSDCapGrant::expand_profile.
+     * Expands this profile into its grants, or into none if it is unknown. Returns a grant that is not a profile
+     * unchanged. Source: OSDCapGrant::expand_profile.
      */
     List<OsdGrant> expanded() {
         OsdMatch anywhere = OsdMatch.EVERYTHING;

@@ -49,7 +49,10 @@ record OsdMatch(
         }
     }
 
-    /** Parses the objects of a grant. If there is no condition, the grant matches all objects. */
+    /**
+     * Parses the pool, namespace, tag and object prefix restrictions of a grant. Without any, the grant matches all
+     * objects.
+     */
     static OsdMatch read(CapText in) {
         int start = in.position();
         String namespace = readNamespace(in);

@@ -24,7 +24,7 @@ final class PosixToRe2 {
             "alnum", "alpha", "blank", "cntrl", "digit", "graph", "lower", "print", "punct", "space", "upper",
             "xdigit");
 
-    /** A translated part, with the number of states that its automaton needs. */
+    /** A subexpression in RE2's syntax, with the number of states that its automaton needs. */
     private record Part(String re2, int states) {
         Part {
             require(states < MAX_STATES, "too many states");

@@ -7,17 +7,17 @@ import io.spirula.common.message.Payload;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Uuid;
 
-/** Reports that a peer does not answer, or withdraws such a report. Ceph: MOSDFailure. */
+/**
+ * An OSD's report to the monitors that a peer OSD does not answer heartbeats, or the withdrawal of such a report. Ceph:
+ * MOSDFailure.
+ */
 public record OsdFailure(
         long version, Uuid fsid, int target, EntityAddrs targetAddrs, int epoch, int flags, int failedForSeconds)
         implements Message {
-    /**
-     * Marks a report of a failure. A message without this flag withdraws the report. Ceph: FLAG_FAILED. The other
-     * constant has Ceph's name, too.
-     */
+    /** Marks a report of a failure. A message without this flag withdraws the report. Ceph: FLAG_FAILED. */
     public static final int FLAG_FAILED = 1;
 
-    /** Marks a peer that refuses connections, so that it is certainly down. */
+    /** Marks a failure report about an OSD that refuses connections, and so is certainly down. */
     public static final int FLAG_IMMEDIATE = 2;
 
     public static final MessageType<OsdFailure> TYPE =

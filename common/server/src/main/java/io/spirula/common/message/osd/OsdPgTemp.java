@@ -11,7 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** An OSD's request for temporary acting sets; an empty set withdraws it. Ceph: MOSDPGTemp. */
+/**
+ * An OSD's request for {@code pg_temp} mappings (temporary acting sets); an empty list removes a PG's mapping. Ceph:
+ * MOSDPGTemp.
+ */
 public record OsdPgTemp(long version, int epoch, Map<PgId, List<Integer>> pgTemp, boolean forced) implements Message {
     public static final MessageType<OsdPgTemp> TYPE =
             new MessageType<>(78, "MOSDPGTemp", 2, 1, OsdPgTemp::encode, OsdPgTemp::decode);

@@ -60,7 +60,7 @@ public record OsdPing(
     public static final MessageType<OsdPing> TYPE =
             new MessageType<>(70, "MOSDPing", 5, 4, OsdPing::encode, OsdPing::decode);
 
-    /** The padding that stock OSDs use by default. */
+    /** The heartbeat padding in bytes that upstream Ceph's OSDs use by default. */
     public static final int DEFAULT_PADDING = MIN_SIZE - SIZE_BEFORE_PADDING;
 
     private void encode(Payload.Out out) {

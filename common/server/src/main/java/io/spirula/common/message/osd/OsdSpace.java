@@ -11,7 +11,7 @@ import io.spirula.common.message.MessageType;
  * @param failsafeBytes the free space below which the OSD is beyond its failsafe ratio
  * @param senders the number of OSDs that share the free space, including the OSD itself
  * @param databaseBytes the metadata that fits on the database's own device; Long.MAX_VALUE without such a device
- * @param hasCompressed whether the store has compressed data, which takes more space after a change of a part
+ * @param hasCompressed whether the store has compressed data, which takes more space after a partial overwrite
  */
 public record OsdSpace(
         long availableBytes, long fullBytes, long failsafeBytes, int senders, long databaseBytes, boolean hasCompressed)

@@ -50,7 +50,7 @@ public record OsdEcSubOpRead(
      * @param size the size of the shard
      */
     public record Expected(EVersion oldest, EVersion newest, long size) {
-        /** The value in a request that reads no data. */
+        /** The placeholder for requests that read no data, and so expect no particular shard version or size. */
         public static final Expected NOTHING = new Expected(EVersion.ZERO, EVersion.ZERO, 0);
     }
 

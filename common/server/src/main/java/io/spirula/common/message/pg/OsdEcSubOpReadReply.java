@@ -41,7 +41,7 @@ public record OsdEcSubOpReadReply(
 
     private record Piece(long offset, Bytes data) {}
 
-    /** Returns the reply of an OSD that could not read. */
+    /** Returns the error reply to an EC shard read, with a positive {@code errno} from the OSD {@code osd}. */
     public static OsdEcSubOpReadReply failed(OsdEcSubOpRead read, int errno, int osd) {
         return new OsdEcSubOpReadReply(
                 read.pg().at(read.from().shard()),

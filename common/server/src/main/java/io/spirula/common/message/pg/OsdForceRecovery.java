@@ -9,7 +9,7 @@ import java.util.List;
 
 /** Raises the priority of some placement groups' recovery or backfill, or resets it. Ceph: MOSDForceRecovery. */
 public record OsdForceRecovery(Uuid fsid, List<ShardPgId> pgs, int options) implements Message {
-    /** Selects recovery. Ceph: OFR_RECOVERY. The other constants have Ceph's names, too. */
+    /** The option bit that forces recovery, as opposed to backfill. Ceph: OFR_RECOVERY. */
     public static final int RECOVERY = 1;
 
     public static final int BACKFILL = 2;

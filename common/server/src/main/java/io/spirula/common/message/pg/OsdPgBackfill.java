@@ -12,7 +12,7 @@ import io.spirula.common.types.ShardPgId;
 /** Informs a backfill target of the progress or the end of the backfill. Sent by the primary. Ceph: MOSDPGBackfill. */
 public record OsdPgBackfill(int op, int epoch, int queryEpoch, ShardPgId pg, ObjectId lastBackfill, PgStats stats)
         implements Message {
-    /** Reports progress. Ceph: OP_BACKFILL_PROGRESS. The other constants have Ceph's names, too. */
+    /** The op by which the primary reports backfill progress to a target. Ceph: OP_BACKFILL_PROGRESS. */
     public static final int PROGRESS = 2;
 
     public static final int FINISH = 3;
@@ -27,7 +27,7 @@ public record OsdPgBackfill(int op, int epoch, int queryEpoch, ShardPgId pg, Obj
                 .u32(queryEpoch)
                 .put(PgId.CODEC, pg.pg())
                 .put(ObjectId.CODEC, lastBackfill)
-                .put(ObjectStats.COLLECTION_CODEC, stats.stats()) // The placement group is repeated for older releases.
+                .put(ObjectStats.COLLECTION_CODEC, stats.stats()) // The stats are repeated for older releases.
                 .put(PgStats.CODEC, stats)
                 .u8(pg.shard());
     }

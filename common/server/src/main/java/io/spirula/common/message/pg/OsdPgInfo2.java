@@ -10,7 +10,7 @@ import io.spirula.common.types.ShardPgId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The info of a placement group by which a primary activates a replica, or the replica's reply that it is active. Ceph:
+ * Carries a PG's info: from the primary to activate a replica, or from the replica to confirm its activation. Ceph:
  * MOSDPGInfo2.
  */
 public record OsdPgInfo2(

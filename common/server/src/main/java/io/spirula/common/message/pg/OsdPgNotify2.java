@@ -5,7 +5,7 @@ import io.spirula.common.message.MessageType;
 import io.spirula.common.pg.PgNotify;
 import io.spirula.common.types.ShardPgId;
 
-/** Informs the primary of the state of a peer's copy of a placement group. Ceph: MOSDPGNotify2. */
+/** Sends the PG info of a replica or stray to the primary during peering. Ceph: MOSDPGNotify2. */
 public record OsdPgNotify2(ShardPgId pg, PgNotify peerInfo) implements Message.Urgent {
     public static final MessageType<OsdPgNotify2> TYPE = new MessageType<>(
             130,

@@ -60,7 +60,10 @@ public record OsdPgPush(
                 && push.data().size() == push.dataIncluded().size();
     }
 
-    /** Gives the large pushes their slices of the data segment. */
+    /**
+     * Returns the decoded pushes, with the data of each large push restored from its slice of the message's data
+     * segment.
+     */
     private static List<PushOp> withData(List<PushOp> pushes, Bytes data) {
         List<PushOp> complete = new ArrayList<>(pushes.size());
         int at = 0;

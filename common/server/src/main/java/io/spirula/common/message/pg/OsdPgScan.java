@@ -16,7 +16,7 @@ import io.spirula.common.types.ShardPgId;
 public record OsdPgScan(
         int op, int epoch, int queryEpoch, ShardPgId pg, ObjectId begin, ObjectId end, PgShard from, Bytes objects)
         implements Message {
-    /** The type of a scan message. Ceph: OP_SCAN_GET_DIGEST. The other constant has Ceph's name, too. */
+    /** The op that asks a backfill target for its objects in a range. Ceph: OP_SCAN_GET_DIGEST. */
     public static final int GET_DIGEST = 1;
 
     public static final int DIGEST = 2;

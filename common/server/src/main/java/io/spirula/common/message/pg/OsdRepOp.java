@@ -44,7 +44,7 @@ public record OsdRepOp(
     public static final MessageType<OsdRepOp> TYPE =
             new MessageType<>(112, "MOSDRepOp", 3, 1, OsdRepOp::encode, OsdRepOp::decode);
 
-    /** A structure without members. */
+    /** An empty encoded struct, which Spirula's OSDs send instead of the PG stats. */
     public static final Bytes NO_STATS =
             new Encoder(6).struct(1, 1, out -> {}).toBytes().compact();
 

@@ -47,7 +47,7 @@ public record OsdRepOpReply(
         this(tid, epoch, minEpoch, reqId, pg, ackType, result, lastCompleteOndisk, from, List.of());
     }
 
-    /** Returns this reply with further ones, each of which is to one write. */
+    /** Returns a copy of this reply that also carries the replies to other writes of the same commit. */
     public OsdRepOpReply with(List<OsdRepOpReply> replies) {
         return new OsdRepOpReply(
                 tid, epoch, minEpoch, reqId, pg, ackType, result, lastCompleteOndisk, from, List.copyOf(replies));

@@ -7,7 +7,7 @@ import io.spirula.common.types.ShardPgId;
 
 /** Requests, grants, refuses or releases one of an OSD's reservations for scrubs. Ceph: MOSDScrubReserve. */
 public record OsdScrubReserve(ShardPgId pg, int epoch, int kind, PgShard from) implements Message {
-    /** The kinds of this message, as in Ceph's MOSDScrubReserve. */
+    /** The kind of message that requests a scrub reservation. The values are those of Ceph's MOSDScrubReserve. */
     public static final int REQUEST = 0;
 
     public static final int GRANT = 1;

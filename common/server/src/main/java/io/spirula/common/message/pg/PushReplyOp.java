@@ -7,8 +7,8 @@ import io.spirula.common.types.ObjectId;
 /**
  * Acknowledges that a pushed object has been written. Ceph: PushReplyOp.
  *
- * @param lacksBase whether the push was not written, because the receiver does not have its base. Ceph lacks this
- *     field, and it is encoded only if it is set.
+ * @param lacksBase whether the push was not written, because the receiver does not have the older version of the object
+ *     that a partial push builds on. Ceph lacks this field, and it is encoded only if it is set.
  */
 public record PushReplyOp(ObjectId object, boolean lacksBase) {
     public static final Codec<PushReplyOp> CODEC = Codec.struct(

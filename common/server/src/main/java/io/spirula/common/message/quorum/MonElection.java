@@ -26,7 +26,7 @@ public record MonElection(
         Bytes scoring,
         int strategy)
         implements Message {
-    /** Proposes the sender as leader. Ceph: OP_PROPOSE. The other constants have Ceph's names, too. */
+    /** Proposes the sender as leader. Ceph: OP_PROPOSE. */
     public static final int PROPOSE = 1;
 
     public static final int ACK = 2;

@@ -29,7 +29,7 @@ public record MonPaxos(
         Map<Long, Bytes> values,
         Bytes featureMap)
         implements Message.Urgent {
-    /** Begins the recovery after an election. Ceph: OP_COLLECT. The other constants have Ceph's names, too. */
+    /** The op by which a new leader starts Paxos recovery after an election. Ceph: OP_COLLECT. */
     public static final int COLLECT = 1;
 
     public static final int LAST = 2;

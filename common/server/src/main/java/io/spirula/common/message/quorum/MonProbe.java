@@ -22,7 +22,7 @@ public record MonProbe(
         int monRelease,
         int leader)
         implements Message {
-    /** Asks a monitor for its state. Ceph: OP_PROBE. The other constants have Ceph's names, too. */
+    /** Asks a monitor for its state. Ceph: OP_PROBE. */
     public static final int PROBE = 1;
 
     public static final int REPLY = 2;

@@ -20,7 +20,7 @@ public record MonSync(
         EntityId replyTo,
         EntityAddr replyAddr)
         implements Message {
-    /** Requests the start of a full copy. Ceph: OP_GET_COOKIE_FULL. The other constants have Ceph's names, too. */
+    /** Requests the start of a full sync of the monitor store. Ceph: OP_GET_COOKIE_FULL. */
     public static final int GET_COOKIE_FULL = 1;
 
     public static final int GET_COOKIE_RECENT = 2;

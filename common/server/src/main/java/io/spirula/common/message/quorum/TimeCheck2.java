@@ -16,7 +16,7 @@ import java.util.Map;
 public record TimeCheck2(
         int op, long epoch, long round, Instant timestamp, Map<Integer, Double> skews, Map<Integer, Double> latencies)
         implements Message {
-    /** Asks a peer for its time. Ceph: OP_PING. The other constants have Ceph's names, too. */
+    /** Asks a peer for its time. Ceph: OP_PING. */
     public static final int PING = 1;
 
     public static final int PONG = 2;

@@ -1,7 +1,7 @@
 package io.spirula.common.metrics.text;
 
 /**
- * The labels of a sample.
+ * The labels of a Prometheus sample.
  *
  * @param text the labels with escaped values, such as {@code ceph_daemon="osd.0"}
  */

@@ -15,12 +15,12 @@ import java.util.Set;
 public final class MetricsText {
     public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-    /** The entry of a daemon's metadata with the address of its page of metrics, such as {@code 10.0.0.1:7300}. */
+    /** The entry of a daemon's metadata with the address of its metrics endpoint, such as {@code 10.0.0.1:7300}. */
     public static final String PAGE_ADDRESS = "metrics_addr";
 
     private static final double NANOS = 1e9;
 
-    /** The bounds of latencies in seconds, such as {@code 0.0025}. */
+    /** The upper bounds of the latency histogram's buckets in seconds, such as {@code 0.0025}. */
     private static final List<String> BOUNDS = Latency.BOUNDS.stream()
             .map(nanos -> BigDecimal.valueOf(nanos, 9).stripTrailingZeros().toPlainString())
             .toList();
@@ -29,7 +29,11 @@ public final class MetricsText {
     private final Set<String> families = new HashSet<>();
     private String family = "";
 
-    /** Begins a family of metrics. Throws IllegalStateException if it was written before. */
+    /**
+     * Begins a family of metrics.
+     *
+     * @throws IllegalStateException if it was written before
+     */
     public MetricsText family(String name, MetricType type, String help) {
         if (!families.add(name)) {
             throw new IllegalStateException("a second family " + name);
@@ -53,7 +57,7 @@ public final class MetricsText {
         return line("", labels, text);
     }
 
-    /** Adds the sum and the number of some values to the current family, which is a summary. */
+    /** Adds the {@code _sum} and {@code _count} samples to the current metric family, which must be a summary. */
     public MetricsText summary(Labels labels, double sum, long count) {
         return line("_sum", labels, Double.toString(sum)).line("_count", labels, Long.toString(count));
     }

@@ -166,7 +166,7 @@ public final class PgDump {
         return String.join(",", shards.stream().map(PgShard::toString).toList());
     }
 
-    /** Returns OSDs as text, with their shards if the group is erasure-coded. */
+    /** Returns OSDs as text, with their shards if the PG is erasure-coded. */
     public static List<Object> shards(Iterable<PgShard> shards) {
         return Json.list(shards, PgShard::toString);
     }

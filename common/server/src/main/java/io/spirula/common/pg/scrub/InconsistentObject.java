@@ -13,12 +13,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object whose copies differ or are damaged, as a scrub reports it to clients. Ceph: inconsistent_obj_t, in the
- * encoding of common/scrub_types.cc.
+ * An object whose replicas or shards differ or are damaged, as a scrub reports it to clients. Ceph: inconsistent_obj_t,
+ * in the encoding of common/scrub_types.cc.
  *
- * @param errors the kinds of differences between copies: the bits of this class
- * @param version the object's user version, or 0 if no copy's info can be trusted
- * @param shardErrors the combined errors of all copies, bits of {@link Shard}
+ * @param errors the kinds of differences between replicas: the bits of this class
+ * @param version the object's user version, or 0 if no replica's object info can be trusted
+ * @param shardErrors the combined errors of all replicas, bits of {@link Shard}
  */
 public record InconsistentObject(
         long errors, ObjectId object, long version, SortedMap<PgShard, Shard> shards, long shardErrors) {
@@ -34,10 +34,10 @@ public record InconsistentObject(
     public static final long DEEP = DATA_DIGEST_DIFFERS | OMAP_DIGEST_DIFFERS;
 
     /**
-     * One copy of an object.
+     * The scrub result for one replica or EC shard of an object.
      *
-     * @param found the result of the scrub; null if the copy does not exist
-     * @param selected whether the other copies were compared with this one
+     * @param found the scrubbed metadata; null if the replica is missing
+     * @param selected whether this is the authoritative replica, with which the others were compared
      */
     public record Shard(
             long errors, boolean primary, @Nullable ScrubObject found, boolean selected) {
@@ -48,7 +48,7 @@ public record InconsistentObject(
         public static final long DATA_DIGEST_NOT_INFOS = 1 << 9;
         public static final long OMAP_DIGEST_NOT_INFOS = 1 << 10;
         public static final long SIZE_NOT_INFOS = 1 << 11;
-        /** The data is that of another shard. Ceph: SHARD_EC_HASH_MISMATCH. */
+        /** The error bit for an EC shard whose data belongs to another shard. Ceph: SHARD_EC_HASH_MISMATCH. */
         public static final long EC_HASH = 1 << 12;
 
         public static final long INFO_MISSING = 1 << 14;

@@ -10,7 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * One OSD's metadata and digests of the objects in a range, for comparison with the other members. Ceph: ScrubMap.
+ * One OSD's metadata and digests of the objects in a range, for comparison with the other OSDs of the acting set. Ceph:
+ * ScrubMap.
  *
  * @param validThrough the version of the placement group's last write that the map includes
  */

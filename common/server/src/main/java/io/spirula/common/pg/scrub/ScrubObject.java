@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scrub's findings about one copy of an object. Ceph: ScrubMap::object.
+ * A scrub's findings about one replica or shard of an object. Ceph: ScrubMap::object.
  *
  * @param attributes the attributes under the names of the store
  * @param digest the CRC32C of the data, or null if it was not read; the same for {@code omapDigest}
@@ -23,12 +23,18 @@ public record ScrubObject(
         @Nullable Integer omapDigest,
         Errors errors,
         Omap omap) {
-    /** The errors that one OSD found in its copy, without comparing it. */
+    /**
+     * The errors that an OSD found locally while scrubbing its replica of an object, before any comparison with other
+     * replicas.
+     */
     public record Errors(boolean read, boolean stat, boolean ecHashMismatch, boolean ecSizeMismatch) {
         public static final Errors NONE = new Errors(false, false, false, false);
     }
 
-    /** The size of the copy's omap. If it is too large, also the number of keys and bytes. */
+    /**
+     * The omap size of a scrubbed object. {@code largeKeys} and {@code largeBytes} are set only if it is a large omap
+     * object.
+     */
     public record Omap(boolean large, long largeKeys, long largeBytes, long bytes, long keys) {
         public static final Omap NONE = new Omap(false, 0, 0, 0, 0);
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the parsing and printing of capabilities, and the error messages for invalid ones. */
 class CapsSyntaxTest {
-    /** Compares with stock Ceph's results, which interop/record_caps_syntax.py recorded. */
+    /** Compares with upstream Ceph's results, which interop/record_caps_syntax.py recorded. */
     @Test
     void everyTextIsTakenOrRefusedInStocksWords() throws IOException {
         ObjectMapper json = new ObjectMapper();
@@ -32,7 +32,7 @@ class CapsSyntaxTest {
                 String ours = answer(service, text);
                 count++;
                 if (!ours.equals(stock)) {
-                    differences.add(service + " <" + text + ">\n  stock: " + stock + "\n  ours:  " + ours);
+                    differences.add(service + " <" + text + ">\n  Ceph:  " + stock + "\n  ours:  " + ours);
                 }
             }
         }
