@@ -1,2 +1,2 @@
-/** The parts that all daemons and clients share. Imports no other module than crush. */
+/** The code that all daemons and clients share. Depends on no other module than crush. */
 package io.spirula.common;

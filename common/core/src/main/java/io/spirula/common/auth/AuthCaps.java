@@ -15,7 +15,7 @@ public final class AuthCaps {
         return new Encoder().string(caps).toBytes();
     }
 
-    /** Returns the text of encoded capabilities, or an empty text if nothing was granted. */
+    /** Decodes a capability string, such as {@code allow *}. Returns an empty string if nothing was granted. */
     public static String decode(Bytes encoded) {
         return encoded.isEmpty() ? "" : new Decoder(encoded).string();
     }

@@ -31,8 +31,8 @@ public interface AuthClient {
         Outcome done(long globalId, ConnectionMode mode, Bytes payload);
 
         /**
-         * Handles the server's refusal of the method or of this client. Returns the next AUTH_REQUEST. Ceph:
-         * handle_auth_bad_method.
+         * Handles the server's refusal of the authentication method or of this client's credentials. Returns the next
+         * AUTH_REQUEST. Ceph: handle_auth_bad_method.
          */
         Request badMethod(int method, int result, List<Integer> allowedMethods, List<Integer> allowedModes);
     }

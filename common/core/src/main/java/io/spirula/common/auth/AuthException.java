@@ -13,8 +13,8 @@ public final class AuthException extends RuntimeException {
     }
 
     /**
-     * Returns whether another attempt with the same name and key will fail, too. False if the server was not ready, for
-     * example.
+     * Returns whether the failure is permanent: a retry with the same entity name and key will fail, too. False if the
+     * server was not ready, for example.
      */
     public boolean isFinal() {
         return errno == Errno.EACCES || errno == Errno.EPERM || errno == Errno.ENOENT;

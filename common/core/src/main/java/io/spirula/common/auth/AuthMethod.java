@@ -21,7 +21,7 @@ public enum AuthMethod {
         return code;
     }
 
-    /** Returns the method with a code, or null if it is not supported. */
+    /** Returns the authentication method with a CEPH_AUTH_* code, or null if it is not supported. */
     public static @Nullable AuthMethod of(int code) {
         for (AuthMethod method : values()) {
             if (method.code == code) {
@@ -31,7 +31,11 @@ public enum AuthMethod {
         return null;
     }
 
-    /** Parses a list of methods such as {@code cephx, none}. Throws IllegalArgumentException for an unknown method. */
+    /**
+     * Parses a list of authentication methods such as {@code cephx, none}.
+     *
+     * @throws IllegalArgumentException if a method is unknown
+     */
     public static List<AuthMethod> parseList(String text) {
         List<AuthMethod> methods = new ArrayList<>();
         for (String word : text.trim().split("[,;\\s]+")) {

@@ -15,7 +15,7 @@ import java.util.List;
  */
 record AuthNone(EntityName name, long globalId, List<ConnectionMode> modes) implements AuthClient.Exchange {
 
-    /** Accepts a client without checking its identity. */
+    /** Accepts the authorizer of the authentication method {@code none}, without verifying the client's identity. */
     static Reply accept(Bytes authorizer) {
         Decoder in = new Decoder(authorizer);
         in.u8();

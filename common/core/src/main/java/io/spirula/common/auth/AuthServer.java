@@ -13,22 +13,25 @@ public interface AuthServer {
 
     /** The authentication of one connection. If a method throws MalformedInput, the peer is refused. */
     interface Exchange {
-        /** Handles the peer's first request. Its method and mode are among the allowed ones. */
+        /**
+         * Handles the peer's AUTH_REQUEST. The messenger has already checked that the authentication method and the
+         * connection mode are allowed.
+         */
         Reply request(AuthMethod method, ConnectionMode mode, Bytes payload);
 
-        /** Handles the peer's response to a {@link Reply.More}. */
+        /** Handles the peer's AUTH_REQUEST_MORE, its response to a {@link Reply.More}. */
         Reply more(Bytes payload);
     }
 
-    /** The server's reply to the peer. */
+    /** The server's reply to an authentication request: a challenge, success or denial. */
     sealed interface Reply {
-        /** Asks the peer for more data. */
+        /** Asks the peer for more authentication data, such as the response to a challenge (AUTH_REPLY_MORE). */
         record More(Bytes payload) implements Reply {}
 
         record Done(AuthenticatedPeer peer, Bytes payload, AuthClient.Outcome secrets) implements Reply {}
 
         /**
-         * Refuses the peer.
+         * Denies the peer's authentication.
          *
          * @param errno the positive errno; sent as the result of AUTH_BAD_METHOD
          */

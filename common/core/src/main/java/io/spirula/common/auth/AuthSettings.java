@@ -36,7 +36,9 @@ public record AuthSettings(
         Modes withMonitors,
         boolean unsealedTickets) {
 
-    /** The connection modes between daemons, of a daemon for its clients, and of a client. */
+    /**
+     * The allowed connection modes (crc, secure): between daemons, of a daemon towards its clients, and of a client.
+     */
     public record Modes(List<ConnectionMode> cluster, List<ConnectionMode> service, List<ConnectionMode> client) {}
 
     /** Returns the default authentication settings of Ceph's release pacific. */
@@ -49,7 +51,10 @@ public record AuthSettings(
         return of(self, "none", "none", "none");
     }
 
-    /** Returns settings with the given methods, written as in a configuration file, and pacific's default modes. */
+    /**
+     * Returns settings with the given values of auth_cluster_required, auth_service_required and auth_client_required,
+     * and pacific's default connection modes.
+     */
     public static AuthSettings of(EntityType self, String cluster, String service, String client) {
         List<ConnectionMode> crcFirst = List.of(ConnectionMode.CRC, ConnectionMode.SECURE);
         List<ConnectionMode> secureFirst = List.of(ConnectionMode.SECURE, ConnectionMode.CRC);
@@ -63,7 +68,7 @@ public record AuthSettings(
                 false);
     }
 
-    /** Returns the settings of a configuration, with pacific's defaults for missing options. */
+    /** Reads the authentication settings from a configuration, with pacific's defaults for missing options. */
     public static AuthSettings configured(EntityType self, Config config) {
         String all = config.get(AUTH_SUPPORTED);
         return of(
@@ -110,7 +115,7 @@ public record AuthSettings(
         return new AuthSettings(self, clusterMethods, serviceMethods, clientMethods, ordinary, withMonitors, accepted);
     }
 
-    /** Returns the methods for a type of peer, the preferred one first. */
+    /** Returns the authentication methods to use with a type of peer, the preferred one first. */
     public List<AuthMethod> methods(EntityType peer) {
         return switch (self) {
             case CLIENT, AUTH, NONE -> clientMethods;

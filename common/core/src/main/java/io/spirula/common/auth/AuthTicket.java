@@ -8,7 +8,8 @@ import io.spirula.common.types.EntityName;
 import java.time.Instant;
 
 /**
- * The statement of a ticket about its holder. Ceph: AuthTicket with AuthCapsInfo.
+ * The contents of a cephx ticket: the holder's name, global id and capabilities, and the validity period. Ceph:
+ * AuthTicket with AuthCapsInfo.
  *
  * @param caps the holder's encoded capabilities at the service; empty if it has none, or if the service looks them up
  *     itself

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The authenticated identity of an accepted connection's peer.
  *
- * @param globalId the cluster-wide number of this client instance
- * @param claim how the client got that number; set by monitors
+ * @param globalId the cluster-wide id of this client instance
+ * @param claim how the client got its global id; set by monitors
  * @param caps the capabilities of the peer's ticket or key, encoded for its type (a string behind a length);
  *     {@code allow *} with the method {@code none}
  * @param serverChallenge the challenge that the peer reuses in later requests to renew its main ticket (cephx at
  *     monitors only; 0 elsewhere)
- * @param expires the end of the ticket that the peer has shown; null if it has shown none
+ * @param expires the expiration time of the ticket that the peer presented; null if it presented none
  * @param login the key that the peer has proved, with its capabilities at that time (cephx at monitors only)
  */
 public record AuthenticatedPeer(
@@ -29,11 +29,11 @@ public record AuthenticatedPeer(
     /** The way in which a client got its global id. Ceph: global_id_status_t. */
     public enum Claim {
         NONE,
-        /** The client logged in and got a new number. */
+        /** The client logged in and was assigned a new global id. */
         NEW_OK,
-        /** The client reclaimed its number and proved with a ticket that it is its own. */
+        /** The client reclaimed its global id, and proved its ownership with a ticket. */
         RECLAIM_OK,
-        /** The client reclaimed its number without a proof. */
+        /** The client reclaimed its global id without proof of ownership. */
         RECLAIM_INSECURE;
 
         @Override

@@ -24,6 +24,8 @@ final class CephxAuthorizerCheck implements AuthServer.Exchange {
     private long challenge;
 
     /**
+     * Creates the verifier for one accepted connection.
+     *
      * @param service the service whose tickets are valid here; the tickets of other services contain other capabilities
      */
     CephxAuthorizerCheck(EntityType service, ServiceKeys keys, boolean unsealed, RandomGenerator random) {
@@ -38,7 +40,9 @@ final class CephxAuthorizerCheck implements AuthServer.Exchange {
 
     /**
      * Decodes an authorizer. Returns null if its ticket has expired, is for another service, or is encrypted with an
-     * unknown secret. Throws MalformedInput if its parts contradict each other.
+     * unknown secret.
+     *
+     * @throws MalformedInput if its parts contradict each other
      */
     static @Nullable Contents read(Decoder in, ServiceKeys keys, EntityType expectedService, boolean unsealed) {
         in.u8();
@@ -72,7 +76,7 @@ final class CephxAuthorizerCheck implements AuthServer.Exchange {
     public Reply request(AuthMethod method, ConnectionMode chosen, Bytes payload) {
         mode = chosen;
         if (payload.isEmpty() || payload.get(0) != Cephx.MODE_AUTHORIZER) {
-            return new Reply.Denied(Errno.EOPNOTSUPP, "an authentication that is not for a service");
+            return new Reply.Denied(Errno.EOPNOTSUPP, "the authentication request is not an authorizer");
         }
         return method == AuthMethod.NONE ? AuthNone.accept(payload) : check(payload);
     }

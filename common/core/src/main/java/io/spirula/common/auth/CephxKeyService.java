@@ -39,11 +39,11 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
         }
     }
 
-    /** Handles the first login, which is part of a connection's handshake. */
+    /** Handles a client's initial cephx login (CEPHX_GET_AUTH_SESSION_KEY), which is part of the msgr2 handshake. */
     Reply logIn(Login login, Bytes payload, ConnectionMode mode) {
         Decoder in = new Decoder(payload);
         if (in.u16() != Cephx.GET_AUTH_SESSION_KEY) {
-            return new Reply.Denied(Errno.EACCES, "a request before the login");
+            return new Reply.Denied(Errno.EACCES, "a cephx request before the login");
         }
         return authenticate(login, in, mode.newSecret(random));
     }
@@ -90,13 +90,13 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
         }
         long expected = Cephx.proof(auth.key(), login.serverChallenge, request.clientChallenge);
         if ((expected ^ request.proof) != 0) {
-            return new Reply.Denied(Errno.EACCES, login.name + " has another key");
+            return new Reply.Denied(Errno.EACCES, login.name + " presented a wrong key");
         }
         CryptoKey oldSessionKey = null;
         AuthenticatedPeer.Claim claim = AuthenticatedPeer.Claim.NEW_OK;
         if (login.newId) {
             if (!request.oldTicket.blob().isEmpty()) {
-                return new Reply.Denied(Errno.EINVAL, login.name + " shows a ticket for a new global id");
+                return new Reply.Denied(Errno.EINVAL, login.name + " presents a ticket for a new global id");
             }
         } else {
             oldSessionKey = oldSessionKey(login, request);
@@ -115,7 +115,7 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
         }
         Issued main = keyServer.issue(EntityType.AUTH, login.name, login.globalId, auth);
         if (main == null) {
-            return new Reply.Denied(Errno.EIO, "no secret to make tickets with yet");
+            return new Reply.Denied(Errno.EIO, "the monitors have no rotating secret to issue tickets with yet");
         }
         Encoder out = header(Cephx.GET_AUTH_SESSION_KEY, 0);
         writeTickets(out, List.of(main), auth.key(), oldSessionKey);
@@ -171,7 +171,7 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
 
     private RenewalReply serviceTickets(AuthenticatedPeer peer, Decoder in) {
         CephxAuthorizerCheck.Contents shown = CephxAuthorizerCheck.read(in, keyServer, EntityType.AUTH, false);
-        // A ticket alone gives no further ones: its holder must have proved the key in this session.
+        // A ticket alone does not entitle to service tickets: its holder must have proved its key in this session.
         if (shown == null
                 || peer.serverChallenge() == 0
                 || !shown.info().ticket().name().equals(peer.name())) {

@@ -47,7 +47,7 @@ final class CephxTickets {
         return need;
     }
 
-    /** Makes all tickets due for renewal, except the one by which the others are requested. */
+    /** Marks all service tickets as due for renewal. The AUTH ticket, with which they are requested, stays as it is. */
     void renewServiceTicketsNow() {
         tickets.replaceAll((service, t) ->
                 service == EntityType.AUTH ? t : new Ticket(t.blob, t.sessionKey, Instant.MIN, t.expires));
@@ -76,7 +76,8 @@ final class CephxTickets {
     }
 
     /**
-     * Returns the session key of the current login ticket, which accompanies each request, or null if there is none.
+     * Returns the session key of the current AUTH ticket, which accompanies each request for tickets, or null if there
+     * is no such ticket.
      */
     @Nullable
     CryptoKey offered() {
@@ -109,7 +110,8 @@ final class CephxTickets {
         Bytes blob = in.bytes();
         if (sealed) {
             if (offered == null) {
-                throw new AuthException(Errno.EPERM, "a ticket closed with a session key that we never had");
+                throw new AuthException(
+                        Errno.EPERM, "a ticket is encrypted with a session key that this client never had");
             }
             blob = offered.open(KeyUsage.TICKET_BLOB, blob, body -> body.bytes().compact());
         }

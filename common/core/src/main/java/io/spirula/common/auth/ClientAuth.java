@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Authenticates a client or daemon, and holds its key, global id and tickets. One object serves all connections of the
  * process. Connections to monitors log in and obtain tickets; connections to other services present them. Several
- * monitors may be tried at once. The first one that accepts assigns the global id, and later ones are refused. Ceph:
- * the authentication in MonClient.
+ * monitors may be tried in parallel. The first one that accepts assigns the global id, and later ones are refused.
+ * Ceph: the authentication in MonClient.
  *
  * <p>The owner of the monitor session calls {@link #needsTickets} regularly (Ceph: every 10 s), sends the result of
  * {@link #buildRequest} in an MAuth and passes the MAuthReply to {@link #handleReply}. A daemon does the same with
@@ -35,10 +35,14 @@ public final class ClientAuth implements AuthClient {
     private @Nullable AuthMethod method;
     private long globalId;
     private long serverChallenge;
-    /** The session key of the login ticket at the time of the last request for tickets. */
+    /** The session key of the AUTH ticket at the time of the last request for tickets, needed to decrypt the reply. */
     private @Nullable CryptoKey asked;
 
-    /** @param wantedServices the services that need tickets, for example {@link #CLIENT_SERVICES} */
+    /**
+     * Creates the authentication state of a process that has not logged in yet.
+     *
+     * @param wantedServices the services that need tickets, for example {@link #CLIENT_SERVICES}
+     */
     public ClientAuth(
             AuthSettings settings,
             EntityName name,
@@ -62,7 +66,7 @@ public final class ClientAuth implements AuthClient {
     /** The services that an ordinary client connects to. */
     public static final List<EntityType> CLIENT_SERVICES = List.of(EntityType.MON, EntityType.OSD, EntityType.MGR);
 
-    /** Replaces the settings for later connections. */
+    /** Replaces the authentication settings. Existing connections are not affected. */
     public void configure(AuthSettings changed) {
         settings = changed;
     }
@@ -192,7 +196,10 @@ public final class ClientAuth implements AuthClient {
         return key;
     }
 
-    /** Returns the methods that this process can use towards monitors. Without a key, cephx is not among them. */
+    /**
+     * Returns the authentication methods that this process can use with monitors. Without a key, cephx is not among
+     * them.
+     */
     private List<AuthMethod> usableMethods() {
         List<AuthMethod> methods = settings.methods(EntityType.MON);
         if (keyring.key(name) != null) {
@@ -201,13 +208,13 @@ public final class ClientAuth implements AuthClient {
         List<AuthMethod> keyless =
                 methods.stream().filter(m -> m != AuthMethod.CEPHX).toList();
         if (keyless.isEmpty()) {
-            // Stock Ceph distinguishes a missing keyring from a keyring without this key.
+            // Upstream Ceph distinguishes a missing keyring from a keyring without this key.
             throw new AuthException(keyring.entries().isEmpty() ? Errno.ENOENT : Errno.EACCES, keyring.complaint(name));
         }
         return keyless;
     }
 
-    /** Returns a request to log in. Ceph: CephXAuthenticate. */
+    /** Encodes a cephx login request that answers the monitor's challenge. Ceph: CephXAuthenticate. */
     private Bytes logIn(long challenge) {
         long clientChallenge = random.nextLong();
         return new Encoder(256)
@@ -307,7 +314,10 @@ public final class ClientAuth implements AuthClient {
             return request();
         }
 
-        /** Names the other possible reason for a refused key. The monitors' answer is the same for both. */
+        /**
+         * Returns a hint about auth_allowed_ciphers for the error message if the key has the type aes, else an empty
+         * string. The monitors reject a forbidden key type with the same error as a wrong key.
+         */
         private String typeAdvice() {
             CryptoKey key = keyring.key(name);
             return key != null && key.type() == KeyType.AES ? ", and that auth_allowed_ciphers has its type, aes" : "";

@@ -41,8 +41,9 @@ public enum ConnectionMode {
     }
 
     /**
-     * Parses a list of modes such as {@code secure crc}, the preferred one first. Throws IllegalArgumentException for
-     * an unknown mode.
+     * Parses a list of connection modes such as {@code secure crc}, the preferred one first.
+     *
+     * @throws IllegalArgumentException if a mode is unknown
      */
     public static List<ConnectionMode> parseList(String text) {
         List<ConnectionMode> modes = new ArrayList<>();

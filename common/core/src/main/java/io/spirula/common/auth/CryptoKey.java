@@ -34,7 +34,7 @@ public record CryptoKey(KeyType type, Instant created, Bytes secret) {
         return new CryptoKey(type, now, Bytes.wrap(secret));
     }
 
-    /** Returns a new key of the type that all clients support. */
+    /** Generates a random key of the type aes, which all clients support. */
     public static CryptoKey generate(RandomGenerator random, Instant now) {
         return generate(KeyType.AES, random, now);
     }

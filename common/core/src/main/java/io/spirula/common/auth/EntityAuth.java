@@ -28,7 +28,9 @@ public record EntityAuth(CryptoKey key, SortedMap<String, String> caps) {
         this(key, new TreeMap<>(caps));
     }
 
-    /** Returns the encoded capabilities for a service: a string with its length, or nothing if the entity has none. */
+    /**
+     * Returns the encoded capabilities for a service: a length-prefixed string, or empty bytes if the entity has none.
+     */
     public Bytes encodedCaps(String service) {
         String text = caps.get(service);
         return text == null ? Bytes.EMPTY : AuthCaps.encode(text);

@@ -6,18 +6,19 @@ import io.spirula.common.types.EntityType;
 import java.util.List;
 
 /**
- * The types of keys that a cluster uses, as its monitor map states them. The fields are {@linkplain KeyType#code
+ * The types of keys that a cluster uses, as recorded in its monitor map. The fields are {@linkplain KeyType#code
  * codes}, because the map of a newer release may name unknown types. Ceph: the fields {@code auth_*} of MonMap.
  *
  * <p>Spirula's monitors always allow {@code aes256k}, and use it wherever no program of upstream Ceph is involved.
  *
- * @param epoch rises when upstream Ceph's monitors discard the secrets of all services, which voids all their tickets
+ * @param epoch is incremented when upstream Ceph's monitors discard the secrets of all services, which invalidates all
+ *     their tickets
  * @param service the type of the services' rotating secrets (auth_service_cipher)
  * @param allowed the types of keys that may log in (auth_allowed_ciphers)
  * @param preferred the type of new keys (auth_preferred_cipher)
  */
 public record KeyPolicy(int epoch, int service, List<Integer> allowed, int preferred) {
-    /** The policy of a monitor map that states none. Source: MonMap::decode. */
+    /** The key policy of a monitor map without the {@code auth_*} fields. Source: MonMap::decode. */
     public static final KeyPolicy DEFAULT = new KeyPolicy(
             0, KeyType.AES.code(), List.of(KeyType.AES.code(), KeyType.AES256K.code()), KeyType.AES.code());
 
@@ -37,7 +38,7 @@ public record KeyPolicy(int epoch, int service, List<Integer> allowed, int prefe
         return allowed.contains(type.code()) || !allowed.contains(KeyType.AES256K.code());
     }
 
-    /** Returns the type of an entity's new key, if the operator names none. */
+    /** Returns the key type for a new entity if the operator does not specify one. */
     public KeyType ofNewKey(EntityType entity) {
         return entity == EntityType.CLIENT ? usable(preferred) : KeyType.AES256K;
     }

@@ -30,9 +30,11 @@ public final class KeyServer implements ServiceKeys {
     private RotatingKeys rotating = RotatingKeys.EMPTY;
 
     /**
+     * Creates a key server without rotating secrets.
+     *
      * @param entities looks up the entities of the committed auth database, and the monitors' own key as {@code mon.}
-     * @param times returns the tickets' current times to live
-     * @param policy returns the policy of the committed monitor map
+     * @param times returns the current ticket TTLs
+     * @param policy returns the key policy of the committed monitor map
      */
     public KeyServer(
             Function<EntityName, @Nullable EntityAuth> entities,
@@ -70,7 +72,10 @@ public final class KeyServer implements ServiceKeys {
         return entities.apply(name);
     }
 
-    /** Returns an entity that may log in, or null if it does not exist or the type of its key is forbidden. */
+    /**
+     * Returns the key and capabilities of an entity, or null if the entity does not exist or auth_allowed_ciphers
+     * forbids its key type.
+     */
     public @Nullable EntityAuth findAllowed(EntityName name) {
         EntityAuth auth = find(name);
         return auth != null && policy.get().allows(auth.key().type()) ? auth : null;
@@ -112,7 +117,7 @@ public final class KeyServer implements ServiceKeys {
     /** A new ticket, and the session key that its holder shares with the service. Ceph: CephXSessionAuthInfo. */
     record Issued(EntityType service, CryptoKey sessionKey, Duration validity, TicketBlob blob) {}
 
-    /** Issues a ticket, or returns null if there is no secret for that service. */
+    /** Issues a cephx ticket for a service, or returns null if the service has no rotating secret yet. */
     @Nullable
     Issued issue(EntityType service, EntityName holder, long globalId, EntityAuth auth) {
         if (rotating.of(service).secrets().isEmpty()) {

@@ -18,7 +18,7 @@ public enum KeyType {
         this.secretBytes = secretBytes;
     }
 
-    /** Returns the number that stands for this type in keys and in monitor maps. */
+    /** Returns the CEPH_CRYPTO_* code of this key type, as encoded in keys and monitor maps. */
     public int code() {
         return code;
     }
@@ -27,7 +27,7 @@ public enum KeyType {
         return secretBytes;
     }
 
-    /** Returns the type with a code, or null if there is none. */
+    /** Returns the key type with a CEPH_CRYPTO_* code, or null if the code is unknown. */
     public static @Nullable KeyType of(int code) {
         for (KeyType type : values()) {
             if (type.code == code) {
@@ -37,7 +37,7 @@ public enum KeyType {
         return null;
     }
 
-    /** Returns the type with a name in upper or lower case, or null if there is none. */
+    /** Returns the key type with a name, ignoring case, or null if the name is unknown. */
     public static @Nullable KeyType named(String name) {
         for (KeyType type : values()) {
             if (type.name().equalsIgnoreCase(name)) {
@@ -47,7 +47,7 @@ public enum KeyType {
         return null;
     }
 
-    /** Returns the weaker one of two types. Every program that supports a type also supports the weaker ones. */
+    /** Returns the weaker of two key types. Every program that supports a key type also supports the weaker ones. */
     KeyType weaker(KeyType other) {
         return code <= other.code ? this : other;
     }

@@ -45,8 +45,10 @@ public record Keyring(
     }
 
     /**
-     * Reads a keyring file. Throws IOException if it cannot be read, and MalformedInput with the file and the line if
-     * its contents are invalid.
+     * Reads a keyring file.
+     *
+     * @throws IOException if the file cannot be read
+     * @throws MalformedInput if its contents are invalid; the message names the file and the line
      */
     public static Keyring load(Path file) throws IOException {
         if (Files.size(file) > MAX_FILE_BYTES) {
@@ -70,7 +72,10 @@ public record Keyring(
         return configured(config, config.get(KEYRING));
     }
 
-    /** Does the same, but reads {@code files} instead of the default of the option {@code keyring}. */
+    /**
+     * Returns a keyring with the key of this process, like {@link #configured(Config)}, but searches {@code files} if
+     * the option {@code keyring} is not set.
+     */
     public static Keyring configured(Config config, String files) throws IOException {
         String key = config.get(KEY);
         String keyFile = config.get(KEYFILE);
@@ -92,7 +97,7 @@ public record Keyring(
     }
 
     /**
-     * Returns this keyring.
+     * Checks that the key of an entity, if there is one, has a supported type. Returns this keyring.
      *
      * @throws UnknownKeyType if it has a key of an unknown type for the entity
      */
@@ -117,7 +122,7 @@ public record Keyring(
         return entries.get(name);
     }
 
-    /** Returns stock Ceph's error message for an entity without a key. */
+    /** Returns upstream Ceph's error message for an entity without a key. */
     public String complaint(EntityName name) {
         return missing.isEmpty()
                 ? "no key for " + name + " in the keyring: name one with --keyring"

@@ -17,7 +17,11 @@ final class KeyringParser {
     private CryptoKey key = CryptoKey.EMPTY;
     private TreeMap<String, String> caps = new TreeMap<>();
 
-    /** @param source the beginning of the messages about keys of unknown types, such as the name of the file */
+    /**
+     * Creates a parser for the text of one keyring.
+     *
+     * @param source the prefix of the messages about keys of unknown types, such as the name of the file
+     */
     KeyringParser(String text, String source) {
         this.source = source;
         lines = text.split("\r\n|\r|\n", -1);
@@ -118,7 +122,7 @@ final class KeyringParser {
             }
         }
         if (quote != 0) {
-            throw new MalformedInput("a quotation without its end");
+            throw new MalformedInput("a quote is not closed");
         }
         return out.toString().strip();
     }

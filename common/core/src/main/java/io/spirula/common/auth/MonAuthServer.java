@@ -23,6 +23,8 @@ public final class MonAuthServer implements AuthServer {
     private final RandomGenerator random;
 
     /**
+     * Creates the authentication server of one monitor.
+     *
      * @param allowInsecureReclaim whether clients may reclaim their global id without proof
      *     (auth_allow_insecure_global_id_reclaim)
      */
@@ -85,7 +87,7 @@ public final class MonAuthServer implements AuthServer {
             long claimed = in.u64();
             long globalId = !globalIds.isServing() ? 0 : claimed != 0 ? claimed : globalIds.assign();
             if (globalId == 0) {
-                return new Reply.Denied(Errno.EBUSY, "no global id to give right now");
+                return new Reply.Denied(Errno.EBUSY, "the monitor cannot assign a global id right now");
             }
             if (method == AuthMethod.NONE) {
                 return new Reply.Done(

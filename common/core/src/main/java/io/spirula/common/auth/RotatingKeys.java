@@ -39,8 +39,8 @@ public record RotatingKeys(SortedMap<EntityType, RotatingSecrets> services) {
     }
 
     /**
-     * Returns these keys with all secrets that must exist now, or this object if none is missing. Each secret expires
-     * one time to live after the previous one.
+     * Rotates the secrets of all services that are due, and returns the result, or this object if none is due. Each new
+     * secret expires one TTL after the previous one.
      */
     public RotatingKeys rotated(Instant now, TicketTimes times, KeyPolicy policy, RandomGenerator random) {
         TreeMap<EntityType, RotatingSecrets> next = new TreeMap<>(services);

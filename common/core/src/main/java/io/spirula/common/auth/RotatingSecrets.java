@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxVersion the highest id that was ever assigned
  */
 public record RotatingSecrets(SortedMap<Long, Secret> secrets, long maxVersion) {
-    /** The number of secrets that are kept. Ceph: KEY_ROTATE_NUM. */
+    /** The number of rotating secrets that are kept for each service. Ceph: KEY_ROTATE_NUM. */
     static final int KEPT = 3;
 
     public static final RotatingSecrets EMPTY = new RotatingSecrets(new TreeMap<>(), 0);
@@ -56,7 +56,7 @@ public record RotatingSecrets(SortedMap<Long, Secret> secrets, long maxVersion) 
         return secret == null ? null : secret.key;
     }
 
-    /** Returns these secrets with one more and without the oldest ones. */
+    /** Returns a copy with a new secret appended, dropping the oldest secrets beyond {@link #KEPT}. */
     RotatingSecrets with(Secret next) {
         TreeMap<Long, Secret> more = new TreeMap<>(secrets);
         more.put(maxVersion + 1, next);
@@ -101,7 +101,8 @@ public record RotatingSecrets(SortedMap<Long, Secret> secrets, long maxVersion) 
 
     /**
      * Returns the secret that new tickets are encrypted with: the second oldest, or the next one if that has expired.
-     * Throws IllegalStateException if there is none.
+     *
+     * @throws IllegalStateException if there is none
      */
     Map.Entry<Long, Secret> current(Instant now) {
         if (secrets.isEmpty()) {

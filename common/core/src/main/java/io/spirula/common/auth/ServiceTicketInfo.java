@@ -26,12 +26,20 @@ record ServiceTicketInfo(AuthTicket ticket, CryptoKey sessionKey) {
                 KeyUsage.TICKET_INFO, random, out -> out.raw(info).raw(mac(serviceSecret, info)));
     }
 
-    /** Decrypts a ticket. Throws MalformedInput if it was encrypted with another secret or has been altered. */
+    /**
+     * Decrypts a ticket.
+     *
+     * @throws MalformedInput if it was encrypted with another secret or has been altered
+     */
     static ServiceTicketInfo open(CryptoKey serviceSecret, Bytes blob) {
         return open(serviceSecret, blob, false);
     }
 
-    /** @param unsealed whether a ticket of upstream Ceph's monitors, which has no HMAC, is valid, too */
+    /**
+     * Decrypts a ticket and verifies its HMAC.
+     *
+     * @param unsealed whether a ticket of upstream Ceph's monitors, which has no HMAC, is valid, too
+     */
     static ServiceTicketInfo open(CryptoKey serviceSecret, Bytes blob, boolean unsealed) {
         return serviceSecret.open(KeyUsage.TICKET_INFO, blob, in -> {
             ServiceTicketInfo info = in.get(CODEC);

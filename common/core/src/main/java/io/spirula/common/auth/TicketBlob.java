@@ -8,7 +8,7 @@ import io.spirula.common.encoding.Codec;
  * CephXTicketBlob.
  */
 record TicketBlob(long secretId, Bytes blob) {
-    /** The id of tickets that are encrypted with the key {@code mon.} instead of a rotating secret. */
+    /** The secret id of tickets that are encrypted with the key {@code mon.} instead of a rotating secret. */
     static final long MON_KEY = -1;
 
     static final TicketBlob NONE = new TicketBlob(0, Bytes.EMPTY);

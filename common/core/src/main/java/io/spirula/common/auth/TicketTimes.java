@@ -21,8 +21,8 @@ public record TicketTimes(Duration monitors, Duration services) {
     }
 
     /**
-     * Returns the time for which new tickets get the same secret. Clients renew a ticket after three quarters of its
-     * lifetime, and the kernel's keep showing the old ticket unless the new one has another secret. Source:
+     * Returns the rotation period of a service's secrets. Clients renew a ticket after three quarters of its lifetime,
+     * and kernel clients keep presenting the old ticket unless the new one has another secret id. Source:
      * ceph_x_update_authorizer in Linux's net/ceph/auth_x.c.
      */
     Duration ofSecrets(EntityType service) {

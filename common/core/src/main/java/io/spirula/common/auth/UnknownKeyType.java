@@ -2,7 +2,7 @@ package io.spirula.common.auth;
 
 import io.spirula.common.encoding.MalformedInput;
 
-/** Thrown for a well-formed key whose type is no {@link KeyType}. */
+/** Thrown for a well-formed cephx key whose type is not a known {@link KeyType}. */
 public final class UnknownKeyType extends MalformedInput {
     UnknownKeyType(String message) {
         super(message);

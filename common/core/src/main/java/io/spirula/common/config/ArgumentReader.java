@@ -3,7 +3,7 @@ package io.spirula.common.config;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the words of a command line one after the other. */
+/** A cursor over the arguments of a command line. */
 final class ArgumentReader {
     private final List<String> words;
     private int at;
@@ -20,7 +20,7 @@ final class ArgumentReader {
         return words.get(at++);
     }
 
-    /** Consumes the next word if it is one of the given ones. Returns whether it did. */
+    /** Consumes the next argument if it equals one of {@code expected}. Returns whether it did. */
     boolean takeIf(String... expected) {
         if (atEnd() || !List.of(expected).contains(words.get(at))) {
             return false;
@@ -30,8 +30,9 @@ final class ArgumentReader {
     }
 
     /**
-     * Returns the value of an option: the text after its equals sign, else the next word. Throws ConfigException if
-     * there is none.
+     * Returns the value of an option: the text after its equals sign, else the next word.
+     *
+     * @throws ConfigException if there is none
      */
     String value(String option, @Nullable String inline) {
         if (inline != null) {

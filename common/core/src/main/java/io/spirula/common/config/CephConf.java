@@ -49,8 +49,9 @@ public final class CephConf {
     }
 
     /**
-     * Reads a configuration file. Throws ConfigException if it cannot be read or is invalid; the message names the
-     * line.
+     * Reads a configuration file.
+     *
+     * @throws ConfigException if it cannot be read or is invalid; the message names the line
      */
     public static CephConf load(Path file) {
         byte[] bytes;
@@ -86,12 +87,15 @@ public final class CephConf {
         return new CephConf(source, new ConfParser(text, source).parse());
     }
 
-    /** Returns a message for each line that has no effect on any process, with its number and what to write instead. */
+    /**
+     * Returns a warning for each line of the file that has no effect on any process, with its line number and a
+     * suggested fix.
+     */
     public List<String> mistakes() {
         return new ConfMistakes(source, true).of(lines, section -> true);
     }
 
-    /** Returns a message for each line with which a daemon refuses to start. */
+    /** Returns an error message for each line of the file whose unsupported value prevents a daemon from starting. */
     public List<String> refusals() {
         List<String> messages = new ArrayList<>();
         for (var line : lines) {
@@ -103,7 +107,10 @@ public final class CephConf {
         return messages;
     }
 
-    /** Returns the mistakes in headings and in some sections. Options that other programs may know do not count. */
+    /**
+     * Returns warnings about the file's section headings and about the options in the named sections. Skips unknown
+     * options that other programs may know.
+     */
     List<String> mistakesIn(List<String> names) {
         return new ConfMistakes(source, false).of(lines, names::contains);
     }
@@ -150,7 +157,7 @@ public final class CephConf {
         return Collections.unmodifiableMap(sections.getOrDefault(name, Map.of()));
     }
 
-    /** Returns the location of the file, for messages. */
+    /** Returns the path of the configuration file, for error messages. */
     public String source() {
         return source;
     }

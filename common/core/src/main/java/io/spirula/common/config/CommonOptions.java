@@ -28,7 +28,11 @@ public record CommonOptions(Config config, List<String> rest) {
         DAEMON
     }
 
-    /** Parses the arguments and the environment of a program. Throws ConfigException with a message for the user. */
+    /**
+     * Parses the arguments and the environment of a program.
+     *
+     * @throws ConfigException if they are invalid; the message is meant for the user
+     */
     public static CommonOptions parse(
             List<String> arguments, EntityType defaultType, Kind kind, Map<String, String> environment) {
         List<String> all = new ArrayList<>();

@@ -14,11 +14,11 @@ final class ConfFiles {
 
     /**
      * Reads the first file that exists: of those on the command line, else of {@code CEPH_CONF}, else of the default
-     * locations. The cluster's name follows from the file's name only if the command line names the file. Throws
-     * ConfigException if none of the named files exists.
+     * locations. The cluster's name follows from the file's name only if the command line names the file.
      *
      * @param list the files that the command line names, separated by commas or semicolons
      * @param cluster the cluster's name on the command line; like the list, it is empty if there is none
+     * @throws ConfigException if none of the named files exists
      */
     static Found find(String list, String cluster, Map<String, String> environment) {
         String name = cluster.isEmpty() ? "ceph" : cluster;

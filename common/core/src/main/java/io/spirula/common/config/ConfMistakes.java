@@ -14,9 +14,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the lines of a ceph.conf file that can be parsed and do not do what their author has meant.
+ * Finds the lines of a ceph.conf file that parse but are probably wrong: misspelled sections or options, invalid
+ * values, duplicates.
  *
- * @param isStrict whether options without effect count, and unknown ones that resemble no known one
+ * @param isStrict whether to also report options without effect, and unknown options that resemble no known one
  */
 record ConfMistakes(String source, boolean isStrict) {
     private static final List<String> TYPES = List.of("global", "client", "mon", "osd", "mgr", "mds");
@@ -29,7 +30,9 @@ record ConfMistakes(String source, boolean isStrict) {
     private static final int TYPOS_MAX = 2;
     private static final int MESSAGES_MAX = 100;
 
-    /** Returns the messages for all headings, and for the options in the sections that matter. */
+    /**
+     * Returns the warnings for all section headings, and for the options in the sections that {@code matters} accepts.
+     */
     List<String> of(List<Line> lines, Predicate<String> matters) {
         Map<List<String>, Line> last = new HashMap<>();
         lines.forEach(line -> last.put(List.of(line.section(), line.key()), line));
@@ -84,7 +87,9 @@ record ConfMistakes(String source, boolean isStrict) {
         }
     }
 
-    /** Returns whether the table tells all valid values of an option that is not a number. */
+    /**
+     * Returns whether the values of a non-numeric option can be validated: it is a UUID, a log level or an enumeration.
+     */
     private static boolean hasRule(Option option) {
         return option.type() == OptionType.UUID
                 || option.type() == OptionType.LEVELS
@@ -116,7 +121,7 @@ record ConfMistakes(String source, boolean isStrict) {
                 + (option.max().isEmpty() ? "" : ", at most " + option.max());
     }
 
-    /** Returns the name that a word is with the fewest typing errors, or null if it has too many for any. */
+    /** Returns the name with the smallest edit distance to {@code word}, or null if none is close enough for a typo. */
     private static @Nullable String nearest(String word, Stream<String> names) {
         int most = word.length() <= 4 ? 1 : TYPOS_MAX;
         String best = null;
@@ -131,7 +136,10 @@ record ConfMistakes(String source, boolean isStrict) {
         return best;
     }
 
-    /** Returns the number of letters to add, drop, replace or swap with the next one to make one word the other. */
+    /**
+     * Returns the edit distance of two words: the number of insertions, deletions, substitutions and swaps of adjacent
+     * letters.
+     */
     private static int typos(String a, String b) {
         int[][] cost = new int[a.length() + 1][b.length() + 1];
         for (int i = 0; i <= a.length(); i++) {

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * Parses the text of a ceph.conf file character by character, as Ceph's common/ConfUtils.cc does. A comment always ends
  * with its line. Elsewhere, a backslash joins two lines or escapes the next character. Accepts some unambiguous files
- * that stock Ceph refuses: without an end of the last line, with comment signs between quotes or brackets, or with
+ * that upstream Ceph refuses: without an end of the last line, with comment signs between quotes or brackets, or with
  * options before the first section.
  */
 final class ConfParser {
@@ -30,7 +30,11 @@ final class ConfParser {
         this.source = source;
     }
 
-    /** Returns the headings and options in their order. Throws ConfigException that names the invalid line. */
+    /**
+     * Returns the section headings and options in file order.
+     *
+     * @throws ConfigException if a line is invalid; the message names it
+     */
     List<Line> parse() {
         List<Line> lines = new ArrayList<>();
         String section = "global";
@@ -86,7 +90,7 @@ final class ConfParser {
         }
     }
 
-    /** Skips a backslash with the end of its line. Returns whether there was one. */
+    /** Skips a line continuation (a backslash and the newline after it). Returns whether there was one. */
     private boolean skipContinuation() {
         if (peek() != '\\' || at + 1 < text.length() && !isLineEnd(text.charAt(at + 1))) {
             return false;
@@ -200,12 +204,14 @@ final class ConfParser {
         }
     }
 
-    /** Names the line by its number only, because its text may have a key. */
+    /**
+     * Returns a syntax error with the file and line number. Omits the text of the line, which may contain a secret key.
+     */
     private ConfigException malformed(String what, int from) {
         return new ConfigException(source + ":" + line(text, from) + ": " + what);
     }
 
-    /** Returns the number of the line at a position, starting at 1. */
+    /** Returns the line number, starting at 1, of a character offset in {@code text}. */
     static int line(CharSequence text, int position) {
         int line = 1;
         for (int i = 0; i < position; i++) {

@@ -59,7 +59,7 @@ public final class Config {
         CMDLINE(4),
         OVERRIDE(5);
 
-        /** The number of the source in reports to the manager. Ceph: CONF_DEFAULT and so on. */
+        /** The numeric level of this configuration source in reports to the manager. Ceph: CONF_DEFAULT and so on. */
         private final int level;
 
         Source(int level) {
@@ -99,6 +99,8 @@ public final class Config {
     }
 
     /**
+     * Creates a configuration from all local sources.
+     *
      * @param defaults the values of options that no source sets, by normalized name
      * @param environment the options from environment variables, by normalized name
      */
@@ -150,7 +152,7 @@ public final class Config {
         return new Config(name, cluster, file, defaults, environment, merged, surroundings);
     }
 
-    /** Returns the same options with other defaults, by normalized name. */
+    /** Returns a copy of this configuration with additional defaults, keyed by normalized option name. */
     public Config withDefaults(Map<String, String> more) {
         Map<String, String> merged = new LinkedHashMap<>(defaults);
         merged.putAll(more);
@@ -183,13 +185,17 @@ public final class Config {
     }
 
     /**
-     * Marks the end of the start. From now on, the monitors cannot change options that take effect only at the start.
+     * Marks the daemon's startup as complete. From now on, the monitors cannot change options that are read only at
+     * startup.
      */
     public void started() {
         started = true;
     }
 
-    /** Replaces the options from the monitors. Those that do not apply to this process are then in {@link #ignored}. */
+    /**
+     * Replaces the options from the monitors' central configuration. Options that cannot be applied are listed by
+     * {@link #ignored}.
+     */
     public void setMonitors(Map<String, String> values) {
         Map<String, String> taken = new TreeMap<>();
         Map<String, String> left = new TreeMap<>();
@@ -224,16 +230,17 @@ public final class Config {
     }
 
     /**
-     * Returns the options from the monitors that do not apply: invalid ones, those that only local sources may set, and
-     * those that need a restart.
+     * Returns the options from the monitors that were not applied because they are invalid, may only be set locally, or
+     * need a restart.
      */
     public Map<String, String> ignored() {
         return ignored;
     }
 
     /**
-     * Returns the normalized form of a value for an option. Throws InvalidValue if the value is invalid or refused, or
-     * the option cannot be changed at runtime. Source: md_config_t::_set_val.
+     * Returns the normalized form of a value for an option. Source: md_config_t::_set_val.
+     *
+     * @throws InvalidValue if the value is invalid or refused, or the option cannot be changed at runtime
      */
     public String settable(Option option, String value) {
         String normalized = option.normalized(value);
@@ -272,7 +279,10 @@ public final class Config {
         }
     }
 
-    /** Returns the values of all options that are not only at their defaults, by the number of each source. */
+    /**
+     * Returns the values of all options that have a source other than the default, keyed by option name and then by
+     * {@link Source} level.
+     */
     public NavigableMap<String, NavigableMap<Integer, String>> levels() {
         TreeMap<String, NavigableMap<Integer, String>> all = new TreeMap<>();
         List<Map<String, String>> given = new ArrayList<>(fileValues.sections());
@@ -371,7 +381,11 @@ public final class Config {
         return set == null ? defaults.get(key) : set;
     }
 
-    /** Returns the value of an option. Throws ConfigException if it is invalid. */
+    /**
+     * Returns the value of an option.
+     *
+     * @throws ConfigException if it is invalid
+     */
     public <T> T get(Setting<T> setting) {
         String raw = raw(setting.name());
         if (raw == null && setting.defaultValue() instanceof String text) {
@@ -380,7 +394,7 @@ public final class Config {
         return raw == null ? setting.defaultValue() : setting.parse(names.expand(raw, setting.name()));
     }
 
-    /** Returns an option's value if a source sets it. This is for the few options whose default is computed. */
+    /** Returns an option's value if it is set explicitly. This is for the few options whose default is computed. */
     public <T> Optional<T> ifSet(Setting<T> setting) {
         return raw(setting.name()) == null ? Optional.empty() : Optional.of(get(setting));
     }

@@ -26,10 +26,10 @@ final class ConfigArguments {
 
     /**
      * Parses an option, and its value from the following words if needed. Returns false if there is no such option.
-     * Throws ConfigException if the value is invalid.
      *
      * @param word the option with its leading dashes
      * @param inline the value after the equals sign; null if there is none
+     * @throws ConfigException if the value is invalid
      */
     boolean take(String word, @Nullable String inline) {
         if (!word.startsWith("--")) {

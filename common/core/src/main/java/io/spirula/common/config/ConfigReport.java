@@ -27,7 +27,7 @@ public final class ConfigReport {
                 .toBytes();
     }
 
-    /** Returns all options if any has changed since the last report, or no bytes otherwise. */
+    /** Returns all encoded options if any has changed since the last report to the manager, else empty bytes. */
     public Bytes news() {
         return config.version() == reported ? Bytes.EMPTY : whole();
     }

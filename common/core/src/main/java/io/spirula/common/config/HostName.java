@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Returns this host's name from the kernel. Services have no environment variable with it. */
+/** Reads this host's name from the kernel, because system services have no environment variable with it. */
 public final class HostName {
     private static final Path FILE = Path.of("/proc/sys/kernel/hostname");
 
     private HostName() {}
 
-    /** Returns the full name, which may include a domain. Returns {@code localhost} if the name is unknown. */
+    /** Returns the full host name, which may include a domain, or {@code localhost} if it is unknown. */
     public static String full() {
         try {
             String name = Files.readString(FILE).strip();
@@ -21,8 +21,8 @@ public final class HostName {
     }
 
     /**
-     * Returns the name up to the first dot. It names the host's bucket in the CRUSH hierarchy, and replaces
-     * {@code $host} in options.
+     * Returns the short host name, up to the first dot. It names the host's CRUSH bucket, and replaces {@code $host} in
+     * options.
      */
     public static String brief() {
         return brief(full());

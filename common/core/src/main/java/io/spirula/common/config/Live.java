@@ -9,9 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An object that is created from options, and created again whenever they change. Call {@link #get} each time the
- * object is needed. It is usually a record with a method {@code static of(Config)}. {@linkplain #whenChanged Listeners}
- * are called when the new object is not equal to the previous one, for example to restart a timer.
+ * Holds an object that is derived from configuration options, and rebuilds it whenever they change. Call {@link #get}
+ * each time the object is needed. It is usually a record with a method {@code static of(Config)}.
+ * {@linkplain #whenChanged Listeners} are called when the new object is not equal to the previous one, for example to
+ * restart a timer.
  *
  * <p>Any thread may call {@link #get}. The object is created, and listeners are called, on the thread that changes the
  * configuration: the reactor of its owner.
@@ -31,8 +32,10 @@ public final class Live<T> implements Supplier<T> {
     }
 
     /**
-     * Creates an object from the current options. Throws ConfigException if {@code make} does. If {@code make} fails
-     * after a later change, the previous object remains.
+     * Creates an object from the current options. If {@code make} fails after a later change, the previous object
+     * remains.
+     *
+     * @throws ConfigException if {@code make} rejects the current options
      */
     public static <T> Live<T> of(Config config, Function<Config, T> make) {
         Live<T> live = new Live<>(config, make);

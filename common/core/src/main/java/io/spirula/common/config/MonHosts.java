@@ -21,8 +21,9 @@ public final class MonHosts {
     private MonHosts() {}
 
     /**
-     * Returns the msgr2 addresses of each monitor. Uses the first address of each host name. Throws ConfigException if
-     * a name has no address or no monitor supports msgr2.
+     * Returns the msgr2 addresses of each monitor. Uses the first address of each host name.
+     *
+     * @throws ConfigException if a name has no address or no monitor supports msgr2
      */
     public static List<EntityAddrs> parse(String text) {
         List<EntityAddrs> monitors = entries(text, new SystemNames(LOOKUP_PATIENCE)).stream()
@@ -61,7 +62,7 @@ public final class MonHosts {
                 : monitor;
     }
 
-    /** Returns, for each entry of the text, the monitors that it may stand for. */
+    /** Returns, for each entry of a {@code mon_host} value, the monitors that it resolves to. */
     private static List<List<EntityAddrs>> entries(String text, NameService names) {
         List<List<EntityAddrs>> monitors = new ArrayList<>();
         for (String group : groups(text)) {
@@ -80,8 +81,8 @@ public final class MonHosts {
     }
 
     /**
-     * Splits the text at separators outside of brackets. A bracketed list is one entry, but {@code [::1]:3300} is an
-     * address.
+     * Splits a {@code mon_host} value into entries at separators outside of brackets. A bracketed list is one entry,
+     * but {@code [::1]:3300} is an address.
      */
     private static List<String> groups(String text) {
         List<String> groups = new ArrayList<>();

@@ -5,12 +5,18 @@ import java.util.List;
 
 /** Resolves host names and service names. Calls may block for seconds, so they are not allowed on a reactor. */
 public interface NameService {
-    /** Returns all addresses of a host. Throws ConfigException if it has none or the lookup takes too long. */
+    /**
+     * Returns all addresses of a host.
+     *
+     * @throws ConfigException if it has none or the lookup takes too long
+     */
     List<InetAddress> addresses(String host);
 
     /**
      * Returns the hosts that offer a service, by its DNS name ({@code _ceph-mon._tcp.example.com}). The list is empty
-     * if the DNS has no such service. Throws ConfigException if the lookup takes too long.
+     * if the DNS has no such service.
+     *
+     * @throws ConfigException if the lookup takes too long
      */
     List<ServiceHost> services(String name);
 

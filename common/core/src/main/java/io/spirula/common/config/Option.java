@@ -31,40 +31,56 @@ public record Option(
         String description,
         Effect effect) {
 
-    /** What an option does in Spirula. Ceph's flags say what it does in upstream programs. */
+    /** The effect of an option in Spirula. Ceph's flags describe its effect in upstream programs. */
     public enum Effect {
-        /** A running daemon follows changes, if {@link #canUpdateAtRuntime} permits them. */
+        /** A running daemon applies changes of the option, if {@link #canUpdateAtRuntime} permits them. */
         LIVE,
-        /** A daemon reads the option at its start, also from the monitors. */
+        /** A daemon reads the option once at startup, from local sources or from the monitors. */
         AT_START,
-        /** A program reads the option before it reaches the monitors, or must not let them decide. */
+        /**
+         * The option is read only from local sources, because it is needed before the monitors are reachable or must
+         * not be under their control.
+         */
         LOCAL,
-        /** The option tunes or debugs something that Spirula lacks or does in another way. */
+        /**
+         * The option has no effect: it tunes or debugs a part of upstream Ceph that Spirula lacks or implements
+         * differently.
+         */
         TUNING,
-        /** Upstream clients honor the option themselves. */
+        /** The option applies to upstream Ceph's clients, not to Spirula's daemons. */
         CLIENT,
-        /** The option promises something about security, durability or where data goes: see {@link OptionCheck}. */
+        /**
+         * The option requests a guarantee about security, durability or data placement. {@link OptionCheck} rejects the
+         * values that Spirula cannot honor.
+         */
         PROMISE
     }
 
-    /** Returns whether Spirula ignores a value from the monitors. */
+    /** Returns whether this option is read only from local sources, so that a value from the monitors is ignored. */
     public boolean isLocal() {
         return effect == Effect.LOCAL || isKeptByNobody();
     }
 
-    /** Returns whether a value from the monitors applies only from a daemon's next start on. */
+    /** Returns whether a daemon must restart to apply a new value of this option from the monitors. */
     public boolean needsRestart() {
         return !isLocal()
                 && (effect == Effect.AT_START
                         || effect == Effect.LIVE && !canUpdateAtRuntime() && !name.startsWith("mgr/"));
     }
 
-    /** Returns whether a value is a number that is not finite, for an option that Spirula reads. Ceph accepts those. */
+    /**
+     * Returns whether {@code value} is NaN or infinite and this is a floating-point option that Spirula reads. Upstream
+     * Ceph accepts such values.
+     */
     boolean cannotUse(String value) {
         return type == OptionType.FLOAT && !description.isEmpty() && (value.endsWith("nan") || value.endsWith("inf"));
     }
 
-    /** Returns the normalized form of a value. Throws InvalidValue if it does not fit the type or the bounds. */
+    /**
+     * Returns the normalized form of a value.
+     *
+     * @throws InvalidValue if it does not fit the type or the bounds
+     */
     public String normalized(String text) {
         String value = type.normalized(text);
         if (!permitted.isEmpty() && !permitted.contains(value)) {
@@ -88,9 +104,11 @@ public record Option(
     }
 
     /**
-     * Returns a value of a file or a command line. Converts numbers with units to plain ones, because the units'
-     * meaning depends on the option: {@code 4K} is 4000 for a count and 4096 for a size. Other values remain as
-     * written. Throws InvalidValue if a number is required and the value is none.
+     * Canonicalizes an option's value from a file or a command line. Converts numbers with units to plain ones, because
+     * the units' meaning depends on the option: {@code 4K} is 4000 for a count and 4096 for a size. Other values remain
+     * as written.
+     *
+     * @throws InvalidValue if a number is required and the value is not one
      */
     String unambiguous(String text) {
         if (!type.isNumber() && type != OptionType.LEVELS) {

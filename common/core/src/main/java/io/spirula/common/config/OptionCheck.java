@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides what to tell an administrator who sets an option. A value is refused if it promises what Spirula does not do;
- * the table {@code promises.tsv} lists those. No message contains a value, because some values are keys.
+ * Produces the warnings and errors for an administrator who sets an option. Rejects values that request a guarantee
+ * which Spirula does not provide; {@code promises.tsv} lists them. No message contains a value, because some values are
+ * secret keys.
  */
 public final class OptionCheck {
     private static final Logger LOG = LoggerFactory.getLogger(OptionCheck.class);
@@ -33,7 +34,7 @@ public final class OptionCheck {
         return all;
     }
 
-    /** Returns why a value is refused, or null if it is not. */
+    /** Returns the error message for an unsupported value of an option, or null if the value is supported. */
     public static @Nullable String refusal(String name, String value) {
         Option option = OptionTable.find(name);
         if (option != null && option.cannotUse(value)) {
@@ -54,7 +55,10 @@ public final class OptionCheck {
         }
     }
 
-    /** Returns a remark if an accepted change on the monitors does not take effect at once, else an empty text. */
+    /**
+     * Returns a warning if a change of an option in the monitors' configuration does not take effect immediately, else
+     * an empty string.
+     */
     public static String remark(String name) {
         Option option = OptionTable.find(name);
         if (option == null || option.effect() == Option.Effect.TUNING) {
@@ -68,7 +72,10 @@ public final class OptionCheck {
         return option.needsRestart() ? name + " takes effect when a daemon restarts" : "";
     }
 
-    /** Like {@link #remark}, for a change in one running daemon, which forgets it at a restart. */
+    /**
+     * Returns a warning if a runtime change of an option in one daemon has no effect, else an empty string. Unlike the
+     * changes for {@link #remark}, such a change is lost at a restart.
+     */
     public static String remarkAtRuntime(Option option) {
         if (option.effect() == Option.Effect.CLIENT) {
             return option.name() + " is an option of clients, not of this daemon";
@@ -81,7 +88,7 @@ public final class OptionCheck {
     /**
      * Checks the options of a starting daemon, and logs those without effect.
      *
-     * @throws ConfigException if an option makes a promise that this type of daemon does not keep
+     * @throws ConfigException if an option requests a guarantee that this type of daemon does not provide
      */
     public static void atStart(EntityType daemon, Map<String, String> values) {
         values.forEach((name, value) -> {

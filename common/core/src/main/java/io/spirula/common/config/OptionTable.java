@@ -69,7 +69,7 @@ public final class OptionTable {
         return option;
     }
 
-    /** Returns all options, first those that Spirula reads. */
+    /** Returns all options, beginning with the options that Spirula reads. */
     public static Collection<Option> all() {
         return Loaded.BY_NAME.values();
     }

@@ -37,7 +37,11 @@ public enum OptionType {
         return this == LEVELS ? "str" : name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the normalized form of a value. Throws InvalidValue if it is invalid. */
+    /**
+     * Returns the normalized form of an option's value.
+     *
+     * @throws InvalidValue if it is invalid
+     */
     public String normalized(String text) {
         return switch (this) {
             case STR -> text;

@@ -3,8 +3,8 @@ package io.spirula.common.config;
 import java.time.Duration;
 
 /**
- * An option that Spirula reads, with the Java type of its values. All are constants of classes such as {@link OsdConf},
- * and {@link Config#get} returns their values.
+ * A configuration option that Spirula reads, with the Java type of its values. All are constants of classes such as
+ * {@link OsdConf}, and {@link Config#get} returns their values.
  */
 public final class Setting<T> {
     private final Option option;
@@ -25,7 +25,7 @@ public final class Setting<T> {
         return option;
     }
 
-    /** Returns the default, with its variables unexpanded. */
+    /** Returns the option's default value, with metavariables such as {@code $name} unexpanded. */
     public T defaultValue() {
         return defaultValue;
     }

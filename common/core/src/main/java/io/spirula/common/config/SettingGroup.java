@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Declares and collects the settings of one subject. Every program runs the declarations at its start, so they use no
- * reflection, lambdas or regular expressions.
+ * Declares and collects the configuration options of one area, such as the OSD. Every program runs the declarations at
+ * its start, so they use no reflection, lambdas or regular expressions.
  */
 final class SettingGroup {
     final String title;
@@ -43,7 +43,10 @@ final class SettingGroup {
         return new Builder<>(name, OptionType.LEVELS, String.class, value, value);
     }
 
-    /** Declares an address or a UUID without a default. It reads as empty, and is shown in Ceph's notation for none. */
+    /**
+     * Declares an address or UUID option without a default. Its value is an empty string, which is displayed in Ceph's
+     * notation for an unset value.
+     */
     Builder<String> unset(String name, OptionType type) {
         String none = type == OptionType.UUID ? "00000000-0000-0000-0000-000000000000" : "";
         return new Builder<>(name, type, String.class, "", type == OptionType.ADDR ? "-" : none);
@@ -53,7 +56,7 @@ final class SettingGroup {
         return value == Math.rint(value) ? Long.toString((long) value) : Double.toString(value);
     }
 
-    /** An unfinished declaration. {@link Option} explains the properties. */
+    /** Builds the declaration of one option. {@link Option} explains the properties. */
     final class Builder<T> {
         private final String name;
         private final OptionType type;
@@ -78,7 +81,10 @@ final class SettingGroup {
             this.written = written;
         }
 
-        /** Sets the default of an option that only daemons read here. The first default is that of upstream clients. */
+        /**
+         * Sets the daemons' default, for an option that only daemons read in Spirula. The default in the declaration
+         * remains that of upstream clients.
+         */
         Builder<T> forDaemons(T value) {
             defaultValue = value;
             daemonDefault = String.valueOf(value);
@@ -125,7 +131,7 @@ final class SettingGroup {
             return this;
         }
 
-        /** Ends the declaration with a description of one line. */
+        /** Sets the one-line description, and registers and returns the finished option. */
         Setting<T> about(String description) {
             Option option = new Option(
                     name,

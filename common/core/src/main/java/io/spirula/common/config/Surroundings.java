@@ -2,12 +2,16 @@ package io.spirula.common.config;
 
 import java.util.Map;
 
-/** The values of variables such as {@code $pid} and {@code $host}, which options may contain. */
+/**
+ * Provides the values of the process's metavariables, such as {@code $pid} and {@code $host}, which option values may
+ * contain.
+ */
 public final class Surroundings {
     private Surroundings() {}
 
     /**
-     * Returns the variables' values for this process.
+     * Returns the values of the metavariables {@code $pid}, {@code $cctid}, {@code $home} and {@code $host} for this
+     * process.
      *
      * @param environment the environment variables of the process
      */

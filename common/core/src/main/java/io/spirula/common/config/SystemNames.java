@@ -73,7 +73,8 @@ public final class SystemNames implements NameService {
     }
 
     /**
-     * Runs a lookup and waits for it until the deadline. The function turns the reason of a failure into the message.
+     * Runs a DNS lookup on its own thread and waits for it until the deadline. {@code failure} turns the cause of a
+     * failure into the error message.
      */
     private <T> T inTime(String name, Callable<T> lookup, UnaryOperator<String> failure) {
         FutureTask<T> task = new FutureTask<>(lookup);

@@ -13,18 +13,20 @@ import org.jspecify.annotations.Nullable;
  * An immutable sequence of bytes: a message's segment, an object's data, or a name that need not be text.
  *
  * <p>A slice shares the array of the bytes that it is a part of. Data therefore moves from the socket to the store
- * without a copy, and no memory has to be released. Only in daemons, large data may be in a {@link LentBuffer}, whose
- * rules its keeper must follow. A small slice that outlives its message should be {@linkplain #compact() compacted};
- * otherwise it keeps the whole message in memory. Order and equality are those of unsigned bytes, which is how Ceph
- * sorts names.
+ * without a copy, and no memory has to be released. Only in daemons, large data may be in a {@link LentBuffer}, which
+ * must be retained for as long as it is needed. A small slice that outlives its message should be
+ * {@linkplain #compact() compacted}; otherwise it keeps the whole message in memory. Order and equality are those of
+ * unsigned bytes, which is how Ceph sorts names.
  */
 public final class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0], 0, 0);
 
-    /** The size of the pieces whose checksums are remembered. An OSD's store has a checksum for each such piece. */
+    /**
+     * The size in bytes of the blocks whose CRC32Cs are cached. It equals the checksum block size of the OSD's store.
+     */
     public static final int SUMMED = 4096;
 
-    /** The size up to which a checksum costs less to compute again than to remember. */
+    /** The size in bytes up to which recomputing a CRC32C is cheaper than caching it. */
     private static final int SHORT = 16384;
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
@@ -36,7 +38,7 @@ public final class Bytes implements Comparable<Bytes> {
     private final int offset;
     private final int size;
     private int hash;
-    /** The CRC32C of each piece, with seed -1; null until it is first needed. */
+    /** The CRC32C of each block of {@link #SUMMED} bytes, with seed -1; null until it is first needed. */
     private int @Nullable [] sums;
 
     private Bytes(byte[] array, int offset, int size) {
@@ -68,7 +70,7 @@ public final class Bytes implements Comparable<Bytes> {
     /**
      * Wraps an array whose checksums are known.
      *
-     * @param sums the CRC32C, from seed -1, of each {@link #SUMMED} bytes and of what is left
+     * @param sums the CRC32C, from seed -1, of each block of {@link #SUMMED} bytes; the last block may be shorter
      */
     public static Bytes wrap(byte[] array, int[] sums) {
         Bytes bytes = wrap(array);
@@ -159,7 +161,7 @@ public final class Bytes implements Comparable<Bytes> {
         return slice;
     }
 
-    /** Returns the same bytes in a form whose slices reach the array directly, which is cheaper for many small ones. */
+    /** Returns the same bytes backed directly by a heap array, which is cheaper if many small slices are taken. */
     Bytes onHeap() {
         if (array != null) {
             return this;
@@ -226,7 +228,8 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /**
-     * Returns the CRC32C, from seed -1, of each {@link #SUMMED} bytes and of what is left. Callers must only read it.
+     * Returns the CRC32C, from seed -1, of each block of {@link #SUMMED} bytes; the last block may be shorter. Callers
+     * must not modify the array.
      */
     public int[] sums() {
         int[] known = sums;
@@ -288,7 +291,7 @@ public final class Bytes implements Comparable<Bytes> {
         return h;
     }
 
-    /** Returns a short text unchanged, and describes any other bytes by their number. */
+    /** Returns up to 256 bytes as UTF-8 text, and only the length of a longer sequence. */
     @Override
     public String toString() {
         return size <= 256 ? utf8() : "(" + size + " bytes)";

@@ -8,7 +8,11 @@ import java.util.function.Function;
 public interface Codec<T> {
     void encode(T value, Encoder out);
 
-    /** Decodes a value. Throws {@link MalformedInput} if the encoding is invalid, and no other exception. */
+    /**
+     * Decodes a value.
+     *
+     * @throws MalformedInput if the encoding is invalid; no other exception may be thrown
+     */
     T decode(Decoder in);
 
     static <T> Codec<T> of(BiConsumer<T, Encoder> encode, Function<Decoder, T> decode) {

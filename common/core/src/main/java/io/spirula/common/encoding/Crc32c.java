@@ -25,7 +25,7 @@ public final class Crc32c {
     }
 
     /**
-     * Returns the CRC of a sequence of {@code length} bytes, from the CRCs of its pieces as {@link Bytes#sums} returns
+     * Returns the CRC of a sequence of {@code length} bytes, from the CRCs of its blocks as {@link Bytes#sums} returns
      * them.
      */
     static int join(int seed, int[] sums, int length) {

@@ -10,17 +10,18 @@ import org.jspecify.annotations.Nullable;
  * are aligned for direct I/O, and allocated when they are first needed. Any thread may use the pool.
  */
 public final class DataBuffers {
-    /** The pool of messengers that receive all data into the heap. */
+    /** An empty pool, for messengers that receive all data into the heap. */
     public static final DataBuffers NONE = new DataBuffers(List.of());
 
-    /** The size in bytes up to which a copy costs less than a system call of its own. */
+    /**
+     * The size in bytes up to which data is copied instead of pooled, because a copy is cheaper than a separate system
+     * call.
+     */
     private static final int LARGEST_COPIED = 32 << 10;
 
     private static final int ALIGNMENT = 4096;
 
-    /**
-     * The number of bytes that are allocated at a time. So many can lie in huge pages, which make direct I/O cheaper.
-     */
+    /** The size in bytes of one allocation. It is large enough for huge pages, which make direct I/O cheaper. */
     private static final int SLAB_BYTES = 8 << 20;
 
     private final List<Size> sizes;
@@ -42,14 +43,14 @@ public final class DataBuffers {
                 new Size(4 << 20, limitBytes / 2)));
     }
 
-    /** Returns a new pool with a sixteenth of the size to which the heap may grow. */
+    /** Returns a new buffer pool limited to a sixteenth of the maximum heap size. */
     public static DataBuffers create() {
         return of(Runtime.getRuntime().maxMemory() / 16);
     }
 
     /**
-     * Returns bytes that are yet to be written into their {@linkplain LentBuffer#view view}. Returns null if the length
-     * is not suitable, or if no buffer is free.
+     * Takes a buffer from the pool, which the caller fills through its {@linkplain LentBuffer#view view}. Returns null
+     * if the length is too small or too large for the pool, or if no buffer is free.
      */
     public @Nullable Bytes lend(int length) {
         for (Size size : sizes) {
@@ -63,9 +64,7 @@ public final class DataBuffers {
         return null;
     }
 
-    /**
-     * The buffers of one size. The one that was used last comes first, because the processor may have it in a cache.
-     */
+    /** The free list of one buffer size. It is LIFO, because the buffer used last may still be in the CPU cache. */
     private static final class Size {
         private final int bytes;
         private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>();

@@ -68,17 +68,17 @@ public class Decoder {
         return Float.intBitsToFloat(i32());
     }
 
-    /** Reads a text that is meant for people. Use {@link #name()} for names, which may not be valid UTF-8. */
+    /** Reads a length-prefixed string as UTF-8 text. Use {@link #name()} for names, which may not be valid UTF-8. */
     public String string() {
         return bytes().utf8();
     }
 
-    /** Reads a name with its length. Returns a copy, so that the name does not keep the whole message in memory. */
+    /** Reads a length-prefixed name. Returns a copy, so that the name does not keep the whole message in memory. */
     public Bytes name() {
         return bytes().compact();
     }
 
-    /** Reads bytes with their length. They share the array of the source. */
+    /** Reads length-prefixed bytes. The result shares the array of the source. */
     public Bytes bytes() {
         return raw(count(1));
     }
@@ -114,7 +114,7 @@ public class Decoder {
         return (int) count;
     }
 
-    /** Reads a counted list. Every element takes at least one encoded byte. */
+    /** Reads a list with a 32-bit count. Every element takes at least one encoded byte. */
     public <T> List<T> list(Function<Decoder, T> element) {
         int count = count(1);
         List<T> list = new ArrayList<>(Math.min(count, 1024));
@@ -125,7 +125,8 @@ public class Decoder {
     }
 
     /**
-     * Reads a counted list whose elements take at least {@code minElementSize} encoded bytes. The list is unmodifiable.
+     * Reads a list with a 32-bit count, whose elements take at least {@code minElementSize} encoded bytes. The list is
+     * unmodifiable.
      */
     public <T> List<T> list(int minElementSize, Function<Decoder, T> element) {
         int count = count(minElementSize);
@@ -136,7 +137,7 @@ public class Decoder {
         return List.copyOf(list);
     }
 
-    /** Reads a counted map and keeps the order of the encoding. */
+    /** Reads a map with a 32-bit count, and keeps the order of the encoding. */
     public <K, V> Map<K, V> map(Function<Decoder, K> key, Function<Decoder, V> value) {
         int count = count(1);
         Map<K, V> map = new LinkedHashMap<>();
@@ -186,7 +187,12 @@ public class Decoder {
         return source.slice(from, position() - from);
     }
 
-    /** Returns the constant with a decoded code. If there is none, throws MalformedInput that names {@code what}. */
+    /**
+     * Returns the enum constant whose code equals a decoded value.
+     *
+     * @param what the name of the enumeration, for the error message
+     * @throws MalformedInput if no constant has the code
+     */
     public static <E> E constant(E[] constants, ToIntFunction<E> codeOf, long code, String what) {
         for (E constant : constants) {
             if (codeOf.applyAsInt(constant) == code) {

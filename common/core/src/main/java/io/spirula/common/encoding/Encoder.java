@@ -208,7 +208,7 @@ public class Encoder {
 
     private void grow(int count) {
         int end = Math.addExact(size, count);
-        // The fields that follow large data fit without another copy of it.
+        // Leave headroom, so that the fields after a large blob fit without copying the blob again.
         long wanted = Math.max(end + Math.max(end / 64L, 128), array.length * 2L);
         array = Arrays.copyOf(array, Math.max(end, (int) Math.min(Integer.MAX_VALUE - 8L, wanted)));
     }

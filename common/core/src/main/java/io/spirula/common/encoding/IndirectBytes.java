@@ -1,10 +1,16 @@
 package io.spirula.common.encoding;
 
-/** The content of {@link Bytes} that is copied to an array of its own only if somebody needs one. */
+/**
+ * The content of {@link Bytes} that is not in one heap array, but off-heap or scattered. It is copied to an array on
+ * demand.
+ */
 abstract sealed class IndirectBytes permits LentBuffer, ScatteredBytes {
     /** Returns the content in one array, which is the same for each call. */
     abstract byte[] toArray();
 
-    /** Changes the number of users of the {@linkplain LentBuffer lent buffers} that have the content. */
+    /**
+     * Adds {@code count}, which may be negative, to the reference count of each {@linkplain LentBuffer pooled buffer}
+     * that backs this content.
+     */
     abstract void addUsers(int count);
 }

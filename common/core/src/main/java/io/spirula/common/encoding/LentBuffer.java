@@ -7,14 +7,14 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pool's buffer outside the heap, which takes large data from a socket or a disk to other sockets and disks without a
- * copy. Its {@link Bytes} and their slices are used like any others: all uses but their size, their checksums and a
- * {@link #view} copy the buffer to the heap once.
+ * A reference-counted off-heap buffer from a pool, which moves large data from a socket or a disk to other sockets and
+ * disks without a copy. Its {@link Bytes} and their slices are used like any others: every access except to their size,
+ * their checksums and a {@link #view} copies the buffer to the heap once.
  *
- * <p>The buffer returns to its pool when the last user has {@linkplain #release released} it, when it has been copied
- * and has no users, or when nothing refers to it any more. So a missing release costs only speed. Messengers and stores
- * are users while they send or write the bytes. Whoever needs the bytes after passing them to one of these must
- * {@linkplain #retain retain} them first; otherwise their use throws IllegalStateException.
+ * <p>The buffer returns to its pool when the last reference is {@linkplain #release released}, when it has been copied
+ * and is not retained, or when it is garbage collected. So a missing release costs only speed. Messengers and stores
+ * retain the bytes while they send or write them. A caller that still needs the bytes afterwards must
+ * {@linkplain #retain retain} them first; otherwise an access throws IllegalStateException.
  */
 public final class LentBuffer extends IndirectBytes {
     /** The usual stripe unit of erasure-coded pools in bytes. */
@@ -47,7 +47,10 @@ public final class LentBuffer extends IndirectBytes {
         return new Bytes(new LentBuffer(buffer.slice(), giveBack), 0, buffer.remaining(), sums);
     }
 
-    /** Keeps the lent buffers of any bytes from their pools until {@link #release} is called. */
+    /**
+     * Increments the reference count of the pooled buffers that back {@code bytes}, if any, until {@link #release} is
+     * called.
+     */
     public static void retain(Bytes bytes) {
         IndirectBytes indirect = bytes.indirect();
         if (indirect != null) {
@@ -55,7 +58,7 @@ public final class LentBuffer extends IndirectBytes {
         }
     }
 
-    /** Ends a use that {@link #retain} has begun. */
+    /** Decrements the reference count that {@link #retain} incremented. A buffer returns to its pool at zero. */
     public static void release(Bytes bytes) {
         IndirectBytes indirect = bytes.indirect();
         if (indirect != null) {
@@ -63,7 +66,10 @@ public final class LentBuffer extends IndirectBytes {
         }
     }
 
-    /** Returns the same bytes, which stay usable from now on without being retained. */
+    /**
+     * Copies pooled or scattered bytes to the heap, so that they stay valid without being retained. Returns
+     * {@code bytes}.
+     */
     public static Bytes keep(Bytes bytes) {
         IndirectBytes indirect = bytes.indirect();
         if (indirect != null) {
@@ -73,8 +79,8 @@ public final class LentBuffer extends IndirectBytes {
     }
 
     /**
-     * Returns a buffer with any bytes, which the caller must only read. It is valid while the bytes are retained, and
-     * otherwise until their next use.
+     * Returns a ByteBuffer over {@code bytes}, which the caller must not modify. It is valid while the bytes are
+     * retained, and otherwise until they are next accessed.
      */
     public static ByteBuffer view(Bytes bytes) {
         ByteBuffer lent = adjacent(List.of(bytes));
@@ -92,7 +98,7 @@ public final class LentBuffer extends IndirectBytes {
                 && (one.indirect() != null || one.backingArray() == other.backingArray());
     }
 
-    /** Returns one {@link #view} of all parts, or null unless they follow each other in one lent buffer. */
+    /** Returns one {@link #view} of all parts, or null unless they are contiguous in one pooled buffer. */
     public static @Nullable ByteBuffer adjacent(List<Bytes> parts) {
         if (!(parts.get(0).indirect() instanceof LentBuffer lent)) {
             return null;
@@ -110,7 +116,7 @@ public final class LentBuffer extends IndirectBytes {
 
     /**
      * Computes the checksums of the first {@code length} bytes, which have been written into their {@link #view} and do
-     * not change any more. That is three times as fast while the processor still has them in a cache.
+     * not change any more. That is three times as fast while they are still in the CPU cache.
      */
     public static void filled(Bytes bytes, int length) {
         if (bytes.indirect() instanceof LentBuffer lent) {
@@ -119,8 +125,8 @@ public final class LentBuffer extends IndirectBytes {
     }
 
     /**
-     * Returns the CRC32C of a range from seed -1. The checksums of whole pages are remembered, so data that is checked
-     * when it arrives is not read again when its pages are sent in another order.
+     * Returns the CRC32C of a range from seed -1. The checksums of whole pages are cached, so data that is checked when
+     * it arrives is not read again when its pages are sent in another order.
      *
      * @param view a view of {@code bytes}, whose position and limit may be changed
      */
@@ -145,7 +151,10 @@ public final class LentBuffer extends IndirectBytes {
         return ~(int) crc.getValue();
     }
 
-    /** Returns the checksums of at least the pages in the first {@code length} bytes, or null if these are gone. */
+    /**
+     * Returns the CRC32Cs of at least the pages in the first {@code length} bytes, or null if the buffer was released
+     * before they were computed.
+     */
     private synchronized int @Nullable [] pageSums(int length) {
         if (summedPages < length / PAGE && buffer != null) {
             ByteBuffer view = buffer.duplicate();
@@ -167,7 +176,7 @@ public final class LentBuffer extends IndirectBytes {
         byte[] all = copy;
         if (all == null) {
             if (buffer == null) {
-                throw new IllegalStateException("lent data is used after its last user has released it");
+                throw new IllegalStateException("a pooled buffer is used after its last release");
             }
             all = new byte[buffer.remaining()];
             buffer.get(0, all);

@@ -9,22 +9,31 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes that consist of many pieces of other bytes, such as an object's data in its shards. Their checksums are
- * computed, and they are sent to a socket, without joining the pieces. Any other use joins them once.
+ * A scatter-gather list: bytes that consist of ranges of other bytes, such as an object's data in its shards. Checksums
+ * and socket writes do not concatenate the ranges. Any other access concatenates them once.
  */
 public final class ScatteredBytes extends IndirectBytes {
-    /** Receives a piece of a {@linkplain LentBuffer#view view}. It may change the view's position and limit. */
+    /**
+     * Receives one range of a scatter-gather list as a part of a {@linkplain LentBuffer#view view}. The visitor may
+     * change the view's position and limit.
+     */
     public interface Visitor {
         void visit(ByteBuffer view, int from, int length);
     }
 
-    /** Receives the place of a piece. */
+    /** Receives the location of each range of a scatter-gather list. */
     public interface Place {
-        /** @param source the index of the bytes that have the piece */
+        /**
+         * Receives the offset and length of one range.
+         *
+         * @param source the index of the source bytes that contain the range
+         */
         void at(int source, int from, int length);
     }
 
-    /** Tells the same places at each call, in the order of the pieces. Any thread may call it. */
+    /**
+     * Enumerates the ranges of a scatter-gather list in order. Every call must yield the same ranges, on any thread.
+     */
     public interface Pieces {
         void tellAll(Place place);
     }
@@ -33,7 +42,7 @@ public final class ScatteredBytes extends IndirectBytes {
     private final List<Bytes> sources;
     private final Pieces pieces;
 
-    /** The bytes that {@link #join} has concatenated; empty for other pieces. */
+    /** The parts that {@link #join} concatenated; empty if this list was not created by a join. */
     final List<Bytes> parts;
 
     private volatile byte @Nullable [] joined;
@@ -45,7 +54,10 @@ public final class ScatteredBytes extends IndirectBytes {
         this.pieces = pieces;
     }
 
-    /** Returns the bytes of pieces whose lengths add up to {@code size}. */
+    /**
+     * Returns a scatter-gather view of ranges of {@code sources}. The lengths of the ranges must add up to
+     * {@code size}.
+     */
     public static Bytes of(int size, List<Bytes> sources, Pieces pieces) {
         return new ScatteredBytes(size, sources, pieces, List.of()).toBytes();
     }
@@ -54,7 +66,7 @@ public final class ScatteredBytes extends IndirectBytes {
         return size == 0 ? Bytes.EMPTY : new Bytes(this, 0, size, null);
     }
 
-    /** Returns the concatenation of any bytes, without a copy. */
+    /** Returns the concatenation of {@code parts} as a scatter-gather list, without a copy. */
     public static Bytes join(List<Bytes> parts) {
         if (parts.size() == 1) {
             return parts.get(0);
@@ -79,7 +91,7 @@ public final class ScatteredBytes extends IndirectBytes {
                 .toBytes();
     }
 
-    /** Passes any bytes to a visitor: in their pieces if they are scattered, and otherwise as one piece. */
+    /** Passes {@code bytes} to a visitor: range by range if they are scattered, and otherwise as one range. */
     public static void visit(Bytes bytes, Visitor visitor) {
         if (bytes.indirect() instanceof ScatteredBytes scattered && scattered.joined == null) {
             scattered.visitPieces(visitor);
@@ -93,8 +105,8 @@ public final class ScatteredBytes extends IndirectBytes {
     }
 
     /**
-     * Returns the same bytes in one buffer of a pool if they are scattered and the pool has one, and otherwise as they
-     * are.
+     * Copies scattered bytes into one buffer from {@code pool}. Returns {@code bytes} unchanged if they are not
+     * scattered or the pool has no buffer.
      */
     public static Bytes gather(Bytes bytes, DataBuffers pool) {
         Bytes gathered = bytes.indirect() instanceof ScatteredBytes ? pool.lend(bytes.size()) : null;
@@ -145,7 +157,7 @@ public final class ScatteredBytes extends IndirectBytes {
         return all;
     }
 
-    /** Returns whether the checksum can be computed from those of the {@link #parts}, which often are known. */
+    /** Returns whether the CRC32C can be combined from the CRCs of the {@link #parts}, which are often cached. */
     boolean isConcatenation() {
         return joined == null && !parts.isEmpty();
     }
@@ -160,7 +172,7 @@ public final class ScatteredBytes extends IndirectBytes {
         }
     }
 
-    /** Returns the checksums of any bytes, as {@link Bytes#sums} does. */
+    /** Computes the per-block CRC32Cs for {@link Bytes#sums}, without concatenating scattered bytes. */
     static int[] sums(Bytes bytes) {
         ScatteredBytes all = bytes.indirect() instanceof ScatteredBytes scattered && scattered.joined == null
                 ? scattered

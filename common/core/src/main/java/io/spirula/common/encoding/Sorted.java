@@ -31,7 +31,10 @@ public final class Sorted {
         return map.isEmpty() ? none() : Collections.unmodifiableNavigableMap(new TreeMap<>(map));
     }
 
-    /** Returns a map with changes applied, or the same map if there are none. */
+    /**
+     * Returns an unmodifiable copy of {@code map} with {@code change} applied, or {@code map} itself if {@code any} is
+     * false.
+     */
     public static <K, V> NavigableMap<K, V> changed(
             NavigableMap<K, V> map, boolean any, Consumer<TreeMap<K, V>> change) {
         if (!any) {

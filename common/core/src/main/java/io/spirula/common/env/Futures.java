@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends chains of futures. {@link CompletionStage#whenComplete} stores what its callback throws in another future, so a
- * bug in the last callback of a chain is lost without a trace. These methods report it.
+ * Terminates chains of futures without losing exceptions. {@link CompletionStage#whenComplete} stores an exception of
+ * its callback in another future, so a bug in the last callback of a chain goes unnoticed. These methods report it.
  */
 public final class Futures {
     private static final Logger LOG = LoggerFactory.getLogger(Futures.class);
@@ -19,24 +19,23 @@ public final class Futures {
     private Futures() {}
 
     /**
-     * Passes the result or the failure of a future to a callback, like {@code whenComplete}. Logs what the callback
-     * throws as an error.
+     * Passes the result or the failure of a future to a callback, like {@code whenComplete}. Logs an exception of the
+     * callback as an error.
      */
     public static <T> void whenDone(CompletionStage<T> future, BiConsumer<? super T, ? super Throwable> callback) {
         observe(future, callback, bug -> LOG.error("the callback of a future has failed", bug));
     }
 
     /**
-     * Passes the result or the failure of a future to a callback, on the thread that completes the future. What the
-     * callback throws is thrown again by a task of the reactor, so it stops a daemon or a simulation like any other
-     * broken invariant.
+     * Passes the result or the failure of a future to a callback, on the thread that completes the future. An exception
+     * of the callback is rethrown on the reactor, so it stops a daemon or a simulation like any other broken invariant.
      */
     public static <T> void whenDone(
             CompletionStage<T> future, Executor reactor, BiConsumer<? super T, ? super Throwable> callback) {
         observe(future, callback, bug -> reactor.execute(() -> rethrow(bug)));
     }
 
-    /** Ends a chain that must succeed. If it fails, a task of the reactor throws its failure. */
+    /** Terminates a chain of futures that must succeed. A failure is rethrown on the reactor. */
     public static void expectSuccess(CompletionStage<?> future, Executor reactor) {
         whenDone(future, reactor, (value, error) -> {
             if (error != null) {

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Limits the log lines that peers cause: their number per minute, for each source and in total, and their length. The
- * next line that is written states how many were omitted. Not thread-safe.
+ * Rate-limits the log lines that peers cause: their number per minute, for each source and in total, and their length.
+ * The next line that is written states how many were omitted. Not thread-safe.
  */
 public final class LogLimit {
     private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -26,14 +26,18 @@ public final class LogLimit {
         this(clock, 20);
     }
 
-    /** @param sourceLinesMax the lines per minute of one source; all sources together have ten times as many */
+    /**
+     * Creates a rate limiter for log lines.
+     *
+     * @param sourceLinesMax the lines per minute of one source; all sources together may log ten times as many
+     */
     public LogLimit(Clock clock, int sourceLinesMax) {
         this.sourceLinesMax = sourceLinesMax;
         this.clock = clock;
     }
 
     /**
-     * Passes a line to {@code log}, shortened and without control characters, unless there have been too many.
+     * Passes a line to {@code log}, shortened and without control characters, unless the rate limit is exceeded.
      *
      * @param source identifies the peer by something that it cannot choose, such as the name of its key
      */
@@ -54,7 +58,7 @@ public final class LogLimit {
         omitted = 0;
     }
 
-    /** Returns a peer's text as a part of one line of a log. */
+    /** Makes a peer's text safe to log on one line: truncates it, and replaces control characters with {@code ?}. */
     public static String printable(String text) {
         StringBuilder line = new StringBuilder();
         text.chars().limit(LINE_CHARS_MAX).forEach(c -> line.append(Character.isISOControl(c) ? '?' : (char) c));

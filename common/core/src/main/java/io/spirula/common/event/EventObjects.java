@@ -14,13 +14,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The names of the objects with a pool's events. A placement group adds each event to the omap of its newest event
- * object, and often starts another one. All event objects of a group have one locator key, so that they are neighbours
- * in the order of objects: the smallest number that the pool maps to the group. This number remains the smallest for
- * one of the groups into which the group is split. So {@link #locators} includes the locator keys from before a split.
+ * Names the RADOS objects that store a pool's write events. A PG adds each event to the omap of its newest event
+ * object, and starts a new object often. All event objects of a PG share one locator key, so that they are adjacent in
+ * the object order: the smallest number that the pool maps to the PG. After a split, this number is still the smallest
+ * for one of the resulting PGs. So {@link #locators} includes the locator keys from before a split.
  *
  * <p>An omap key is the version of the write. An object's name begins with a version, too, which is not greater than
- * the keys in it. Both are written such that the order of the texts is that of the versions.
+ * its keys. Both are formatted so that they sort lexicographically in version order.
  */
 public final class EventObjects {
     /** The namespace of the event objects. Listings of all namespaces leave it out. */
@@ -43,7 +43,7 @@ public final class EventObjects {
     /**
      * Returns the locator keys of all placement groups' event objects.
      *
-     * @param pgNum the number of placement groups, which may be another one than the pool has now
+     * @param pgNum the number of placement groups, which may differ from the pool's current pg_num
      */
     public static List<Bytes> locators(PgPool pool, int pgNum) {
         Set<Integer> found = new HashSet<>();
@@ -66,7 +66,7 @@ public final class EventObjects {
      * Returns the id of an event object.
      *
      * @param first a version that no event in the object is older than
-     * @param number distinguishes the objects that a group has started at one version
+     * @param number distinguishes the objects that a PG has started at one version
      */
     public static ObjectId object(PgPool pool, long poolId, Bytes locator, EVersion first, int number) {
         Bytes name = Bytes.of(text(first) + String.format(".%08x", number));
@@ -79,13 +79,17 @@ public final class EventObjects {
                 object.pool(), NAMESPACE, object.effectiveKey(), Bytes.EMPTY, 0, object.hash(), /* max= */ false);
     }
 
-    /** Returns a key that no event in an object is less than. */
+    /** Returns a lower bound for the omap keys of an event object, derived from its name. */
     public static String firstKey(Bytes objectName) {
         String name = objectName.utf8();
         return name.substring(0, Math.max(0, name.lastIndexOf('.')));
     }
 
-    /** Returns the version in an event object's name. Throws MalformedInput if the name is not an event object's. */
+    /**
+     * Returns the version in an event object's name.
+     *
+     * @throws MalformedInput if the name is not an event object's
+     */
     public static EVersion first(ObjectId object) {
         Matcher name = NAME.matcher(object.name().utf8());
         if (!name.matches()) {

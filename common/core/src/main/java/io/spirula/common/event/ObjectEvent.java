@@ -8,8 +8,8 @@ import io.spirula.common.types.EVersion;
 import java.time.Instant;
 
 /**
- * A client's write that is durable. The events of one object have ascending versions. Objects of different placement
- * groups may have equal ones.
+ * The event that an OSD records for a client's committed write. The events of one object have ascending versions.
+ * Objects of different placement groups may have equal versions.
  *
  * @param userVersion the object's version as clients see it in replies
  * @param key the object's locator key; empty if the object is placed by its name
@@ -29,7 +29,7 @@ public record ObjectEvent(
         String client) {
     public static final Codec<ObjectEvent> CODEC = Codec.struct(1, 1, ObjectEvent::encode, ObjectEvent::decode);
 
-    /** The effect of a write. */
+    /** The effect of a write on its object. */
     public enum Kind {
         CREATE(0),
         MODIFY(1),

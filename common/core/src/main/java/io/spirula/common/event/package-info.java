@@ -1,5 +1,5 @@
 /**
- * The events of pools: what OSDs record about clients' writes, and where clients find it. Stock Ceph has nothing like
- * it. Imports encoding, types and maps.
+ * The write events of pools: the records that OSDs keep of clients' writes, and the objects that store them. Upstream
+ * Ceph has no such feature. Imports encoding, types and maps.
  */
 package io.spirula.common.event;

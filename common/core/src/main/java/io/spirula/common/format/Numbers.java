@@ -16,7 +16,7 @@ public final class Numbers {
 
     private Numbers() {}
 
-    /** Formats a number as in Ceph's plain texts: at most six digits, {@code 0.599991}. */
+    /** Formats a number as in Ceph's plain-text output: at most six digits, {@code 0.599991}. */
     public static String plain(double value) {
         return general(value, STREAM_DIGITS);
     }

@@ -16,7 +16,7 @@ public final class TextTable {
         RIGHT
     }
 
-    /** A longer cell overflows its column, so that one text does not enlarge all rows. */
+    /** The maximum width of a column. A longer cell overflows its column, so that it does not widen all rows. */
     private static final int WIDTH_MAX = 512;
 
     private static final String SEPARATION = "  ";

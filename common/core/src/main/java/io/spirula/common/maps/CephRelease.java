@@ -26,7 +26,7 @@ public enum CephRelease {
     REEF(18),
     SQUID(19),
     TENTACLE(20),
-    /** Stands for any release after those above. */
+    /** Any release newer than the newest one that this enum lists. */
     NEWER(0xfe),
     /** The value in an incremental OSD map if the required release is unchanged. */
     UNCHANGED(0xff);
@@ -48,7 +48,11 @@ public enum CephRelease {
         return Decoder.constant(values(), r -> r.number, number, "release");
     }
 
-    /** Returns a release by name. Throws IllegalArgumentException for any other name. */
+    /**
+     * Returns a release by name.
+     *
+     * @throws IllegalArgumentException if no release has the name
+     */
     public static CephRelease of(String name) {
         return valueOf(name.toUpperCase(Locale.ROOT));
     }

@@ -16,7 +16,11 @@ import java.util.stream.IntStream;
 public final class CrushTable {
     private CrushTable() {}
 
-    /** @param shadow whether to show the trees of the device classes, too */
+    /**
+     * Returns the table of {@code ceph osd crush tree}.
+     *
+     * @param shadow whether to show the shadow trees of the device classes, too
+     */
     public static String of(CrushContent map, boolean shadow, LongFunction<String> weightSetName) {
         List<String> headings = new ArrayList<>(List.of("ID", "CLASS", "WEIGHT"));
         map.chooseArgs().keySet().forEach(pool -> headings.add(weightSetName.apply(pool)));
@@ -36,7 +40,7 @@ public final class CrushTable {
         return table.toString();
     }
 
-    /** Returns an item's weight at the first position of a weight set, or an empty text if it has none. */
+    /** Returns an item's weight at the first position of a weight set, or an empty string if it has none. */
     private static String weightIn(CrushContent map, ChooseArgs args, CrushTree.Node node) {
         Bucket parent = map.bucket(node.parent());
         int[][] sets = parent == null ? new int[0][] : args.of(node.parent()).weightSets();

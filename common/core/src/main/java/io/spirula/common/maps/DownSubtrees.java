@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Finds the OSDs that are in but down, and the buckets whose OSDs are all down. Source: OSDMap::check_health and
+ * Finds the OSDs that are in but down, and the CRUSH buckets whose OSDs are all down. Source: OSDMap::check_health and
  * subtree_type_is_down.
  */
 final class DownSubtrees {
@@ -24,7 +24,7 @@ final class DownSubtrees {
     private final NavigableSet<Integer> down = new TreeSet<>();
     private final Set<Integer> up = new HashSet<>();
     private final Set<Integer> subtreesUp = new HashSet<>();
-    /** The buckets whose OSDs are all down, by type. */
+    /** The CRUSH buckets whose OSDs are all down, by bucket type. */
     private final TreeMap<Integer, NavigableSet<Integer>> subtreesDown = new TreeMap<>();
 
     DownSubtrees(OsdMap map) {
@@ -112,14 +112,14 @@ final class DownSubtrees {
         return new HealthCheck(code, HealthCheck.WARN, summary, buckets.size(), details);
     }
 
-    /** Returns an item's location: {@code root=default,host=a}. */
+    /** Returns the CRUSH location of an item, such as {@code root=default,host=a}. */
     private String location(int item) {
         List<String> path = new ArrayList<>();
         crush.fullLocation(item).forEach(l -> path.add(0, l.type() + "=" + l.name()));
         return String.join(",", path);
     }
 
-    /** Checks for devices in the hierarchy that do not exist in the OSD map. */
+    /** Raises OSD_ORPHAN for devices that are in the CRUSH map but do not exist in the OSD map. */
     static void checkOrphans(OsdMap map, Consumer<HealthCheck> checks) {
         List<String> orphans = new ArrayList<>();
         for (Map.Entry<Integer, String> item :

@@ -17,7 +17,7 @@ final class EncodedCrush {
 
     final Bytes encoded;
     final CrushMapper mapper;
-    /** An unused workspace. Reusing one saves allocations, and threads rarely compete for it. */
+    /** An idle workspace of the CRUSH mapper. Reusing it saves allocations, and threads rarely compete for it. */
     private final AtomicReference<@Nullable Workspace> idle = new AtomicReference<>();
 
     private EncodedCrush(Bytes encoded, CrushMap map) {
@@ -29,7 +29,11 @@ final class EncodedCrush {
         return new EncodedCrush(Bytes.wrap(map.encode()), map);
     }
 
-    /** Decodes a CRUSH map. Throws MalformedInput. */
+    /**
+     * Decodes a CRUSH map.
+     *
+     * @throws MalformedInput if the encoding is invalid
+     */
     static EncodedCrush of(Bytes encoded) {
         try {
             return new EncodedCrush(encoded, CrushMap.decode(encoded.toArray()));

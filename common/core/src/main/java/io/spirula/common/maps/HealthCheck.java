@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param code the check's code, such as {@code OSD_DOWN}
  * @param severity HEALTH_OK, HEALTH_WARN or HEALTH_ERR
- * @param count the number of affected things
+ * @param count the number of affected items, such as OSDs or pools
  */
 public record HealthCheck(String code, String severity, String summary, long count, List<String> detail) {
     public static final String OK = "HEALTH_OK";

@@ -6,7 +6,7 @@ import io.spirula.common.types.EntityAddrs;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
-/** Formats the parts that the texts of several maps share, as Ceph's stream operators print them. */
+/** Formats lists and addresses for the dumps of the cluster maps, as Ceph's stream operators print them. */
 public final class MapText {
     private MapText() {}
 
@@ -17,7 +17,7 @@ public final class MapText {
 
     /**
      * Formats addresses: {@code [v2:127.0.0.1:6832/1232,v1:127.0.0.1:6833/1232]}, a single one without brackets, and
-     * none as an empty text.
+     * none as an empty string.
      */
     public static String addrs(EntityAddrs addrs) {
         return switch (addrs.list().size()) {
@@ -59,7 +59,7 @@ public final class MapText {
         f.object(name, () -> addrVector(f, addrs));
     }
 
-    /** Writes the addresses as a member of the open object. */
+    /** Writes the field {@code addrvec} into the formatter's current object. */
     public static void addrVector(Formatter f, EntityAddrs addrs) {
         f.objects("addrvec", "addr", addrs.list(), addr -> {
             f.put("type", addr.kind().toString()).put("addr", socket(addr)).putUnsigned("nonce", addr.nonce());

@@ -24,7 +24,7 @@ public record Osd(
     public static final int IN = 0x10000;
     public static final int OUT = 0;
     public static final int DEFAULT_AFFINITY = 0x10000;
-    /** The entry for a number that no OSD has. */
+    /** The entry for an OSD id that is not in use. */
     public static final Osd NONE = new Osd(
             0,
             0,

@@ -6,8 +6,8 @@ import io.spirula.common.encoding.Codec;
  * The epochs between which an OSD was up. Placement groups use them to find out where writes may have gone. Ceph:
  * osd_info_t.
  *
- * @param lastCleanBegin the begin of the last interval that ended with a clean shutdown; {@code lastCleanEnd} is its
- *     end
+ * @param lastCleanBegin the first epoch of the last interval that ended with a clean shutdown; {@code lastCleanEnd} is
+ *     its end
  * @param upFrom the epoch in which it was last marked up
  * @param upThru the last epoch in which it is known to have been alive
  * @param downAt the epoch in which it was last marked down

@@ -33,7 +33,7 @@ public final class OsdMap extends OsdMapFields {
     public static final Codec<OsdMap> CODEC = Codec.of((map, out) -> OsdMapCodec.encode(map, out), OsdMapCodec::decode);
 
     private volatile @Nullable PgMapping mapping;
-    /** The CRC, or 0 until the map has been encoded. */
+    /** The CRC of the encoded map, or 0 until the map has been encoded. */
     private volatile int crc;
 
     OsdMap() {}
@@ -156,8 +156,8 @@ public final class OsdMap extends OsdMapFields {
     }
 
     /**
-     * Returns a placement group with the shard of its acting primary, as requests to the primary name it. A group of a
-     * replicated pool has no shards.
+     * Returns the PG id with the shard of the acting primary, as requests to the primary address it. A PG of a
+     * replicated pool has no shard.
      */
     public ShardPgId primaryShard(PgId pg) {
         PgPool pool = pool(pg.pool());
@@ -176,7 +176,10 @@ public final class OsdMap extends OsdMapFields {
         return new ShardPgId(pg, acting.indexOf(members.actingPrimary()));
     }
 
-    /** Returns the number of a pool's CRUSH rule, or -1. Since quincy, Ceph ignores a rule's limits of the size. */
+    /**
+     * Returns the id of a pool's CRUSH rule, or -1 if there is none. Since quincy, Ceph ignores a rule's min_size and
+     * max_size.
+     */
     int ruleOf(PgPool pool) {
         if (requireOsdRelease.atLeast(CephRelease.QUINCY)) {
             return crushMap().rule(pool.crushRule()) == null ? -1 : pool.crushRule();
@@ -185,8 +188,9 @@ public final class OsdMap extends OsdMapFields {
     }
 
     /**
-     * Names a feature of a newer release that may decide where a pool's objects are, such as "the step 17 in CRUSH rule
-     * 2". Returns null if there is none. Otherwise the results of {@link #pgToUpActing} for the pool may be wrong.
+     * Returns the name of a feature of a newer release that may affect the placement of a pool's objects, such as "the
+     * step 17 in CRUSH rule 2", or null if there is none. If there is one, the results of {@link #pgToUpActing} for the
+     * pool may be wrong.
      */
     public @Nullable String unknownPlacementFeature(PgPool pool) {
         String unknown = unknownFields != null ? unknownFields : pool.unknownPlacementFeature();
@@ -221,24 +225,27 @@ public final class OsdMap extends OsdMapFields {
     }
 
     /**
-     * Returns an object's raw placement group, whose seed is the object's whole hash. Throws IllegalArgumentException
-     * if there is no such pool.
+     * Returns an object's raw placement group, whose seed is the object's whole hash.
+     *
+     * @throws IllegalArgumentException if there is no such pool
      */
     public PgId objectToRawPg(long poolId, Bytes namespace, Bytes key, Bytes name) {
         return new PgId(poolId, existing(poolId).hashKey(key.isEmpty() ? name : key, namespace));
     }
 
     /**
-     * Returns an object's placement group. {@code key} is its locator key, or empty. Throws IllegalArgumentException if
-     * there is no such pool.
+     * Returns an object's placement group. {@code key} is its locator key, or empty.
+     *
+     * @throws IllegalArgumentException if there is no such pool
      */
     public PgId objectToPg(long poolId, Bytes namespace, Bytes key, Bytes name) {
         return rawPgToPg(objectToRawPg(poolId, namespace, key, name));
     }
 
     /**
-     * Returns the placement group that a raw placement group belongs to. Throws IllegalArgumentException if there is no
-     * such pool.
+     * Returns the placement group that a raw placement group belongs to.
+     *
+     * @throws IllegalArgumentException if there is no such pool
      */
     public PgId rawPgToPg(PgId raw) {
         return new PgId(raw.pool(), existing(raw.pool()).pgOf(raw.seed()));
@@ -262,14 +269,14 @@ public final class OsdMap extends OsdMapFields {
     }
 
     /**
-     * Returns how much raw space a pool needs for each byte of data: its number of copies, or of shards for each data
+     * Returns how much raw space a pool needs for each byte of data: its number of replicas, or of shards for each data
      * shard. Ceph: pool_raw_used_rate, which does not count the local parities of lrc.
      */
     public double rawUsedRate(PgPool pool) {
         return (double) pool.size() / dataShards(pool);
     }
 
-    /** Returns the settings of a pool's erasure code, which are empty for a replicated pool. */
+    /** Returns the erasure code profile of a pool, which is empty for a replicated pool. */
     public Map<String, String> erasureCodeProfile(PgPool pool) {
         return erasureCodeProfiles().getOrDefault(pool.erasureCodeProfile(), Collections.emptyNavigableMap());
     }
@@ -316,12 +323,16 @@ public final class OsdMap extends OsdMapFields {
 
     // ---- texts
 
-    /** Writes the map as members of the open object, as {@code ceph osd dump --format json} does. */
+    /** Writes the map into the formatter's current object, as {@code ceph osd dump --format json} does. */
     public void dump(Formatter f) {
         dump(f, pool -> {});
     }
 
-    /** @param morePerPool writes further members of the pool whose id it is given */
+    /**
+     * Writes the map as {@code ceph osd dump --format json} does, with extra fields for each pool.
+     *
+     * @param morePerPool writes the extra fields of the pool whose id it is given
+     */
     public void dump(Formatter f, LongConsumer morePerPool) {
         new OsdMapDump(this, f).all(morePerPool);
     }
@@ -331,12 +342,12 @@ public final class OsdMap extends OsdMapFields {
         return OsdMapPrint.print(this);
     }
 
-    /** Returns the line of one OSD in {@link #print}. */
+    /** Returns the line of one OSD in the output of {@code ceph osd dump}. */
     public String printOsd(int osd) {
         return OsdMapPrint.osd(osd, osd(osd));
     }
 
-    /** Writes one OSD as an object, as {@link #dump} contains it. */
+    /** Writes one OSD as an {@code osd_info} object, as in {@code ceph osd dump --format json}. */
     public void dumpOsd(int osd, Formatter f) {
         f.object("osd_info", () -> new OsdMapDump(this, f).osd(osd));
     }
@@ -359,7 +370,10 @@ public final class OsdMap extends OsdMapFields {
                 || rangeBlocklist.keySet().stream().anyMatch(network -> AddrOrder.contains(network, addr));
     }
 
-    /** Returns whether a client is blocklisted at the address that it states, or at the host of its socket. */
+    /**
+     * Returns whether a client is blocklisted, either at the address that it claims or at the IP address that its
+     * socket connects from.
+     */
     public boolean isBlocklisted(EntityAddr stated, EntityAddr socket) {
         return isBlocklisted(stated)
                 || !socket.host().equals(stated.host())
@@ -456,7 +470,11 @@ public final class OsdMap extends OsdMapFields {
             return this;
         }
 
-        /** Sets the CRUSH map. Throws MalformedInput if it cannot be decoded. */
+        /**
+         * Sets the CRUSH map.
+         *
+         * @throws io.spirula.common.encoding.MalformedInput if it cannot be decoded
+         */
         public Builder crush(Bytes encoded) {
             map.crush = EncodedCrush.of(encoded);
             return this;

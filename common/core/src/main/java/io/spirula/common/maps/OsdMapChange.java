@@ -210,7 +210,10 @@ final class OsdMapChange {
         }
     }
 
-    /** Returns a map with new values. The value {@code none} removes its key. */
+    /**
+     * Returns a copy of {@code before} with {@code changes} applied. A change to the value {@code none} removes the
+     * key.
+     */
     private static <K, V> NavigableMap<K, V> putOrRemove(NavigableMap<K, V> before, Map<K, V> changes, V none) {
         return Sorted.changed(before, !changes.isEmpty(), after -> {
             after.putAll(changes);

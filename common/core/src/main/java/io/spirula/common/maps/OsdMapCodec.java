@@ -200,7 +200,7 @@ final class OsdMapCodec {
         return true;
     }
 
-    /** The map's vectors over all OSDs, before they are combined to one entry for each OSD. */
+    /** The per-OSD vectors of an encoded OSD map, before they are combined into one {@link Osd} for each OSD. */
     private static final class Columns {
         int count;
         List<Integer> state = List.of();
@@ -244,7 +244,7 @@ final class OsdMapCodec {
         }
     }
 
-    /** An encoded structure that contains a CRC of itself, including its header. */
+    /** An encoded full or incremental OSD map, split into header and body. The body contains a CRC that covers both. */
     record Framed(Bytes header, Bytes body) {
         static Framed read(Decoder in, int supported) {
             int version = in.u8();

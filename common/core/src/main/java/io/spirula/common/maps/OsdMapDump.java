@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * Writes an OSD map as structured output: {@code ceph osd dump --format json}. Source: OSDMap::dump (osd/OSDMap.cc).
  */
 record OsdMapDump(OsdMap map, Formatter f) {
-    /** Writes the map as members of the open object. */
+    /** Writes the map into the formatter's current object. */
     void all(LongConsumer morePerPool) {
         head();
         pools(morePerPool);
@@ -45,7 +45,7 @@ record OsdMapDump(OsdMap map, Formatter f) {
         f.put("require_osd_release", map.requireOsdRelease.toString());
     }
 
-    /** Returns the names of the set bits. Bits without a name yield an empty one. */
+    /** Returns the names of the OSD map's flags that are set. A flag without a name yields an empty string. */
     private TreeSet<String> bitNames() {
         TreeSet<String> names = new TreeSet<>();
         for (int bits = map.flags; bits != 0; bits &= bits - 1) {
@@ -71,7 +71,7 @@ record OsdMapDump(OsdMap map, Formatter f) {
         f.objects("osd_xinfo", "osd_info", existing, this::xinfo);
     }
 
-    /** Writes one OSD as members of the open object. */
+    /** Writes one OSD into the formatter's current object. */
     void osd(int number) {
         Osd osd = map.osd(number);
         f.put("osd", number).put("uuid", osd.uuid().toString());

@@ -39,7 +39,10 @@ abstract sealed class OsdMapFields implements Cloneable permits OsdMap {
     NavigableMap<PgId, List<Integer>> pgUpmap = Sorted.none();
     NavigableMap<PgId, List<UpmapItem>> pgUpmapItems = Sorted.none();
     NavigableMap<PgId, Integer> pgUpmapPrimaries = Sorted.none();
-    /** Names fields in use that are newer than this code, in the section for clients; null if there are none. */
+    /**
+     * Describes the fields of a newer release that are in use in the client section of the encoded map; null if there
+     * are none.
+     */
     @Nullable
     String unknownFields = null;
 
@@ -62,7 +65,7 @@ abstract sealed class OsdMapFields implements Cloneable permits OsdMap {
     NavigableMap<Integer, Integer> deviceClassFlags = Sorted.none();
     StretchMode stretchMode = StretchMode.OFF;
 
-    /** Returns a copy, whose fields this package may set until it hands the copy out. */
+    /** Returns a shallow copy. Code in this package may modify the copy until it is published. */
     OsdMap copy() {
         try {
             return (OsdMap) clone();
@@ -194,12 +197,18 @@ abstract sealed class OsdMapFields implements Cloneable permits OsdMap {
         return removedSnapsQueue;
     }
 
-    /** Returns the state bits that apply to all OSDs below a CRUSH node. */
+    /**
+     * Returns the flags (noup, nodown, noin, noout) that apply to all OSDs below a CRUSH node, as {@link OsdState} bits
+     * by node id.
+     */
     public final NavigableMap<Integer, Integer> crushNodeFlags() {
         return crushNodeFlags;
     }
 
-    /** Returns the state bits that apply to all OSDs of a device class. */
+    /**
+     * Returns the flags (noup, nodown, noin, noout) that apply to all OSDs of a device class, as {@link OsdState} bits
+     * by class id.
+     */
     public final NavigableMap<Integer, Integer> deviceClassFlags() {
         return deviceClassFlags;
     }

@@ -23,7 +23,10 @@ import java.util.stream.Collectors;
  * (osd/OSDMap.cc).
  */
 public final class OsdMapHealth {
-    /** The flags that operators set for a while. The others describe the cluster's features. */
+    /**
+     * The flags that operators set temporarily, which raise OSDMAP_FLAGS. The other flags describe the cluster's
+     * features.
+     */
     private static final Set<OsdMapFlag> WARNING_FLAGS = EnumSet.range(OsdMapFlag.NEARFULL, OsdMapFlag.NOSNAPTRIM);
 
     private static final int OPERATOR_STATES = OsdState.NOUP | OsdState.NODOWN | OsdState.NOIN | OsdState.NOOUT;
@@ -56,7 +59,7 @@ public final class OsdMapHealth {
         return health.checks;
     }
 
-    /** Writes the checks as members of the open object. */
+    /** Writes the checks into the formatter's current object. */
     public static void dump(Collection<HealthCheck> checks, Formatter f) {
         for (HealthCheck check : checks) {
             f.object(check.code(), () -> {
@@ -226,7 +229,7 @@ public final class OsdMapHealth {
         return Objects.requireNonNullElse(map.poolName(pool), "<unknown>");
     }
 
-    /** Warns of the pools for which {@code line} produces a text that is not empty. */
+    /** Raises a health warning with a detail line for each pool for which {@code line} returns a non-empty string. */
     private void checkPools(String code, BiFunction<String, PgPool, String> line, String what) {
         List<String> lines = new ArrayList<>();
         map.pools().forEach((id, pool) -> {

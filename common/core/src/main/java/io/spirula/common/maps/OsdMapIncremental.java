@@ -48,8 +48,9 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
     }
 
     /**
-     * Returns whether a map that resulted from this incremental is the one that the monitors have, judged by its CRC.
-     * The CRC of an unknown release covers an encoding that clients of older releases never see, and is not compared.
+     * Returns whether the map that resulted from this incremental matches the monitors' full map, judged by its CRC.
+     * The CRC of an unknown release is not compared, because it covers an encoding that clients of older releases never
+     * see.
      */
     public boolean leadsTo(OsdMap next) {
         if (next.unknownFields != null) {
@@ -187,7 +188,7 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
             return this;
         }
 
-        /** Adds snapshots of a pool to those that this epoch removes. */
+        /** Adds snapshots of a pool to the set that this epoch removes (new_removed_snaps). */
         public Builder putRemovedSnaps(long pool, IntervalSet snaps) {
             IntervalSet removed = inc.newRemovedSnaps.getOrDefault(pool, IntervalSet.EMPTY);
             inc.newRemovedSnaps = with(inc.newRemovedSnaps, pool, removed.plus(snaps));

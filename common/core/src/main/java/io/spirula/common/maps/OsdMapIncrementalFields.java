@@ -15,7 +15,7 @@ import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of an incremental and their accessors. Ceph: the members of OSDMap::Incremental. Codecs and
+ * The fields of an incremental OSD map and their accessors. Ceph: the members of OSDMap::Incremental. Codecs and
  * {@link OsdMapChange} use the fields directly; other packages have accessors.
  */
 abstract sealed class OsdMapIncrementalFields implements Cloneable permits OsdMapIncremental {
@@ -57,7 +57,10 @@ abstract sealed class OsdMapIncrementalFields implements Cloneable permits OsdMa
     NavigableSet<PgId> oldPgUpmapItems = Sorted.noneOf();
     NavigableMap<PgId, Integer> newPgUpmapPrimaries = Sorted.none();
     NavigableSet<PgId> oldPgUpmapPrimaries = Sorted.noneOf();
-    /** Names fields in use that are newer than this code, in the section for clients; null if there are none. */
+    /**
+     * Describes the fields of a newer release that are in use in the client section of the encoded incremental; null if
+     * there are none.
+     */
     @Nullable
     String unknownFields = null;
 
@@ -100,7 +103,7 @@ abstract sealed class OsdMapIncrementalFields implements Cloneable permits OsdMa
     List<EntityAddr> oldRangeBlocklist = List.of();
     int fullCrc = 0;
 
-    /** Returns a copy, whose fields this package may set until it hands the copy out. */
+    /** Returns a shallow copy. Code in this package may modify the copy until it is published. */
     OsdMapIncremental copy() {
         try {
             return (OsdMapIncremental) clone();

@@ -23,6 +23,8 @@ public final class OsdTree {
     private final @Nullable Predicate<Osd> kind;
 
     /**
+     * Creates a view of the CRUSH hierarchy for printing.
+     *
      * @param root the item whose subtree is listed; null for the whole hierarchy and the OSDs outside of it
      * @param kind selects the OSDs, and with them the buckets that contain one; null for all OSDs and buckets
      */
@@ -44,7 +46,7 @@ public final class OsdTree {
         return all.stream().filter(node -> isShown(node.id())).toList();
     }
 
-    /** Returns the wanted OSDs that exist but are not in the hierarchy. */
+    /** Returns the OSDs that match {@code wanted} and exist in the OSD map, but are not in the CRUSH hierarchy. */
     public static List<CrushTree.Node> strays(OsdMap map, IntPredicate wanted) {
         Set<Integer> placed = new HashSet<>();
         CrushTree.of(map.crushMap(), false).forEach(node -> placed.add(node.id()));
@@ -86,7 +88,7 @@ public final class OsdTree {
         return osd.isUp() ? "up" : osd.has(OsdState.DESTROYED) ? "destroyed" : "down";
     }
 
-    /** Writes the tree as members of the open object. */
+    /** Writes the tree into the formatter's current object. */
     public void dump(Formatter f) {
         f.array("nodes", () -> nodes().forEach(node -> dump(node, f)));
         if (root == null) {
@@ -94,7 +96,7 @@ public final class OsdTree {
         }
     }
 
-    /** Writes the first members of a node, which all dumps of the tree have in common. */
+    /** Writes the fields of a CRUSH node that all dumps of the OSD tree have in common. */
     public static void dumpFields(OsdMap map, CrushTree.Node node, Formatter f) {
         CrushTree.dumpFields(map.crushMap(), node, pool -> weightSetName(map, pool), new FormatterSink(f));
     }
@@ -104,7 +106,7 @@ public final class OsdTree {
         return pool == ChooseArgs.DEFAULT ? "(compat)" : map.poolNames().getOrDefault(pool, Long.toString(pool));
     }
 
-    /** Writes one node as an object. */
+    /** Writes one bucket or OSD as an {@code item} object of {@code ceph osd tree --format json}. */
     public void dump(CrushTree.Node node, Formatter f) {
         f.object("item", () -> {
             dumpFields(map, node, f);

@@ -46,7 +46,10 @@ public record OsdXInfo(
                 version >= 4 ? in.i32() : 0);
     }
 
-    /** Returns the probability from 0 to 1, with single precision as in Ceph. */
+    /**
+     * Returns the probability, from 0 to 1, that the OSD is only laggy when it seems to be down. It has single
+     * precision, as in Ceph.
+     */
     public float laggyProbability() {
         return (float) Integer.toUnsignedLong(laggyBits) / (float) 0xffffffffL;
     }

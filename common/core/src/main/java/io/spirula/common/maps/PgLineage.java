@@ -6,16 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Computes the relations between the placement groups of a pool before and after splits and merges. A group is
- * identified by its seed. Ceph: pg_t's is_split, is_merge_source, is_merge_target, get_parent and get_split_bits.
+ * Computes the relations between the placement groups of a pool before and after splits and merges. A PG is identified
+ * by its seed. Ceph: pg_t's is_split, is_merge_source, is_merge_target, get_parent and get_split_bits.
  */
 public final class PgLineage {
     private PgLineage() {}
 
     /**
-     * Returns the groups that split off from {@code seed} when the number of groups increases from {@code before} to
-     * {@code after}. The same groups merge into {@code seed} when the number decreases again. They are in ascending
-     * order.
+     * Returns, in ascending order, the PGs that split off from {@code seed} when pg_num increases from {@code before}
+     * to {@code after}. The same PGs merge into {@code seed} when pg_num decreases again.
      */
     public static List<Integer> children(int seed, int before, int after) {
         List<Integer> children = new ArrayList<>();
@@ -30,46 +29,40 @@ public final class PgLineage {
         return children;
     }
 
-    /**
-     * Returns whether {@code seed} loses objects to new groups when the number of groups changes from {@code before} to
-     * {@code after}.
-     */
+    /** Returns whether the PG {@code seed} splits when pg_num changes from {@code before} to {@code after}. */
     public static boolean splits(int seed, int before, int after) {
         return before < after && !children(seed, before, after).isEmpty();
     }
 
     /**
-     * Returns whether {@code seed} merges into another group, its {@link #parent}, when the number of groups changes
-     * from {@code before} to {@code after}.
+     * Returns whether the PG {@code seed} merges into its {@link #parent} when pg_num changes from {@code before} to
+     * {@code after}.
      */
     public static boolean isMergeSource(int seed, int before, int after) {
         return 0 < after && after <= seed && seed < before;
     }
 
     /**
-     * Returns whether other groups merge into {@code seed} when the number of groups changes from {@code before} to
+     * Returns whether other PGs merge into the PG {@code seed} when pg_num changes from {@code before} to
      * {@code after}.
      */
     public static boolean isMergeTarget(int seed, int before, int after) {
         return splits(seed, /* before= */ after, /* after= */ before);
     }
 
-    /**
-     * Returns the group, among the first {@code count}, that contains the objects of {@code seed} if there are only
-     * {@code count} groups.
-     */
+    /** Returns the PG that contains the objects of the PG {@code seed} if pg_num is {@code count}. */
     public static int parent(int seed, int count) {
         return ObjectHash.stableMod(seed, count, PgPool.mask(count));
     }
 
-    /** Returns the group that {@code seed} splits off from if groups are created one at a time. */
+    /** Returns the PG that the PG {@code seed} splits off from if pg_num grows by one at a time. */
     public static int origin(int seed) {
         return seed & ~Integer.highestOneBit(seed);
     }
 
     /**
-     * Returns the number of low bits of an object's hash that assign it to {@code seed} if there are {@code count}
-     * groups.
+     * Returns the number of low bits of an object's hash that assign it to the PG {@code seed} if pg_num is
+     * {@code count}.
      */
     public static int bits(int seed, int count) {
         if (count <= 1) {

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PgMapping {
     private static final int NONE = UpActing.NONE;
-    /** The largest pool whose mappings are cached. A corrupt map could otherwise cause a huge allocation. */
+    /**
+     * The largest pg_num for which a pool's mappings are cached. A corrupt map could otherwise cause a huge allocation.
+     */
     private static final int MAX_KEPT = 1 << 18;
 
     private final OsdMap map;

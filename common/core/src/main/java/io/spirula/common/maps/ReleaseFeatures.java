@@ -17,7 +17,7 @@ public final class ReleaseFeatures {
     private static final long CRUSH_V4 = 1L << 48;
     private static final long CRUSH_TUNABLES5 = 1L << 58;
     private static final long MSG_ADDR2 = 1L << 59;
-    /** The bits of CRUSH_CHOOSE_ARGS. The second one tells that the first has its meaning since jewel. */
+    /** The feature bits of CRUSH_CHOOSE_ARGS. Bit 21 was reused; bit 57 (SERVER_JEWEL) marks its new meaning. */
     private static final long SERVER_LUMINOUS = 1L << 21 | 1L << 57;
 
     private ReleaseFeatures() {}
@@ -36,8 +36,8 @@ public final class ReleaseFeatures {
     }
 
     /**
-     * Returns the newest release up to pacific whose feature bits are all among the given ones, or the oldest of
-     * several with equal bits.
+     * Guesses a client's release: returns the newest release up to pacific whose feature bits are all in
+     * {@code features}. Of several releases with equal bits, returns the oldest.
      */
     public static CephRelease looksLike(long features) {
         CephRelease like = CephRelease.UNKNOWN;

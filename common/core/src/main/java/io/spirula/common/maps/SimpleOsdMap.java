@@ -25,12 +25,12 @@ public final class SimpleOsdMap {
 
     private SimpleOsdMap() {}
 
-    /** Returns a map with replicas on different hosts. */
+    /** Returns an initial OSD map whose CRUSH rule has the failure domain {@code host}. */
     public static OsdMap of(Uuid fsid, Instant now, int osds) {
         return of(fsid, now, osds, "host");
     }
 
-    /** Returns a map with replicas in different buckets of a type. */
+    /** Returns an initial OSD map whose CRUSH rule has the given failure domain. */
     public static OsdMap of(Uuid fsid, Instant now, int osds, String failureDomain) {
         if (osds < 0 || osds > MAX_OSDS) {
             throw new IllegalArgumentException("a map for " + osds + " OSDs");

@@ -5,7 +5,10 @@ import io.spirula.common.encoding.Codec;
 /** The state of a stretch cluster, which spans two sites. Ceph: the members of OSDMap with the same names. */
 public record StretchMode(boolean enabled, int bucketCount, int degraded, int recovering, int bucket) {
     public static final StretchMode OFF = new StretchMode(false, 0, 0, 0, 0);
-    /** The encoding in a full map, which begins with {@code enabled}. In an incremental, that field is the last. */
+    /**
+     * The encoding of the stretch mode in a full OSD map, which begins with {@code enabled}. In an incremental, that
+     * field is the last.
+     */
     static final Codec<StretchMode> IN_FULL_MAP = Codec.of(
             (s, out) -> out.bool(s.enabled)
                     .u32(s.bucketCount)

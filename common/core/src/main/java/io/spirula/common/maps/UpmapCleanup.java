@@ -112,7 +112,7 @@ public record UpmapCleanup(NavigableMap<PgId, String> dropped, NavigableMap<PgId
          */
         private @Nullable String reason(List<Integer> whole, PgPool pool, List<Integer> raw, RuleConstraints rule) {
             if (whole.size() != pool.size()) {
-                return "it names " + whole.size() + " OSDs for " + pool.size() + " copies";
+                return "it names " + whole.size() + " OSDs for " + pool.size() + " replicas or shards";
             }
             for (int osd : whole) {
                 if (isGone(osd, rule)) {

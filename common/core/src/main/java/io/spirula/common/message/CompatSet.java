@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The features of an on-disk format, by number and name: those that older code may ignore, those with which it may only
- * read, and those that it must refuse. Ceph: CompatSet.
+ * The features of an on-disk format, by number and name. Older code may ignore {@code compat} features, may only read
+ * data with {@code readOnlyCompat} features, and must refuse data with {@code incompat} features. Ceph: CompatSet.
  */
 public record CompatSet(Map<Long, String> compat, Map<Long, String> readOnlyCompat, Map<Long, String> incompat) {
     public static final CompatSet EMPTY = new CompatSet(Map.of(), Map.of(), Map.of());
@@ -21,13 +21,13 @@ public record CompatSet(Map<Long, String> compat, Map<Long, String> readOnlyComp
         incompat = Collections.unmodifiableMap(new TreeMap<>(incompat));
     }
 
-    /** Returns whether a program with these features may write data that has the given ones. */
+    /** Returns whether a program that supports this compat set may write data that has the compat set {@code data}. */
     public boolean canWrite(CompatSet data) {
         return incompat.keySet().containsAll(data.incompat.keySet())
                 && readOnlyCompat.keySet().containsAll(data.readOnlyCompat.keySet());
     }
 
-    /** Returns the union of these features and others. */
+    /** Returns the union of this compat set and {@code more}. */
     public CompatSet plus(CompatSet more) {
         return new CompatSet(
                 union(compat, more.compat), union(readOnlyCompat, more.readOnlyCompat), union(incompat, more.incompat));

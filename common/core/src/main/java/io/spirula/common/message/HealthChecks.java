@@ -34,7 +34,7 @@ public record HealthChecks(Map<String, Check> checks) {
         }
     }
 
-    /** One raised check: a summary, details, and the number of affected things. Ceph: health_check_t. */
+    /** One raised health check: a summary, detail lines, and the number of affected items. Ceph: health_check_t. */
     public record Check(Severity severity, String summary, List<String> detail, long count) {
         public static final Codec<Check> CODEC = Codec.struct(
                 2,

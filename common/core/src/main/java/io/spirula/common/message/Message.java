@@ -14,7 +14,7 @@ public interface Message {
         }
     }
 
-    /** Returns the type that this message's class declares in its public constant {@code TYPE}. */
+    /** Returns the message type that this message's class declares in its public constant {@code TYPE}. */
     default MessageType<?> type() {
         return MessageType.DECLARED.get(getClass());
     }

@@ -45,7 +45,7 @@ public record Payload(
             middle = bytes;
         }
 
-        /** Appends to the data segment. A single piece is not copied. */
+        /** Appends bytes to the message's data segment. They are not copied if they are the only ones. */
         public void data(Bytes bytes) {
             data.add(bytes);
         }

@@ -19,10 +19,13 @@ public final class PerfCounters {
     private static final int COUNTER = 8;
     private static final long NANOS = 1_000_000_000;
 
-    /** The lowest priority of counters that stock's {@code ceph daemonperf} shows. */
+    /** The lowest priority of counters that upstream Ceph's {@code ceph daemonperf} shows. */
     public static final int SHOWN = 5;
 
-    /** The description of a counter: a text, an optional short heading, the priority and the unit. */
+    /**
+     * The description of a performance counter: a text, an optional nick for column headings, the priority and the
+     * unit.
+     */
     public record Description(String text, String nick, int priority, String units) {
         public static Description of(String text) {
             return new Description(text, "", 0, "none");
@@ -56,7 +59,10 @@ public final class PerfCounters {
         return made;
     }
 
-    /** Declares a counter that another object keeps. It is read whenever counters are shown, and cannot be reset. */
+    /**
+     * Declares a monotonic counter whose value another object maintains. It is read whenever the counters are dumped,
+     * and cannot be reset.
+     */
     public void total(String total, Description description, LongSupplier now) {
         entries.put(total, new Entry(U64 | COUNTER, description, () -> new Count(now.getAsLong()), () -> {}));
     }
@@ -83,7 +89,7 @@ public final class PerfCounters {
         entries.values().forEach(e -> e.reset.run());
     }
 
-    /** Adds the values of the counters with at least the given priority. */
+    /** Appends to {@code into} the current values of the counters with at least the given priority. */
     void read(int priority, List<PerfReading> into) {
         entries.forEach((counter, e) -> {
             if (e.description.priority >= priority) {

@@ -5,11 +5,11 @@ import java.util.List;
 /**
  * The value of a performance counter at one time.
  *
- * @param name the names of the group and the counter, such as {@code osd.op_r}
+ * @param name the names of the counter set and the counter, such as {@code osd.op_r}
  * @param text the description
  */
 public record PerfReading(String name, String text, Value value) {
-    /** A value, by the kind of its counter. */
+    /** The value of a performance counter. There is one implementation for each kind of counter. */
     public sealed interface Value {}
 
     /** The number of events since the daemon started. */
@@ -17,7 +17,7 @@ public record PerfReading(String name, String text, Value value) {
 
     public record Gauge(long value) implements Value {}
 
-    /** The count and the sum of numbers. */
+    /** The value of an averaging counter: the number of samples and their sum. */
     public record Mean(long count, long sum) implements Value {}
 
     /**

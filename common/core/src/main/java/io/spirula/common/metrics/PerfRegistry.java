@@ -13,7 +13,7 @@ public final class PerfRegistry {
         groups.put(counters.name(), counters);
     }
 
-    /** Writes an object with the values of all groups, of one group, or of one counter. An empty name means all. */
+    /** Writes the output of {@code perf dump}: all counter sets, one set, or one counter. An empty name matches all. */
     public void dump(String group, String counter, Formatter out) {
         out.openObject("perfcounter_collection");
         groups.forEach((name, counters) -> {
@@ -25,8 +25,8 @@ public final class PerfRegistry {
     }
 
     /**
-     * Returns the values of the counters with at least the given priority. Any thread may use the result; this method
-     * is called on the reactor.
+     * Returns a snapshot of the counters with at least the given priority. Must be called on the reactor; any thread
+     * may use the result.
      */
     public List<PerfReading> read(int priority) {
         List<PerfReading> all = new ArrayList<>();
@@ -41,7 +41,7 @@ public final class PerfRegistry {
         out.close();
     }
 
-    /** Resets the counters of all groups, or of the named one. Returns false if there is no such group. */
+    /** Resets the named counter set, or every set for the name {@code all}. Returns false if there is no such set. */
     public boolean reset(String name) {
         PerfCounters one = groups.get(name);
         if (name.equals("all")) {

@@ -18,18 +18,26 @@ public final class AuditLog {
         this(clock, line -> log.log(LogEntry.Level.INFO, line, LogEntry.AUDIT));
     }
 
-    /** @param channel writes one line to the audit log */
+    /**
+     * Creates an audit log that writes to {@code channel}.
+     *
+     * @param channel writes one line to the audit log
+     */
     public AuditLog(Clock clock, Consumer<String> channel) {
         limit = new LogLimit(clock);
         this.channel = channel;
     }
 
-    /** Records a message that its sender may not send. */
+    /** Logs that a peer sent a type of message that it is not allowed to send. */
     public void denied(Connection connection, MessageType<?> type) {
         denied(connection, type::toString);
     }
 
-    /** @param request describes the request, without its data or secrets */
+    /**
+     * Logs that a peer's request was denied.
+     *
+     * @param request describes the request, without its data or secrets
+     */
     public void denied(Connection connection, Supplier<String> request) {
         AuthenticatedPeer peer = connection.authenticated();
         String entity = peer == null ? "" : peer.name().toString();
@@ -37,9 +45,9 @@ public final class AuditLog {
     }
 
     /**
-     * Records a request that has no connection of its own.
+     * Logs the denial of a request whose sender has no direct connection to this daemon.
      *
-     * @param entity the authenticated name, against whose limit the line counts
+     * @param entity the authenticated name, against whose rate limit the line counts
      */
     public void denied(String entity, String from, Supplier<String> request) {
         limit.log(entity, channel, () -> "from='" + from + "' entity='" + entity + "' access denied: " + request.get());

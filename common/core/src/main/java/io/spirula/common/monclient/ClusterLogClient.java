@@ -24,14 +24,14 @@ import org.slf4j.LoggerFactory;
 public final class ClusterLogClient implements ClusterLog {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterLogClient.class);
     private static final int KEPT_MAX = 5_000;
-    /** The most entries in one message. Ceph: mon_client_max_log_entries_per_message. */
+    /** The maximum number of log entries in one message. Ceph: mon_client_max_log_entries_per_message. */
     private static final int MESSAGE_MAX = 1_000;
-    /** The time for which entries accumulate before they are sent together. Ceph: mon_client_log_interval. */
+    /** The time for which cluster log entries are batched before they are sent. Ceph: mon_client_log_interval. */
     public static final Duration GATHER = Duration.ofSeconds(1);
 
     private static final Duration AGAIN = Duration.ofSeconds(10);
 
-    /** The connection to the monitors. */
+    /** The monitor session over which cluster log entries are sent. */
     public interface Monitors {
         boolean hasSession();
 
@@ -53,7 +53,11 @@ public final class ClusterLogClient implements ClusterLog {
     private long sequence;
     private long lost;
 
-    /** @param rank returns the daemon's id in the headers of messages */
+    /**
+     * Creates the cluster log client of a daemon.
+     *
+     * @param rank returns the daemon's id in the headers of messages
+     */
     public ClusterLogClient(
             EntityName name,
             Supplier<EntityId> rank,
@@ -136,8 +140,8 @@ public final class ClusterLogClient implements ClusterLog {
     }
 
     /**
-     * Removes the entries that the monitors have committed. An acknowledgement of none means that the monitors are
-     * overloaded; the entries are then sent again later.
+     * Drops the log entries that the monitors have committed. An acknowledgement that covers no entry means that the
+     * monitors are overloaded; the entries are then resent later.
      */
     public void acknowledged(LogAck ack) {
         boolean taken = false;

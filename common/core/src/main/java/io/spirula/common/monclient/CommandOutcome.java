@@ -3,7 +3,7 @@ package io.spirula.common.monclient;
 import io.spirula.common.encoding.Bytes;
 
 /**
- * The outcome of a command.
+ * The reply to a monitor command.
  *
  * @param code 0, or a negative errno
  * @param status the message for people (Ceph: outs), often empty on success

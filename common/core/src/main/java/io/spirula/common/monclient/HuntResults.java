@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * The results of a {@link MonClient}'s attempts to connect to the monitors, from which it decides whether further
  * attempts can succeed.
  *
- * <p>The search has failed if more than half of the monitors refuse this client, or if at least one refuses it in a
- * round in which no other monitor may accept it later. Monitors that cannot be reached do not prolong the search;
- * monitors that are not ready do. A greeting of msgr1 ends the search only if every port for msgr2 was closed, because
- * Ceph's monitors usually listen for both protocols.
+ * <p>The hunt has failed if more than half of the monitors refuse this client, or if at least one refuses it in a round
+ * in which no other monitor may accept it later. Monitors that cannot be reached do not prolong the hunt; monitors that
+ * are not ready do. A msgr1 banner ends the hunt only if every port for msgr2 was closed, because Ceph's monitors
+ * usually listen for both protocols.
  */
 final class HuntResults {
     private final Map<EntityAddrs, AuthException> refusals = new LinkedHashMap<>();
@@ -29,7 +29,7 @@ final class HuntResults {
     private @Nullable EntityAddrs speaksMsgr1;
     private boolean someNotReady;
 
-    /** Starts a new round of the search for a monitor. Keeps the refusals of earlier rounds. */
+    /** Starts a new round of the hunt for a monitor. Keeps the authentication failures of earlier rounds. */
     void nextRound() {
         someNotReady = false;
         speaksMsgr1 = null;
@@ -54,7 +54,10 @@ final class HuntResults {
         }
     }
 
-    /** Records the start of an attempt. Until it fails, the monitor may only be slow. */
+    /**
+     * Records the start of an attempt to connect to a monitor. Until the attempt fails, the monitor is not considered
+     * unreachable.
+     */
     void trying(EntityAddrs monitor) {
         withoutMsgr2.remove(monitor);
     }

@@ -27,8 +27,9 @@ public final class InitialMonitors {
     private InitialMonitors() {}
 
     /**
-     * Returns at least one monitor. Throws ConfigException with a hint for the user if there is none. Blocks during DNS
-     * lookups.
+     * Returns the initial monitors, at least one. Blocks during DNS lookups.
+     *
+     * @throws ConfigException if no monitor is configured; the message has a hint for the user
      */
     public static List<MonInfo> find(Config config, NameService names) {
         String hosts = config.get(MON_HOST);

@@ -38,13 +38,13 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of a client or daemon with the monitors. It searches a monitor that accepts this process, authenticates,
+ * The session of a client or daemon with the monitors. It hunts for a monitor that accepts this process, authenticates,
  * maintains subscriptions, and runs commands. If the monitor fails, it connects to another one and repeats the
  * unanswered requests.
  *
  * <p>All methods are called on its reactor and never block; futures complete there. The messenger has one dispatcher,
  * its owner: the owner hands every event to {@link #dispatch}, {@link #connected}, {@link #reset} and {@link #refused}
- * first, and handles those that they do not accept.
+ * first, and handles an event itself if the method returns false.
  *
  * <p>Source: Ceph's mon/MonClient.cc and mon/MonSub.cc.
  */
@@ -59,7 +59,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
         record Idle() implements State {}
 
         /**
-         * Searching a monitor that accepts this client.
+         * The client is hunting for a monitor that accepts this client.
          *
          * @param round the number of failed rounds
          */
@@ -97,7 +97,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
     private final PendingRequests<Void> keyWaiters;
 
     /**
-     * Creates a client, which does not connect before {@link #start}.
+     * Creates a monitor client, which does not connect before {@link #start}.
      *
      * @param monitors the monitors to try first, in any order; {@link InitialMonitors} finds them
      * @param auth the authentication that the messenger uses, too; this client renews its tickets
@@ -127,7 +127,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
         keyWaiters = new PendingRequests<>(reactor);
     }
 
-    /** Starts the search for a monitor. Subscriptions and messages may be added before and after. */
+    /** Starts hunting for a monitor. Subscriptions and messages may be added before and after. */
     public void start() {
         if (state instanceof State.Idle) {
             subscriptions.want("monmap", new MonSubscribe.Item(0, false));
@@ -154,7 +154,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
     }
 
     /**
-     * Returns a future that completes when the rotating keys have arrived, by which a daemon checks its clients'
+     * Returns a future that completes when the daemon has the rotating keys with which it verifies its clients'
      * tickets. Daemons wait for it before they listen. Ceph: wait_auth_rotating.
      */
     public CompletableFuture<Void> rotatingKeys(Duration timeout) {
@@ -342,7 +342,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
         }
     }
 
-    /** Handles an established connection. Returns false if it does not belong to this client. */
+    /** Handles an established connection. Returns false if the connection does not belong to this monitor client. */
     public boolean connected(Connection connection) {
         if (state instanceof State.Hunting hunting && hunting.tried.contains(connection)) {
             hunting.nextRound.cancel();
@@ -373,7 +373,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
         wakeKeyWaiters();
     }
 
-    /** Handles the failure of a connection. Returns false if it does not belong to this client. */
+    /** Handles the failure of a connection. Returns false if the connection does not belong to this monitor client. */
     public boolean reset(Connection connection) {
         LinkFailure failure = connection.failure();
         return lost(
@@ -381,7 +381,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
                 failure != null ? failure : new LinkFailure(LinkFailure.Kind.BROKEN, "the connection broke", null));
     }
 
-    /** Handles a refused connection. Returns false if it does not belong to this client. */
+    /** Handles a refused connection. Returns false if the connection does not belong to this monitor client. */
     public boolean refused(Connection connection) {
         return lost(connection, new LinkFailure(LinkFailure.Kind.UNREACHABLE, "nobody listens there", null));
     }
@@ -407,7 +407,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
         return connection.peerType() == EntityType.MON;
     }
 
-    /** Records that a monitor refused the connection or closed it during the search. */
+    /** Records that a monitor refused the connection or closed it during the hunt. */
     private void turnedAway(Connection connection, LinkFailure failure) {
         findings.add(connection.peerAddrs(), failure);
         // It is normal that no monitor listens at a port for msgr1.
@@ -421,7 +421,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
         return monitors.stream().anyMatch(m -> m.addrs().equals(connection.peerAddrs()));
     }
 
-    /** Fails the waiting futures if no monitor will accept this client. */
+    /** Fails the futures that wait for a session if no monitor will accept this client. */
     private void judge(boolean roundOver) {
         MonClientException hopeless = findings.hopeless(addresses(reachable()), roundOver);
         if (hopeless == null) {
@@ -505,7 +505,9 @@ public final class MonClient implements ClusterLogClient.Monitors {
                         messenger.connect(EntityType.MON, EntityAddrs.of(a.withKind(EntityAddr.Kind.MSGR2)))));
     }
 
-    /** Returns the pause before the next round after all monitors of the last round refused this client. */
+    /**
+     * Returns the backoff before the next round of the hunt, after all monitors of the last round refused this client.
+     */
     private Duration pauseAfter(int round) {
         return Duration.ofMillis(
                 Math.min(100L << Math.min(round, 10), settings.huntInterval().toMillis()));

@@ -13,7 +13,7 @@ public interface MonClientListener {
      */
     default void sessionOpened(long globalId) {}
 
-    /** Called when the session is lost. The client searches another monitor. */
+    /** Called when the monitor session is lost. The client then hunts for another monitor. */
     default void sessionLost(String reason) {}
 
     /**

@@ -12,8 +12,8 @@ import java.time.Duration;
  * The timeouts and limits of a {@link MonClient}. Ceph: mon_client_*.
  *
  * @param hostname this host's name, which the monitors show in their lists of sessions
- * @param parallelHunt the number of monitors to try at once (mon_client_hunt_parallel)
- * @param huntInterval the duration of the first round of the search (mon_client_hunt_interval)
+ * @param parallelHunt the number of monitors to try in parallel (mon_client_hunt_parallel)
+ * @param huntInterval the duration of the first round of the hunt (mon_client_hunt_interval)
  * @param huntIntervalMax the longest duration of a round
  * @param pingInterval the time between keepalives (mon_client_ping_interval)
  * @param pingTimeout the time without an answer after which the session is lost (mon_client_ping_timeout)

@@ -28,7 +28,7 @@ final class PendingRequests<T> {
     }
 
     /**
-     * Adds a request and returns its future answer.
+     * Registers a request with a timeout, and returns the future of its reply.
      *
      * @param message the message to repeat in a new session, if there is one
      * @param late returns the text of the error at the deadline

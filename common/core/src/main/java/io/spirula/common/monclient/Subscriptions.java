@@ -20,7 +20,7 @@ final class Subscriptions {
             return false;
         }
         if (known != null && wish.onetime() && !known.onetime() && wish.start() <= known.start()) {
-            // Version 0 asks for the whole current map, which a subscription to later changes does not bring.
+            // Version 0 requests the full current map, which a subscription to later changes does not deliver.
             return wish.start() == 0 && want(what, new Item(0, false));
         }
         unsent.put(what, wish);

@@ -11,9 +11,9 @@ import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 
 /**
- * Decides what happens to an incoming link after authentication: it opens a new session, continues an existing one, or
- * is refused. If both sides connect at the same moment, both compare the addresses and come to the same decision. Ceph:
- * ProtocolV2::handle_client_ident, handle_reconnect, handle_existing_connection.
+ * Handles an accepted TCP connection (link) after authentication: the link opens a new session, continues an existing
+ * one, or is refused. If both sides connect at the same moment, both compare the addresses and come to the same
+ * decision. Ceph: ProtocolV2::handle_client_ident, handle_reconnect, handle_existing_connection.
  */
 record Acceptance(AsyncMessenger messenger) {
 
@@ -107,8 +107,8 @@ record Acceptance(AsyncMessenger messenger) {
     }
 
     /**
-     * Returns whether the peer's link replaces this side's own attempt to connect. The side with the lower address
-     * connects.
+     * Returns whether the peer wins a connection race, so that its link replaces this side's attempt to connect. The
+     * side with the lower address wins.
      */
     private boolean weLose(EntityAddrs peer, AsyncConnection existing) {
         return existing.policy().server() || compare(AsyncMessenger.key(peer), messenger.key()) < 0;

@@ -17,19 +17,19 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session with one peer. A lossless session survives the failure of a link: messages are numbered and kept until they
- * are acknowledged. After a reconnect, both sides exchange the number of the last message that they received. Ceph:
- * AsyncConnection, and ProtocolV2 after the handshake.
+ * A msgr2 session with one peer. A lossless session survives the failure of its link (TCP connection): messages are
+ * numbered and kept until they are acknowledged. After a reconnect, both sides exchange the number of the last message
+ * that they received. Ceph: AsyncConnection, and ProtocolV2 after the handshake.
  */
 final class AsyncConnection implements Connection {
     /** The states of a session. Ceph: AsyncConnection's and ProtocolV2's states. */
     enum State {
-        /** The session has no link yet: one is being opened, or the next attempt is scheduled. */
+        /** The session has no TCP connection yet: one is being opened, or a retry is scheduled. */
         CONNECTING,
         READY,
-        /** There is no link and nothing to send. The next message makes its sender connect. */
+        /** The session has no TCP connection and nothing to send. It reconnects when either side has a message. */
         STANDBY,
-        /** Both sides connected at the same moment, and the peer's link will be used. */
+        /** This side lost a connection race, and waits for the peer's TCP connection. */
         WAIT,
         CLOSED
     }
@@ -70,7 +70,10 @@ final class AsyncConnection implements Connection {
 
     private final SendQueue queue = new SendQueue();
 
-    /** Null unless the peer is a client. It counts replies only if the session is lossy. */
+    /**
+     * The memory accounting for the peer; null unless the peer is a client. Replies are counted only if the session is
+     * lossy.
+     */
     private @Nullable ClientMemory memory;
 
     private final SessionOpening opening;
@@ -313,7 +316,7 @@ final class AsyncConnection implements Connection {
         }
     }
 
-    /** Handles the peer's reply that the session is open, and whether it is lossy. */
+    /** Completes the opening of the session after the peer's SERVER_IDENT, which says whether the session is lossy. */
     void opened(ProtocolV2 link, boolean lossy) {
         policy = new Policy(lossy, policy.server(), policy.standby(), policy.resetCheck());
         ready(link);
@@ -321,8 +324,8 @@ final class AsyncConnection implements Connection {
     }
 
     /**
-     * Handles the peer's reply that the session continues. {@code peerInSeq} is the number of the last message that the
-     * peer received.
+     * Completes a reconnect after the peer's SESSION_RECONNECT_OK. {@code peerInSeq} is the sequence number of the last
+     * message that the peer received.
      */
     void resumed(ProtocolV2 link, long peerInSeq) {
         queue.discardUpTo(peerInSeq);
@@ -330,7 +333,7 @@ final class AsyncConnection implements Connection {
         messenger.dispatcher().connected(this);
     }
 
-    /** Waits for the link that the peer has opened, which will be used instead of this side's. */
+    /** Handles a WAIT frame after a lost connection race: closes this side's link and waits for the peer's. */
     void waitForPeer(ProtocolV2 link) {
         state = State.WAIT;
         link.fail("the peer connects to us at the same time", false);
@@ -379,7 +382,7 @@ final class AsyncConnection implements Connection {
         }
     }
 
-    // ---- the session at work
+    // ---- the open session
 
     private void handleReady(ProtocolV2 link, int tag, Decoder in) {
         switch (tag) {
@@ -394,7 +397,10 @@ final class AsyncConnection implements Connection {
         }
     }
 
-    /** Answers the last keepalive if the peer reads, so that answers do not pile up. */
+    /**
+     * Acknowledges the peer's last keepalive, but only while the link is writable, so that acknowledgements do not pile
+     * up.
+     */
     private void answerKeepalive(ProtocolV2 link) {
         Bytes stamp = unansweredKeepalive;
         if (stamp != null && state == State.READY && link.isWritable()) {
@@ -405,7 +411,7 @@ final class AsyncConnection implements Connection {
 
     void receive(ProtocolV2 link, FrameReader frame) {
         if (state != State.READY) {
-            throw new MalformedInput("a message where the session opens");
+            throw new MalformedInput("a message before the session is open");
         }
         Decoder header = new Decoder(frame.segment(0));
         long seq = header.u64();
@@ -501,8 +507,8 @@ final class AsyncConnection implements Connection {
     }
 
     /**
-     * Returns whether the client's next requests must not be read now. If so, reading resumes automatically when they
-     * may.
+     * Returns whether the client is throttled, so that its next requests must not be read now. Reading resumes
+     * automatically when the throttling ends.
      */
     boolean isHeldBack(ProtocolV2 link) {
         return memory != null && memory.holdsBack(link);
@@ -526,7 +532,7 @@ final class AsyncConnection implements Connection {
             if (wasReady) {
                 abandon();
             } else {
-                // The dispatcher usually connects again at once. The delay prevents a busy loop.
+                // The dispatcher usually connects again immediately. The delay prevents a busy loop.
                 retryAfter(INITIAL_BACKOFF, () -> abandon());
             }
             return;
@@ -590,7 +596,7 @@ final class AsyncConnection implements Connection {
 
     // ---- taking over a link that the peer opened
 
-    /** Moves the session to a link that the peer opened for a new session. */
+    /** Attaches an accepted link on which the peer has sent CLIENT_IDENT, and starts the session anew. */
     void adopt(ProtocolV2 link, ControlFrames.ClientIdent ident) {
         takeLink(link);
         restartReceiving();
@@ -599,7 +605,7 @@ final class AsyncConnection implements Connection {
         messenger.dispatcher().accepted(this);
     }
 
-    /** Moves the session to a link that the peer opened to continue the session. */
+    /** Attaches an accepted link on which the peer has sent SESSION_RECONNECT, and continues the session. */
     void resume(ProtocolV2 link, ControlFrames.Reconnect reconnect) {
         takeLink(link);
         queue.discardUpTo(reconnect.messageSeq());

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A messenger on any {@link Transport}. Identifies sessions by their {@link SessionKey}s, limits the memory for
- * clients' requests, and flushes every link once per turn of the reactor. Performs no I/O itself.
+ * clients' requests, and flushes every link once per iteration of the reactor's event loop. Performs no I/O itself.
  */
 public final class AsyncMessenger implements Messenger {
     /** The one logger for messengers, their sessions and their links. */
@@ -52,7 +52,9 @@ public final class AsyncMessenger implements Messenger {
     private final KeyShares shares;
     private final LogLimit logLimit;
     private boolean flushScheduled;
-    /** The last message that was encoded in this turn of the reactor. */
+    /**
+     * The last message that was encoded since the last flush. Its encoding is reused if it is sent to several peers.
+     */
     private @Nullable Message lastSent;
 
     private @Nullable Payload lastEncoded;
@@ -309,7 +311,7 @@ public final class AsyncMessenger implements Messenger {
         return addrs;
     }
 
-    // ---- flushing, once per turn
+    // ---- flushing, once per iteration of the event loop
 
     void flushSoon(ProtocolV2 link) {
         if (link.markUnflushed()) {
@@ -344,7 +346,7 @@ public final class AsyncMessenger implements Messenger {
         return handshakes;
     }
 
-    /** Logs a line that a peer has caused, unless its host has caused too many. */
+    /** Logs a line that a peer has caused, rate-limited by the peer's IP address. */
     void log(EntityAddr peer, Consumer<String> log, String line) {
         logLimit.log(peer.host(), log, () -> self + ": " + line);
     }

@@ -3,9 +3,9 @@ package io.spirula.common.msgr;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the memory that one client uses: its held requests, and the replies that it has not read yet. If it uses more
- * than its share, an eighth of the memory that is free for all clients, its requests are not read until it uses less.
- * So clients that read slowly leave memory to the others: the more there are, the smaller the share.
+ * Throttles one client connection by its memory use: its requests in flight, and the replies that it has not read yet.
+ * If it uses more than its share, an eighth of the memory that is free for all clients, its requests are not read until
+ * it uses less. So slow readers leave memory to the other clients: the more there are, the smaller the share.
  */
 final class ClientMemory {
     private static final int SHARES = 8;
@@ -13,7 +13,7 @@ final class ClientMemory {
     final KeyShare key;
     private long heldBytes;
     private long unreadBytes;
-    /** The part of the unread bytes that was written to the link. */
+    /** The bytes of unread replies that have already been written to the link's send buffer. */
     private long bytesInLink;
 
     private @Nullable ProtocolV2 heldBack;
@@ -45,7 +45,7 @@ final class ClientMemory {
     }
 
     /**
-     * Moves the bytes of a queued message to the link.
+     * Records that a queued reply was written to the link's send buffer.
      *
      * @param taken whether the peer reads fast enough, so that all bytes in the link count as read
      */
@@ -71,7 +71,10 @@ final class ClientMemory {
         read(unreadBytes);
     }
 
-    /** Returns whether the client's requests must wait. If so, the link is resumed when they need not. */
+    /**
+     * Returns whether the client is throttled. If so, reading from {@code link} resumes when the client uses less
+     * memory.
+     */
     boolean holdsBack(ProtocolV2 link) {
         if (!hasUsedShare()) {
             return false;
@@ -81,7 +84,10 @@ final class ClientMemory {
         return true;
     }
 
-    /** Returns whether the client has used up its share. A client that uses no memory may always send a request. */
+    /**
+     * Returns whether the client has used up its share of the messenger's memory. A client that uses no memory may
+     * always send a request.
+     */
     private boolean hasUsedShare() {
         long used = heldBytes + unreadBytes;
         return used > 0 && used >= key.all.freeBytes() / SHARES && !key.isWithinGuarantee();

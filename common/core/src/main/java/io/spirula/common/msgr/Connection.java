@@ -9,8 +9,8 @@ import io.spirula.common.types.EntityType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session with one peer. May only be used on its messenger's reactor. Two connections are equal only if they are the
- * same object.
+ * A messenger's session with one peer, which may span several TCP connections (links). May only be used on its
+ * messenger's reactor. Two connections are equal only if they are the same object.
  */
 public interface Connection {
     /** Queues a message. A closed connection drops it; the dispatcher has already been notified of the reset. */
@@ -24,8 +24,8 @@ public interface Connection {
     EntityAddrs peerAddrs();
 
     /**
-     * Returns the source address of the peer's packets, which may differ from the one that the peer states. The port is
-     * meaningless. Returns {@link EntityAddr#NONE} if there is no link. Ceph: get_peer_socket_addr.
+     * Returns the source address of the peer's packets, which may differ from the one that the peer claims. The port is
+     * meaningless. Returns {@link EntityAddr#NONE} if there is no TCP connection. Ceph: get_peer_socket_addr.
      */
     EntityAddr socketAddr();
 
@@ -39,14 +39,15 @@ public interface Connection {
     /** Returns the peer's feature bits, or 0 until the session is open. */
     long peerFeatures();
 
-    /** Returns the reason why the last link failed, or null if none has failed. */
+    /** Returns why the last TCP connection of this session failed, or null if none has failed. */
     default @Nullable LinkFailure failure() {
         return null;
     }
 
     /**
-     * Returns the memory of the messages that are kept for the peer. The owner of a lossless session has to limit it:
-     * the messenger cannot stop reading, because acknowledgements arrive among the requests.
+     * Returns the size in bytes of the messages that are queued for the peer or not yet acknowledged. The owner of a
+     * lossless session must limit it: the messenger cannot stop reading, because acknowledgements arrive among the
+     * requests.
      */
     default long undeliveredBytes() {
         return 0;
@@ -59,7 +60,7 @@ public interface Connection {
     /** Closes the session without calling {@link Dispatcher#reset}. Ceph: mark_down. */
     void close();
 
-    /** Ends the current link as a failure of the network would. The next link has to authenticate again. */
+    /** Drops the current TCP connection as a network failure would. The next one has to authenticate again. */
     default void breakLink() {
         close();
     }
@@ -80,9 +81,9 @@ public interface Connection {
     void attach(@Nullable Object state);
 
     /**
-     * Marks the message that is being dispatched as held in memory until {@link #release}. If the total is too large,
-     * the messenger stops reading from clients. Returns the number of bytes to release later, or 0 if the message is
-     * held already. May only be called during a dispatch.
+     * Charges the message that is being dispatched to the client throttle until {@link #release}. If the total is too
+     * large, the messenger stops reading from clients. Returns the number of bytes to release later, or 0 if the
+     * message is held already. May only be called during a dispatch.
      *
      * @param replyBytes the expected size of the reply, which needs memory until it is sent
      */
@@ -93,13 +94,14 @@ public interface Connection {
     /** Releases the memory of a message that was {@link #hold held}. Also works on a closed connection. */
     default void release(int heldBytes) {}
 
-    /** Returns a new account for a request that is {@linkplain #hold held}. */
+    /** Returns a new object that accounts for the memory and work of one {@linkplain #hold held} request. */
     default RequestCost newRequestCost() {
         return RequestCost.FREE;
     }
 
     /**
-     * Charges state that outlives a request, such as a watch, to the client's key. Run the result once to release it.
+     * Charges the memory of state that outlives a request, such as a watch, to the client's cephx entity. Run the
+     * result once to release it.
      */
     default Runnable keep(long bytes) {
         return () -> {};

@@ -103,7 +103,7 @@ final class ControlFrames {
         }
     }
 
-    /** The flag of a lossy session in an ident. Ceph: CEPH_MSG_CONNECT_LOSSY. */
+    /** The flag in CLIENT_IDENT and SERVER_IDENT frames that marks a lossy session. Ceph: CEPH_MSG_CONNECT_LOSSY. */
     static final long LOSSY = 1;
 
     record ServerIdent(

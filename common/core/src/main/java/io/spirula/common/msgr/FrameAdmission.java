@@ -4,7 +4,10 @@ import io.spirula.common.env.Reactor;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Charges the frames of one link to the peer's key, from their preamble until they have been handled. */
+/**
+ * Throttles the incoming frames of one TCP connection. Charges each frame to the peer's cephx entity, from its preamble
+ * until it has been handled.
+ */
 final class FrameAdmission {
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
@@ -19,7 +22,10 @@ final class FrameAdmission {
         this.link = link;
     }
 
-    /** Returns whether a frame may be read now. If not, the link is resumed later. */
+    /**
+     * Reserves {@code bytes} of memory for an incoming frame. Returns false if the frame must wait; reading then
+     * resumes later.
+     */
     boolean admit(AsyncConnection session, long bytes) {
         if (!key.isWaiting(link) && session.isHeldBack(link) || !key.admit(link, bytes)) {
             return false;
@@ -28,7 +34,10 @@ final class FrameAdmission {
         return true;
     }
 
-    /** Runs the handler of a complete frame. */
+    /**
+     * Runs the handler of a complete frame, releases the frame's reservation, and charges the time to the peer's
+     * entity.
+     */
     void handle(Runnable handler) {
         long start = key.all.nanoTime();
         long bytes = reservedBytes;

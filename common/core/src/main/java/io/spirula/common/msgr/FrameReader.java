@@ -25,7 +25,7 @@ final class FrameReader {
     private static final int FIRST_ALLOCATION_BYTES = 4 << 20;
     private static final int SCRATCH_BYTES = 512;
 
-    /** The assumed ratio of a decoded front to its encoding. */
+    /** The assumed ratio between the memory of a decoded front segment and its encoded size. */
     private static final int DECODED_FACTOR = 8;
 
     private enum Stage {
@@ -58,7 +58,7 @@ final class FrameReader {
     private int segmentIndex;
     private DataBuffers buffers = DataBuffers.NONE;
 
-    /** The view of the data segment while that is received into a lent buffer. */
+    /** The view of the data segment while it is being received into a pooled buffer, else null. */
     private @Nullable ByteBuffer filling;
 
     /**
@@ -109,7 +109,12 @@ final class FrameReader {
         return index < segmentCount ? segments[index] : Bytes.EMPTY;
     }
 
-    /** Reads bytes. Returns true if a frame is complete, and false if more bytes are needed. Throws MalformedInput. */
+    /**
+     * Reads the available bytes into the current frame. Returns true if the frame is complete, and false if more bytes
+     * are needed.
+     *
+     * @throws MalformedInput if the frame is invalid
+     */
     boolean advance(Transport.ByteSource source) {
         while (true) {
             if (filling != null) {
@@ -252,7 +257,7 @@ final class FrameReader {
         return segmentCount == 1 || nextSealed();
     }
 
-    /** Continues with the next segment that is not empty, or with the epilogue. */
+    /** Prepares to read the next non-empty segment of a frame in crc mode, or its epilogue. */
     private boolean nextPlain() {
         while (segmentIndex < segmentCount && lengths[segmentIndex] == 0) {
             segments[segmentIndex++] = Bytes.EMPTY;
@@ -272,7 +277,10 @@ final class FrameReader {
         return false;
     }
 
-    /** Continues with the remaining segments and the epilogue, which are encrypted as one block. */
+    /**
+     * Prepares to read the remaining segments and the epilogue of a frame in secure mode, which are encrypted as one
+     * block.
+     */
     private boolean nextSealed() {
         long total = FrameCipher.BLOCK_BYTES + FrameCipher.TAG_BYTES;
         for (int i = 1; i < segmentCount; i++) {

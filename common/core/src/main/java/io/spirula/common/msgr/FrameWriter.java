@@ -64,7 +64,10 @@ final class FrameWriter {
         }
     }
 
-    /** Writes a message with the number {@code seq}. Also acknowledges the peer's messages up to {@code ackSeq}. */
+    /**
+     * Writes a message frame with the sequence number {@code seq}. Also acknowledges the peer's messages up to
+     * {@code ackSeq}.
+     */
     void message(Payload payload, long seq, long ackSeq) {
         Bytes front = payload.front();
         Bytes middle = payload.middle();

@@ -6,14 +6,17 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The accepted links that have no session yet. If they use too much memory, the address that uses the most loses its
- * oldest link, so that peers without a key cannot keep others out.
+ * Limits the memory of accepted connections that are still in the handshake. Above the limit, the IP address that uses
+ * the most loses its oldest connection, so that unauthenticated peers cannot lock others out.
  */
 final class Handshakes {
     private static final long BYTES_MAX = 16 << 20;
     private static final long LINK_BYTES = 4 << 10;
 
-    /** A frame is in the reader, and in a transcript that grows by doubling. */
+    /**
+     * The factor by which a handshake frame is charged: it is stored in the frame reader, and in a transcript that
+     * grows by doubling.
+     */
     private static final int COPIES = 3;
 
     private static final class Host {
@@ -24,7 +27,10 @@ final class Handshakes {
     private final Map<String, Host> hosts = new LinkedHashMap<>();
     private long bytes;
 
-    /** Charges a new link, or a frame that a link has announced. May close any link. */
+    /**
+     * Charges the memory of a new connection, or of a frame whose preamble has arrived. Above the limit, closes
+     * connections, possibly {@code link} itself.
+     */
     void charge(ProtocolV2 link, long frameBytes) {
         Host host = hosts.computeIfAbsent(link.farAddress().host(), address -> new Host());
         long more = COPIES * frameBytes + (host.links.containsKey(link) ? 0 : LINK_BYTES);

@@ -11,22 +11,27 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The connections, memory and reactor time of one key in a messenger. Frames wait here before memory is allocated for
- * them, and running requests wait before their next step.
+ * Throttles the connections, memory and reactor time of one cephx entity in a messenger. Frames wait here before memory
+ * is allocated for them, and running requests wait before their next step.
  *
- * <p>While several keys are active, a key pauses for two reasons. After a slice of time it lets the reactor read the
- * other sockets. After an expensive request it waits in proportion to the work, which also burdens the disks and the
- * replicas. That work is counted, not timed, so a garbage collection does not cause a long pause for an innocent key.
+ * <p>While several entities are active, an entity pauses for two reasons. After a time slice it lets the reactor read
+ * the other sockets. After an expensive request it waits in proportion to the work, which also burdens the disks and
+ * the replicas. That work is counted, not timed, so a garbage collection does not cause a long pause for an innocent
+ * entity.
  */
 final class KeyShare {
-    /** The work of a request that causes no pause: an object of 4 MiB with its metadata. */
+    /**
+     * The work, in bytes, that a request may cause without a throttling pause: an object of 4 MiB with its metadata.
+     */
     static final long ORDINARY_BYTES = 5 << 20;
 
     private static final long PAUSE_NANOS_PER_BYTE = 5;
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** The number of links with large send buffers, which do not count as unread replies. */
+    /**
+     * The number of connections per entity that get large send buffers, whose contents do not count as unread replies.
+     */
     private static final int BUFFERED_LINKS = 16;
 
     final Usage usage = new Usage();
@@ -39,7 +44,7 @@ final class KeyShare {
     /** The requests that have allocated memory, the oldest first. */
     private final LinkedHashSet<RunningRequest> allocating = new LinkedHashSet<>();
 
-    /** The open sessions. A lossless one keeps charging this share while it has no link. */
+    /** The number of the entity's open sessions. A lossless session is still charged while it has no TCP connection. */
     int sessions;
 
     private boolean paused;
@@ -53,7 +58,7 @@ final class KeyShare {
         timedUntilNanos = all.nanoTime();
     }
 
-    /** Adds a link. Returns false if the key has too many. */
+    /** Registers a connection of this entity. Returns false if the entity has reached its connection limit. */
     boolean join(ProtocolV2 link) {
         if (links.size() >= BUFFERED_LINKS) {
             link.link().shrinkSendBuffer();
@@ -87,7 +92,10 @@ final class KeyShare {
         return waitingFrames.containsKey(link);
     }
 
-    /** Reserves the memory for a frame, or returns false and resumes the link when its turn has come. */
+    /**
+     * Reserves the memory for an incoming frame. If none is available, queues the link, returns false, and resumes the
+     * link later.
+     */
     boolean admit(ProtocolV2 link, long bytes) {
         if ((waitingFrames.isEmpty() || waitingFrames.firstEntry().getKey() == link) && fits(bytes)) {
             waitingFrames.remove(link);
@@ -106,7 +114,10 @@ final class KeyShare {
         return !paused && (hasRoom || isWithinGuarantee() && bytes <= largestFrameBytes());
     }
 
-    /** Returns the limit for a frame within the guarantee. A key without requests may also use the spare memory. */
+    /**
+     * Returns the size in bytes of the largest frame that is admitted under the entity's guaranteed share. An entity
+     * without requests in flight may also use the free memory.
+     */
     private long largestFrameBytes() {
         long guaranteed = Math.max(ORDINARY_BYTES, all.guaranteed(all.options.heldBytesMax()));
         return usage.requestBytes() > 0 ? guaranteed : Math.max(guaranteed, all.freeBytes() - all.total.receivingBytes);
@@ -118,7 +129,7 @@ final class KeyShare {
         all.changed();
     }
 
-    /** Counts a held request; with a negative size, its release. */
+    /** Charges a request in flight with its size in bytes. A negative size releases the request. */
     void held(int bytes) {
         usage.heldBytes += bytes;
         all.total.heldBytes += bytes;
@@ -147,7 +158,10 @@ final class KeyShare {
         return all.freeBytes() <= 0 && usage.unreadBytes >= all.guaranteed(all.options.unreadBytesMax());
     }
 
-    /** Ends the session with the most unread bytes. Returns false if no session has any. */
+    /**
+     * Disconnects the entity's connection with the most bytes of unread replies. Returns false if no connection has
+     * any.
+     */
     boolean cutOffSlowestReader() {
         ProtocolV2 slowest = links.stream()
                 .max(Comparator.comparingLong(ProtocolV2::unreadBytes))
@@ -164,7 +178,8 @@ final class KeyShare {
     // ---- running requests
 
     /**
-     * Returns whether a request may take a step. The oldest one needs no free memory, so that it ends and frees some.
+     * Returns whether a request may run its next step. The oldest request needs no free memory, so that it can finish
+     * and free some.
      */
     boolean mayRun(RunningRequest request) {
         long limit = all.options.unreadBytesMax() / 2;
@@ -203,7 +218,7 @@ final class KeyShare {
         all.changed();
     }
 
-    /** Continues the requests and frames that need not wait any longer. */
+    /** Resumes the entity's throttled requests and frames that may proceed now. */
     void wake() {
         if (!paused) {
             for (RunningRequest request : List.copyOf(waitingRequests)) {
@@ -222,7 +237,10 @@ final class KeyShare {
 
     // ---- time
 
-    /** Charges the reactor's time since {@code startNanos}, except for what a nested call has charged. */
+    /**
+     * Charges the reactor time since {@code startNanos} to the entity, except for time that a nested call has charged.
+     * Pauses the entity if its time slice is used up.
+     */
     void ranSince(long startNanos) {
         if (!all.isContended()) {
             return;
@@ -239,7 +257,10 @@ final class KeyShare {
         }
     }
 
-    /** Charges the work by which a request exceeds an ordinary one. */
+    /**
+     * Pauses the entity in proportion to {@code bytes}, the work by which a request exceeded {@link #ORDINARY_BYTES},
+     * if other entities are active.
+     */
     void exceeded(long bytes) {
         if (bytes > 0 && all.isContended()) {
             pause(bytes * PAUSE_NANOS_PER_BYTE);

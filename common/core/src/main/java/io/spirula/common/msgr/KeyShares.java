@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides a messenger's memory among the keys of the peers that it serves. One key may fill the limits of the
- * {@link MessengerOptions}. Beyond them, each key has a guaranteed share, so it never waits for memory that others use.
- * The guaranteed shares add up to the limits once more.
+ * Divides a messenger's memory among the cephx entities that it serves. One entity may fill the limits of the
+ * {@link MessengerOptions}. Beyond them, each entity has a guaranteed share, so it never waits for memory that others
+ * use. The guaranteed shares add up to the limits once more.
  */
 final class KeyShares {
-    /** The time for which a key counts as active after a message. */
+    /** The time for which an entity counts as active after its last message. */
     private static final long ACTIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final int SHARES_MIN = 4;
@@ -51,7 +51,7 @@ final class KeyShares {
         return keys.computeIfAbsent(name, absent -> new KeyShare(this, name));
     }
 
-    /** Returns each key's guaranteed share of a limit. */
+    /** Returns each entity's guaranteed share of a limit. */
     long guaranteed(long limit) {
         return Math.max(1, limit / Math.max(SHARES_MIN, keys.size()));
     }
@@ -75,7 +75,7 @@ final class KeyShares {
         lastActiveNanos = nowNanos;
     }
 
-    /** Returns whether more than one key was active at the time of the last message. */
+    /** Returns whether more than one entity was active at the time of the last message. */
     boolean isContended() {
         return contendedUntilNanos - lastActiveNanos > 0;
     }
@@ -84,7 +84,7 @@ final class KeyShares {
         waiting.add(key);
     }
 
-    /** Handles a change of the usage or the end of a pause, in a task of its own. */
+    /** Schedules a task that wakes the throttled entities, after the memory use has changed or a pause has ended. */
     void changed() {
         if (!wakeScheduled && (!waiting.isEmpty() || freeBytes() <= 0)) {
             wakeScheduled = true;
@@ -101,7 +101,10 @@ final class KeyShares {
         woken.forEach(KeyShare::wake);
     }
 
-    /** Frees memory by ending sessions of the key with the most unread bytes. Their clients repeat their requests. */
+    /**
+     * Frees memory by disconnecting sessions of the entity with the most bytes of unread replies. Their clients resend
+     * their requests.
+     */
     private void cutOffSlowReaders() {
         while (freeBytes() <= 0 && total.unreadBytes > 0) {
             KeyShare slowest = Collections.max(keys.values(), Comparator.comparingLong(key -> key.usage.unreadBytes));

@@ -4,14 +4,14 @@ import io.spirula.common.auth.AuthException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The failure of a link to a peer.
+ * The reason why a TCP connection to a peer failed.
  *
  * @param reason a description in one line
  * @param refusal the peer's refusal of this process's name or key; only for {@link Kind#NOT_AUTHENTICATED}
  */
 public record LinkFailure(
         Kind kind, String reason, @Nullable AuthException refusal) {
-    /** The kinds of failures that a link can detect. */
+    /** The kinds of connection failures. */
     public enum Kind {
         /** No connection could be established: no process listens there, or no packet comes back. */
         UNREACHABLE,

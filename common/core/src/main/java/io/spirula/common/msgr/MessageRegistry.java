@@ -202,8 +202,9 @@ public final class MessageRegistry {
     }
 
     /**
-     * Decodes a message. Throws {@link MalformedInput} if its type is unknown, its compat version is too new, or its
-     * contents are invalid.
+     * Decodes a message.
+     *
+     * @throws MalformedInput if its type is unknown, its compat version is too new, or its contents are invalid
      */
     public Message decode(Payload payload) {
         return decode(entry(payload).type, payload);

@@ -49,7 +49,7 @@ public interface Messenger {
      */
     Connection connect(EntityType peerType, EntityAddrs addrs);
 
-    /** Counts the traffic from now on in {@code traffic}. Several messengers may share one counter. */
+    /** Makes this messenger count its traffic in the given performance counters. Several messengers may share them. */
     default void countIn(Traffic traffic) {}
 
     /**

@@ -8,7 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the messengers of a daemon or a client on its reactor, for a real or a simulated network. */
 public interface MessengerFactory {
-    /** @param server null for a messenger that is never bound */
+    /**
+     * Creates a messenger for the entity {@code self}.
+     *
+     * @param server authenticates incoming connections; null for a messenger that is never bound
+     */
     Messenger make(EntityId self, MessengerOptions options, AuthClient client, @Nullable AuthServer server);
 
     /** Returns a factory that changes the options of each messenger. */

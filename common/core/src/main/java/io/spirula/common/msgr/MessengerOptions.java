@@ -76,8 +76,8 @@ public record MessengerOptions(
     }
 
     /**
-     * Returns these options with other limits of held bytes and messages; 0 means no limit. Without a limit of held
-     * bytes, unread bytes have none, either.
+     * Returns a copy with other limits for the bytes and the number of client requests in flight; 0 means no limit.
+     * Without a byte limit, unread replies are not limited, either.
      */
     public MessengerOptions withHeldMax(long bytes, int messages) {
         return new MessengerOptions(
@@ -91,13 +91,13 @@ public record MessengerOptions(
                 dataBuffers);
     }
 
-    /** Returns these options with another amount of memory for unread replies. */
+    /** Returns a copy with another memory limit for the replies that clients have not read yet. */
     public MessengerOptions withUnreadMax(long bytes) {
         return new MessengerOptions(
                 defaultPolicy, policies, heldBytesMax, heldMessagesMax, bytes, frameBytesMax, ports, dataBuffers);
     }
 
-    /** Returns these options with limits for clients that fit into a heap, or a part of one, of the given size. */
+    /** Returns a copy whose memory limits for clients fit into a heap, or a part of one, of {@code bytes} bytes. */
     public MessengerOptions withHeap(long bytes) {
         return new MessengerOptions(
                 defaultPolicy,
@@ -110,12 +110,15 @@ public record MessengerOptions(
                 dataBuffers);
     }
 
-    /** Returns the number of connections that one key may have. Each can buffer about 128 KiB that no limit counts. */
+    /**
+     * Returns the maximum number of connections of one cephx entity. Each can buffer about 128 KiB that no limit
+     * counts.
+     */
     int connectionsPerKeyMax() {
         return Math.clamp(unreadBytesMax / (128 << 10), 64, 5000);
     }
 
-    /** Returns these options with another limit for one message of a client. */
+    /** Returns a copy with another memory limit for a single message of a client. */
     public MessengerOptions withFrameMax(long bytes) {
         return new MessengerOptions(
                 defaultPolicy, policies, heldBytesMax, heldMessagesMax, unreadBytesMax, bytes, ports, dataBuffers);
@@ -135,7 +138,8 @@ public record MessengerOptions(
     }
 
     /**
-     * Returns options with which large data arrives in {@linkplain io.spirula.common.encoding.LentBuffer lent buffers}.
+     * Returns a copy with which large data segments are received into {@linkplain io.spirula.common.encoding.LentBuffer
+     * pooled off-heap buffers}.
      */
     public MessengerOptions withLentData(DataBuffers buffers) {
         return new MessengerOptions(

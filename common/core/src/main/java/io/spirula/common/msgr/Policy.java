@@ -17,8 +17,8 @@ public record Policy(boolean lossy, boolean server, boolean standby, boolean res
     public static final Policy LOSSLESS_CLIENT = new Policy(false, false, false, true);
 
     /**
-     * Returns whether the peer is a client of this daemon. Requests of clients wait if too many are held. Messages of
-     * daemons never wait, because held requests may depend on them.
+     * Returns whether the peer is a client of this daemon. Clients are throttled if too many requests are in flight.
+     * Daemons are never throttled, because requests in flight may depend on their messages.
      */
     boolean isOfClient() {
         return lossy && server;

@@ -24,13 +24,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The msgr2 protocol on one link: banner, hello, authentication and signatures in both roles, then the frames of a
- * session, which {@link AsyncConnection} handles. A link serves at most one session; a lossless session may use several
- * links one after the other. Ceph: ProtocolV2 up to the session, dev/msgr2.
+ * The msgr2 protocol on one link (TCP connection): banner, hello, authentication and signatures in both roles, then the
+ * frames of a session, which {@link AsyncConnection} handles. A link serves at most one session; a lossless session may
+ * use several links one after the other. Ceph: ProtocolV2 up to the session, dev/msgr2.
  */
 final class ProtocolV2 implements Transport.LinkHandler {
     /**
-     * The size from which a message does not wait for others, so that its receiver can work while the sender goes on.
+     * The size from which a message is flushed immediately instead of batched, so that the receiver can start working
+     * on it.
      */
     private static final int SENT_AT_ONCE_BYTES = 128 << 10;
 
@@ -47,7 +48,10 @@ final class ProtocolV2 implements Transport.LinkHandler {
     }
 
     private static final int MAX_FRONT_BYTES = 64 << 20;
-    /** The limit for clients, except those of metadata servers. A decoded front can take many times its size. */
+    /**
+     * The maximum size of a front segment from a client, except at an MDS. A decoded front can take many times its
+     * encoded size.
+     */
     private static final int MAX_CLIENT_FRONT_BYTES = 4 << 20;
 
     private static final int MAX_DATA_BYTES = 160 << 20;
@@ -61,7 +65,10 @@ final class ProtocolV2 implements Transport.LinkHandler {
     private final boolean connecting;
     private final FrameReader reader = new FrameReader(MAX_CONTROL_BYTES, this::admit);
 
-    /** Null unless the peer has authenticated and this side only serves it. */
+    /**
+     * The throttle for incoming frames; null unless the peer has authenticated and the policy makes this side its
+     * server.
+     */
     private @Nullable FrameAdmission admission;
 
     private boolean waitsForAdmission;
@@ -145,7 +152,8 @@ final class ProtocolV2 implements Transport.LinkHandler {
     }
 
     /**
-     * Returns whether a frame that needs so much memory may be read now. If not, reading stops until {@link #resume}.
+     * Returns whether a frame that needs {@code bytes} of memory may be read now. If not, reading stops until
+     * {@link #resume}.
      */
     private boolean admit(long bytes) {
         if (connection == null) {
@@ -165,7 +173,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
         return !waitsForAdmission;
     }
 
-    /** Tries again to read the frame that waits for its admission. */
+    /** Retries reading the frame that was throttled. */
     void resume() {
         if (waitsForAdmission) {
             received(Transport.ByteSource.EMPTY); // An encrypted frame can be complete with its preamble.
@@ -183,7 +191,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
         return connection == null ? 0 : connection.unreadBytes();
     }
 
-    /** Closes the link without a callback. */
+    /** Closes the TCP connection without notifying its session. */
     void close() {
         if (state != State.CLOSED) {
             state = State.CLOSED;
@@ -291,7 +299,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
     }
 
     /**
-     * Closes the link and notifies its session.
+     * Closes the TCP connection and notifies its session.
      *
      * @param broken whether the peer violated the protocol or the network corrupted the data
      */
@@ -498,7 +506,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
     }
 
     /**
-     * Returns whether an authenticated peer may have the type that it states. Any entity may act as a client; a daemon
+     * Returns whether an authenticated peer may have the type that it claims. Any entity may act as a client; a daemon
      * needs a name of its own type.
      */
     private boolean mayBe(AuthenticatedPeer proved) {

@@ -3,11 +3,11 @@ package io.spirula.common.msgr;
 import java.util.function.IntSupplier;
 
 /**
- * Charges the memory and the work of one request to the key of its client, while the request runs. The default methods
- * charge nothing. All methods work after the connection has closed.
+ * Charges the memory and the work of one request to its client's cephx entity, while the request runs. The default
+ * methods charge nothing. All methods work after the connection has closed.
  */
 public interface RequestCost {
-    /** The cost of a daemon's own work. */
+    /** The instance that charges nothing, for a daemon's internal work. */
     RequestCost FREE = new RequestCost() {};
 
     /**
@@ -19,8 +19,8 @@ public interface RequestCost {
     }
 
     /**
-     * Declares that the request will wait for another object, as a copy does. Its memory then no longer holds up the
-     * key's other kinds of requests, one of which may have locked that object.
+     * Declares that the request will wait for another object, as copy-from does. Its memory then no longer blocks the
+     * entity's independent requests, one of which may have locked that object.
      */
     default void dependOnAnotherObject() {}
 
@@ -29,13 +29,16 @@ public interface RequestCost {
         return step.getAsInt();
     }
 
-    /** Charges memory until {@link #release}. */
+    /** Charges memory that the request allocates, until {@link #release}. */
     default void allocate(long bytes) {}
 
-    /** Charges work, in bytes of a plain write that would be as expensive. */
+    /** Charges work of the request, measured as the size in bytes of an equally expensive plain write. */
     default void work(long bytes) {}
 
-    /** Returns whether the key has room for more state that is {@linkplain Connection#keep kept}. */
+    /**
+     * Returns whether the client's entity may {@linkplain Connection#keep keep} another {@code bytes} of long-lived
+     * state, such as watches.
+     */
     default boolean mayKeep(long bytes) {
         return true;
     }

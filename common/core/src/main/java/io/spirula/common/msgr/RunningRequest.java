@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The cost of one request of a client, which counts in the {@link KeyShare} of the client's key. */
+/** The cost of one client request in flight, which is charged to the {@link KeyShare} of the client's cephx entity. */
 final class RunningRequest implements RequestCost {
     /** The longest wait for the client to read earlier replies. The request may hold a lock that others need. */
     private static final Duration READER_TIMEOUT = Duration.ofSeconds(5);

@@ -13,7 +13,7 @@ final class SendQueue {
     /** The memory that a message takes besides its payload. */
     private static final int OVERHEAD_BYTES = 256;
 
-    /** The messages to write next. Those that already have a number are being repeated. */
+    /** The messages to write next. A message that already has a sequence number is being resent. */
     private final ArrayDeque<Outgoing> waiting = new ArrayDeque<>();
     /** The messages that were written and are not acknowledged yet. */
     private final ArrayDeque<Outgoing> sent = new ArrayDeque<>();
@@ -35,7 +35,7 @@ final class SendQueue {
         LentBuffer.release(message.payload.data());
     }
 
-    /** Returns the memory of all messages, queued or sent. */
+    /** Returns the memory in bytes of all queued and unacknowledged messages. */
     long bytes() {
         return bytes;
     }
@@ -48,7 +48,7 @@ final class SendQueue {
         return waiting.size();
     }
 
-    /** Returns the number of the last message that was written. */
+    /** Returns the sequence number of the last message that was written. */
     long lastSeq() {
         return lastSeq;
     }
@@ -58,7 +58,7 @@ final class SendQueue {
     }
 
     /**
-     * Assigns the next number to the next message, and passes the message to {@code writer}.
+     * Assigns the next sequence number to the next message, and passes the message to {@code writer}.
      *
      * @param keep whether to keep the message until it is acknowledged
      */
@@ -79,7 +79,7 @@ final class SendQueue {
         }
     }
 
-    /** Queues the unacknowledged messages again with the same numbers, after their link has failed. */
+    /** Requeues the unacknowledged messages with the same sequence numbers, after the TCP connection has failed. */
     void requeueSent() {
         lastSeq -= sent.size();
         while (!sent.isEmpty()) {
@@ -87,7 +87,7 @@ final class SendQueue {
         }
     }
 
-    /** Removes the messages up to {@code seq} from those to repeat, because the peer has received them. */
+    /** Drops the requeued messages up to sequence number {@code seq}, because the peer has already received them. */
     void discardUpTo(long seq) {
         while (!waiting.isEmpty() && waiting.peek().seq != 0 && waiting.peek().seq <= seq) {
             release(waiting.remove());

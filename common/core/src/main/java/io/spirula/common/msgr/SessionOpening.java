@@ -64,14 +64,16 @@ final class SessionOpening {
         globalSeq = messenger.nextGlobalSeq(0);
     }
 
-    /** Makes the next attempt continue the session, if there is one. */
+    /** Increments connect_seq for the next reconnect, if a session has been established. */
     void resumeNext() {
         if (serverCookie != 0) {
             connectSeq++;
         }
     }
 
-    /** Resets the identity of the session, because the peer does not know it. */
+    /**
+     * Clears the session's cookies and its connect and peer sequence numbers, because the peer has lost the session.
+     */
     void forget() {
         clientCookie = 0;
         serverCookie = 0;
@@ -130,7 +132,7 @@ final class SessionOpening {
                 sendReconnect(link);
             }
             case Tag.WAIT -> session.waitForPeer(link);
-            default -> throw new MalformedInput("a frame of tag " + tag + " where the session opens");
+            default -> throw new MalformedInput("a frame of tag " + tag + " while the session is being opened");
         }
     }
 
@@ -184,8 +186,8 @@ final class SessionOpening {
     }
 
     /**
-     * Returns the peer's number. A client's number is the global id with which it has authenticated, whichever it
-     * states.
+     * Returns the number in the peer's entity id. For a client, this is its authenticated global id, whatever it
+     * claims.
      */
     private long numberOf(ControlFrames.ClientIdent ident, @Nullable AuthenticatedPeer peer) {
         if (peer != null && session.peerType() == EntityType.CLIENT) {
@@ -194,7 +196,7 @@ final class SessionOpening {
         return ident.gid();
     }
 
-    /** Accepts that the peer continues the session. */
+    /** Accepts the peer's SESSION_RECONNECT, and replies with the sequence number of the last received message. */
     void acceptAgain(ProtocolV2 link, ControlFrames.Reconnect reconnect) {
         peerGlobalSeq = reconnect.globalSeq();
         connectSeq = reconnect.connectSeq();

@@ -1,6 +1,6 @@
 package io.spirula.common.msgr;
 
-/** The types of frames. Ceph: msgr/async/frames_v2.h. */
+/** The tags that identify the types of msgr2 frames. Ceph: msgr/async/frames_v2.h. */
 final class Tag {
     static final int HELLO = 1;
     static final int AUTH_REQUEST = 2;

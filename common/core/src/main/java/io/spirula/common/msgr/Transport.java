@@ -28,7 +28,7 @@ public interface Transport {
         /** Writes bytes to the link. The caller may reuse the array. */
         void write(byte[] source, int from, int length);
 
-        /** Writes bytes. The link may retain {@linkplain LentBuffer lent buffers}, and send them without a copy. */
+        /** Writes bytes. The link may retain {@linkplain LentBuffer pooled buffers}, and send them without a copy. */
         default void write(Bytes bytes) {
             write(bytes.backingArray(), bytes.backingOffset(), bytes.size());
         }
@@ -38,7 +38,10 @@ public interface Transport {
     interface Link extends ByteSink {
         void flush();
 
-        /** Sends what the network takes without waiting, and closes the link. The handler gets no further callback. */
+        /**
+         * Sends as many buffered bytes as the socket accepts without blocking, and closes the link. The handler gets no
+         * further callback.
+         */
         void close();
 
         /**
@@ -47,7 +50,7 @@ public interface Transport {
          */
         boolean isWritable();
 
-        /** Makes the link buffer only a few bytes before it stops being writable. */
+        /** Lowers the send buffer's high-water mark, so that the link stops being writable sooner. */
         default void shrinkSendBuffer() {}
 
         /** Stops or resumes callbacks for received bytes. Bytes that have arrived meanwhile are delivered first. */
@@ -59,7 +62,7 @@ public interface Transport {
         EntityAddr remoteAddress();
     }
 
-    /** Handles the events of a link. */
+    /** Handles the events of a link (TCP connection). */
     interface LinkHandler {
         void connected(Link link);
 
@@ -75,7 +78,7 @@ public interface Transport {
         void closed(String reason, boolean refused);
     }
 
-    /** Handles the links that peers open. */
+    /** Handles incoming connections on a listening address. */
     @FunctionalInterface
     interface Acceptor {
         /** Returns the handler for an accepted link. {@link LinkHandler#connected} is called next. */

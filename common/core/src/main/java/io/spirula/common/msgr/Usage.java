@@ -1,11 +1,11 @@
 package io.spirula.common.msgr;
 
-/** The memory that one key uses in a messenger, or all keys together. */
+/** The memory that one cephx entity uses in a messenger, or all entities together. */
 final class Usage {
-    /** The frames that have been announced and are not complete yet. */
+    /** The bytes reserved for frames whose preamble has arrived and whose segments are still being received. */
     long receivingBytes;
 
-    /** The requests that are {@linkplain Connection#hold held}. */
+    /** The bytes of the requests in flight, which dispatchers {@linkplain Connection#hold hold}. */
     long heldBytes;
 
     int heldMessages;
@@ -13,10 +13,10 @@ final class Usage {
     /** The data that running requests have {@linkplain RequestCost#allocate allocated}. */
     long allocatedBytes;
 
-    /** The replies that clients have not read yet. */
+    /** The bytes of the replies that clients have not read yet. */
     long unreadBytes;
 
-    /** The state that is {@linkplain Connection#keep kept} for clients. */
+    /** The bytes of long-lived state, such as watches, that is {@linkplain Connection#keep kept} for clients. */
     long keptBytes;
 
     long requestBytes() {

@@ -9,22 +9,22 @@ import java.util.Arrays;
 import java.util.Map;
 
 /**
- * The parts of an object that writes did not change. Recovery copies only the other parts. Bytes behind an object's end
+ * The parts of an object that writes did not change. Recovery copies only the other parts. Bytes past an object's end
  * count as zeros. Attributes are never clean. Immutable. Ceph: ObjectCleanRegions.
  *
  * <p>Each log entry has such a value, so the ranges are in one array and not in an {@link IntervalSet}.
  */
 public final class CleanRegions {
-    /** The most ranges that a result has. The shortest further ones count as changed. */
+    /** The maximum number of clean ranges. Beyond it, the shortest ranges are treated as dirty. */
     public static final int RANGES_MAX = 16;
 
     /** The greatest unsigned offset. */
     private static final long END = -1;
 
-    /** The value for an object of which nothing may be kept. */
+    /** The regions of an object that is entirely dirty, so that recovery copies all of it. */
     public static final CleanRegions DIRTY = new CleanRegions(new long[0], false, true);
 
-    /** The value for an object of which nothing but attributes has changed. */
+    /** The regions of an object whose data and omap are unchanged, so that recovery copies only its attributes. */
     public static final CleanRegions CLEAN = new CleanRegions(new long[] {0, END}, true, false);
 
     public static final Codec<CleanRegions> CODEC = Codec.struct(1, 1, CleanRegions::encode, CleanRegions::decode);
@@ -41,7 +41,9 @@ public final class CleanRegions {
         this.newObject = newObject;
     }
 
-    /** Returns the value with these clean byte ranges, or the longest of them, and a changed omap. */
+    /**
+     * Returns regions with the given clean byte ranges, limited to the longest {@link #RANGES_MAX}, and a dirty omap.
+     */
     public static CleanRegions ofData(IntervalSet clean) {
         long[] bounds = clean.ranges().entrySet().stream()
                 .sorted(Map.Entry.<Long, Long>comparingByValue(Long::compareUnsigned)
@@ -67,27 +69,27 @@ public final class CleanRegions {
         return IntervalSet.of(0, size).minus(cleanOffsets());
     }
 
-    /** Returns whether the omap's pairs and its header did not change. */
+    /** Returns whether the object's omap entries and omap header are unchanged. */
     public boolean cleanOmap() {
         return cleanOmap;
     }
 
-    /** Returns whether the object has to be copied as a whole. */
+    /** Returns whether recovery has to copy the whole object. */
     public boolean newObject() {
         return newObject;
     }
 
-    /** Returns these regions after a change of {@code length} bytes. */
+    /** Returns a copy in which {@code length} bytes at {@code offset} are dirty. */
     public CleanRegions withDirtyData(long offset, long length) {
         return length == 0 ? this : intersect(new long[] {0, offset, offset + length, END}, true);
     }
 
-    /** Returns these regions after a truncation. */
+    /** Returns a copy in which all bytes from {@code offset} on are dirty, as after a truncation. */
     public CleanRegions withDirtyDataFrom(long offset) {
         return intersect(new long[] {0, offset}, true);
     }
 
-    /** Returns these regions after a change of the omap. */
+    /** Returns a copy in which the omap is dirty. */
     public CleanRegions withDirtyOmap() {
         return cleanOmap ? new CleanRegions(bounds, false, newObject) : this;
     }

@@ -6,9 +6,9 @@ import io.spirula.common.encoding.Encoder;
 import java.time.Instant;
 
 /**
- * The parts of a placement group's last statistics report that the next report depends on. Infos and writes contain
- * them, so that a new primary knows since when the group has been in each state. Ceph: these members of pg_stat_t, and
- * pg_fast_info_t.
+ * The parts of a placement group's last statistics report that the next report depends on. PG infos and replicated
+ * writes contain them, so that a new primary knows since when the PG has been in each state. Ceph: these members of
+ * pg_stat_t, and pg_fast_info_t.
  *
  * @param sequence the number of reports so far
  * @param epoch the map's epoch at the time of the report
@@ -38,8 +38,8 @@ public record LastReport(long sequence, int epoch, long state, PgStats.Stamps st
     }
 
     /**
-     * Returns the next report. If the group has just ceased to be active, it counts as active until now. Ceph:
-     * PeeringState::prepare_stats_for_publish.
+     * Returns the report that follows this one, for the PG state {@code now}. If the PG has just ceased to be active,
+     * it counts as active until now. Ceph: PeeringState::prepare_stats_for_publish.
      */
     public LastReport next(int nowEpoch, long now, Instant at) {
         boolean active = is(now, PgState.ACTIVE);

@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The state of one lock, as it is stored and as clients receive it.
+ * The state of one advisory lock of the object class {@code lock}, as it is stored and as clients receive it.
  *
  * @param tag a text that all lockers of a lock must give. Ceph: lock_info_t.
  */

@@ -89,7 +89,10 @@ public record ObjectInfo(
     /** The version and the size of an object. The version of an object that does not exist is zero. */
     public record Summary(EVersion version, long size) {
 
-        /** Reads these fields alone from an encoded info. Returns null if there is none or they cannot be decoded. */
+        /**
+         * Decodes only the version and the size from an encoded object info. Returns null if the attribute is missing
+         * or corrupt.
+         */
         public static @Nullable Summary read(@Nullable Bytes attribute) {
             try {
                 return attribute == null ? null : new Decoder(attribute).struct(17, (in, v) -> decode(in));
@@ -143,7 +146,7 @@ public record ObjectInfo(
                 .toList();
     }
 
-    /** Decodes the info in an object's attribute. Returns null if there is none or it cannot be decoded. */
+    /** Decodes the object info from an object's attribute. Returns null if the attribute is missing or corrupt. */
     public static @Nullable ObjectInfo read(@Nullable Bytes attribute) {
         try {
             return attribute == null ? null : CODEC.fromBytes(attribute);
@@ -152,7 +155,7 @@ public record ObjectInfo(
         }
     }
 
-    /** Returns this object's metadata with a later version. */
+    /** Returns a copy with the version {@code later}. The current version becomes the prior version. */
     public ObjectInfo restamped(EVersion later) {
         return new ObjectInfo(
                 object,

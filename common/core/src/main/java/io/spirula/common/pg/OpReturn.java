@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 
 /**
- * The result of one operation of a write. The log keeps it, so that a repeated write gets the same reply. Ceph:
+ * The result of one operation of a write. The PG log keeps it, so that a repeated write gets the same reply. Ceph:
  * pg_log_op_return_item_t.
  */
 public record OpReturn(int result, Bytes output) {

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The background work of a placement group, as its primary reports it. It is not stored, so the figures start again at
- * zero when the primary restarts. Ceph: the members of pg_stat_t from version 27 on.
+ * The scrub and snaptrim statistics of a placement group, as its primary reports it. It is not stored, so the figures
+ * start again at zero when the primary restarts. Ceph: the members of pg_stat_t from version 27 on.
  *
  * @param scrubbed the objects of the running or the last scrub, and the duration of the last complete one
  * @param trimmed the same for the removal of snapshots
@@ -16,7 +16,7 @@ import java.time.Instant;
 public record PgActivity(NextScrub nextScrub, Work scrubbed, Work trimmed, long logDups) {
     public static final PgActivity NONE = new PgActivity(NextScrub.UNKNOWN, Work.NONE, Work.NONE, 0);
 
-    /** A number of objects, and the time that they took. */
+    /** The number of objects that a scrub or a snaptrim processed, and its duration. */
     public record Work(long objects, Duration took) {
         public static final Work NONE = new Work(0, Duration.ZERO);
 
@@ -29,7 +29,7 @@ public record PgActivity(NextScrub nextScrub, Work scrubbed, Work trimmed, long 
         }
     }
 
-    /** In the order of Ceph's pg_scrub_sched_status_t. */
+    /** The scheduling status of a PG's scrub, in the order of Ceph's pg_scrub_sched_status_t. */
     public enum Status {
         UNKNOWN,
         NOT_QUEUED,

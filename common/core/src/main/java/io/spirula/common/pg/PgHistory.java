@@ -36,14 +36,14 @@ public record PgHistory(
         return new PgHistory(epoch, 0, 0, 0, epoch, epoch, epoch, scrub, 0, 0, 0, poolCreated, Duration.ZERO);
     }
 
-    /** Returns a copy with changes. */
+    /** Returns a copy of this PG history with the changes that {@code change} makes to a builder. */
     public PgHistory with(Consumer<Builder> change) {
         Builder b = new Builder();
         change.accept(b);
         return b.build();
     }
 
-    /** The changeable fields, for {@link #with}. */
+    /** The mutable fields of a PG history, for {@link #with}. */
     public final class Builder {
         public int epochCreated = PgHistory.this.epochCreated;
         private int lastEpochStarted = PgHistory.this.lastEpochStarted;
@@ -63,13 +63,13 @@ public record PgHistory(
 
         private Builder() {}
 
-        /** Sets the epoch and the interval in which the group was last active. */
+        /** Sets last_epoch_started and last_interval_started: when the PG last went active. */
         public void started(int epoch, int interval) {
             lastEpochStarted = epoch;
             lastIntervalStarted = interval;
         }
 
-        /** Sets the epoch and the interval in which the group was last clean. */
+        /** Sets last_epoch_clean and last_interval_clean: when the PG was last clean. */
         public void clean(int epoch, int interval) {
             lastEpochClean = epoch;
             lastIntervalClean = interval;

@@ -10,14 +10,14 @@ import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 
 /**
- * One OSD's summary of its copy of a placement group. Ceph: pg_info_t.
+ * One OSD's summary of its replica or shard of a placement group. Ceph: pg_info_t.
  *
  * @param lastUpdate the version of the log's newest entry
  * @param lastComplete the version up to which no object is missing
  * @param logTail the version before the log's oldest entry
- * @param lastBackfill the first object that backfill has not copied yet; {@link ObjectId#MAX} if the copy is complete
- * @param settled the version up to which a member of an erasure-coded group can no longer undo writes, because they
- *     were durable on all members. Only peering's messages have it. Ceph's info has no such field.
+ * @param lastBackfill the first object that backfill has not copied yet; {@link ObjectId#MAX} if backfill is complete
+ * @param settled the version up to which a shard of an erasure-coded PG can no longer roll back writes, because they
+ *     were committed on all shards. Only peering's messages have it. Ceph's info has no such field.
  */
 public record PgInfo(
         ShardPgId pg,
@@ -51,12 +51,12 @@ public record PgInfo(
                 EVersion.ZERO);
     }
 
-    /** Returns whether the OSD's copy contains no writes. Ceph: is_empty. */
+    /** Returns whether this replica of the PG contains no writes. Ceph: is_empty. */
     public boolean isEmpty() {
         return lastUpdate.version() == 0;
     }
 
-    /** Returns whether the OSD has no copy of the placement group. Ceph: dne. */
+    /** Returns whether the PG does not exist on this OSD. Ceph: dne. */
     public boolean doesNotExist() {
         return history.epochCreated() == 0;
     }
@@ -134,7 +134,7 @@ public record PgInfo(
             return this;
         }
 
-        /** Sets the epoch and the interval in which the group was last active. */
+        /** Sets last_epoch_started and last_interval_started: when the PG last went active on this OSD. */
         public Builder started(int epoch, int interval) {
             lastEpochStarted = epoch;
             lastIntervalStarted = interval;

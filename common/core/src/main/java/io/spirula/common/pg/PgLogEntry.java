@@ -118,7 +118,7 @@ public record PgLogEntry(
         return with(snaps, rollback, cleanRegions, result, results);
     }
 
-    /** Returns this entry for a clone that stands for {@code ids}, newest first. */
+    /** Returns a copy of this log entry with the snapshots of its clone, newest first. */
     public PgLogEntry withSnaps(List<Long> ids) {
         Encoder encoded = new Encoder(4 + 8 * ids.size()).list(ids, (id, o) -> o.u64(id));
         return with(encoded.toBytes(), rollback, cleanRegions, returnCode, opReturns);
@@ -129,7 +129,7 @@ public record PgLogEntry(
         return with(snaps, description, cleanRegions, returnCode, opReturns);
     }
 
-    /** Returns this entry with the regions of its object that its write leaves unchanged. */
+    /** Returns a copy of this log entry with the regions of the object that the write leaves unchanged. */
     public PgLogEntry withCleanRegions(CleanRegions clean) {
         return with(snaps, rollback, clean, returnCode, opReturns);
     }

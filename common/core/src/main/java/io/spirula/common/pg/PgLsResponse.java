@@ -9,7 +9,7 @@ import java.util.List;
 
 /** A page of a placement group's objects in one namespace, in the older format. Ceph: pg_ls_response_t. */
 public record PgLsResponse(ObjectId handle, List<Entry> entries) {
-    /** One object. {@code locator} is its locator key, or empty if it has none. */
+    /** One listed object. {@code locator} is its locator key, or empty if it has none. */
     public record Entry(Bytes name, Bytes locator) {}
 
     public static final Codec<PgLsResponse> CODEC = Codec.of(PgLsResponse::encode, PgLsResponse::decode);

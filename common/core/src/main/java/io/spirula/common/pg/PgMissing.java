@@ -13,7 +13,8 @@ import java.util.TreeMap;
 /** The objects that an OSD lacks according to its log. Ceph: pg_missing_t. */
 public record PgMissing(SortedMap<ObjectId, Item> items, boolean mayIncludeDeletes) {
     /**
-     * The version that is needed, and the version that the OSD has (zero if none). Ceph: pg_missing_item.
+     * One missing object: the version that is needed, and the version that the OSD has (zero if none). Ceph:
+     * pg_missing_item.
      *
      * @param cleanRegions the regions in which both versions are equal
      */

@@ -9,7 +9,7 @@ import java.util.List;
 
 /** A page of a placement group's objects, and where the next page begins. Ceph: pg_nls_response_t. */
 public record PgNlsResponse(ObjectId handle, List<Entry> entries) {
-    /** One object. {@code locator} is its locator key, or empty if it has none. */
+    /** One listed object. {@code locator} is its locator key, or empty if it has none. */
     public record Entry(Bytes namespace, Bytes name, Bytes locator) {}
 
     public static final Codec<PgNlsResponse> CODEC = Codec.struct(1, 1, PgNlsResponse::encode, PgNlsResponse::decode);

@@ -5,8 +5,8 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 
 /**
- * A peer's info and the past intervals that it knows, sent as a reply to a query or on its own initiative. {@code to}
- * and {@code from} are shards. Ceph: pg_notify_t.
+ * A peer's PG info and the past intervals that it knows, sent as a reply to a query or on its own initiative.
+ * {@code to} and {@code from} are shards. Ceph: pg_notify_t.
  */
 public record PgNotify(int queryEpoch, int epochSent, PgInfo info, int to, int from, PastIntervals pastIntervals) {
     public static final Codec<PgNotify> CODEC = Codec.struct(3, 2, PgNotify::encode, PgNotify::decode);

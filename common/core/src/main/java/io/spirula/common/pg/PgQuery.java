@@ -5,7 +5,10 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.EVersion;
 
-/** A query to a peer for its info, for its log since a version, or for its whole log. Ceph: pg_query_t. */
+/**
+ * A peering query that asks a peer for its PG info, for its log since a version, or for its whole log. Ceph:
+ * pg_query_t.
+ */
 public record PgQuery(Kind kind, EVersion since, PgHistory history, int epochSent, int to, int from) {
     /** The information that a query requests. Ceph: pg_query_t's enum. */
     public enum Kind {

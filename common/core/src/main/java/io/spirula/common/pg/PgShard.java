@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.types.ShardPgId;
 
 /**
- * One member of a placement group: an OSD, and its shard in an erasure-coded group ({@link ShardPgId#NO_SHARD} in a
+ * One member of a placement group: an OSD, and its shard in an erasure-coded PG ({@link ShardPgId#NO_SHARD} in a
  * replicated one). Ceph: pg_shard_t.
  */
 public record PgShard(int osd, int shard) implements Comparable<PgShard> {

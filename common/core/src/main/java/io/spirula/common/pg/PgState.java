@@ -10,7 +10,7 @@ import java.util.function.ObjLongConsumer;
  * pg_state_string.
  */
 public final class PgState {
-    /** The bits by their names, in the order of the constants, in which Ceph joins the names. */
+    /** The PG state bits by name, in the order in which Ceph prints them. */
     private static final Map<String, Long> BITS = new LinkedHashMap<>();
 
     public static final long STALE = bit(17, "stale");
@@ -73,7 +73,10 @@ public final class PgState {
         BITS.forEach(visitor::accept);
     }
 
-    /** Returns the names that commands accept, for an error message. The states about leases are not among them. */
+    /**
+     * Returns the PG state names that commands accept, for an error message. They exclude the lease states laggy and
+     * wait.
+     */
     public static String choices() {
         return names((1L << 30) - 1 | FORCED_RECOVERY | FORCED_BACKFILL);
     }

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * The statistics of a placement group, which its primary reports. Ceph: pg_stat_t.
  *
  * @param state the state, bits of {@link PgState}
- * @param parent the group that this one was split from; unused for many releases
+ * @param parent the PG that this one was split from; unused for many releases
  */
 public record PgStats(
         EVersion version,
@@ -49,7 +49,7 @@ public record PgStats(
 
     /**
      * Returns the newest epoch in which the placement group is known to have been clean, which is this report's epoch
-     * if the group is clean now. The group needs no older maps. Ceph: get_effective_last_epoch_clean.
+     * if the PG is clean now. The PG needs no older maps. Ceph: get_effective_last_epoch_clean.
      */
     public int knownCleanIn() {
         return (state & PgState.CLEAN) != 0 ? reportedEpoch : lastEpochClean;
@@ -125,7 +125,10 @@ public record PgStats(
             Map.of(),
             PgActivity.NONE);
 
-    /** The version of the encoding that has all of {@link PgActivity}. Stored statistics do without it. */
+    /**
+     * The first version of the encoding that includes all fields of {@link PgActivity}. Statistics on disk use an older
+     * version.
+     */
     private static final int WITH_ACTIVITY = 29;
 
     public static final Codec<PgStats> CODEC = Codec.of(
@@ -140,7 +143,7 @@ public record PgStats(
                 : Collections.unmodifiableMap(new LinkedHashMap<>(objectLocationCounts));
     }
 
-    /** Returns a copy with changes. */
+    /** Returns a copy of these PG statistics with the changes that {@code change} makes to a builder. */
     public PgStats with(Consumer<Builder> change) {
         Builder b = new Builder();
         change.accept(b);
@@ -163,7 +166,7 @@ public record PgStats(
         return b.build();
     }
 
-    /** The changeable fields, for {@link #with}. */
+    /** The mutable fields of the PG statistics, for {@link #with}. */
     public final class Builder {
         public long reportedSequence = PgStats.this.reportedSequence;
         public int reportedEpoch = PgStats.this.reportedEpoch;
@@ -181,7 +184,7 @@ public record PgStats(
         /** The removed snapshots whose data has been deleted. */
         public IntervalSet purgedSnaps = PgStats.this.purgedSnaps;
 
-        /** The members that have all objects. */
+        /** The shards that have no missing objects. Ceph: avail_no_missing. */
         public List<PgShard> availNoMissing = PgStats.this.availNoMissing;
 
         public PgActivity activity = PgStats.this.activity;

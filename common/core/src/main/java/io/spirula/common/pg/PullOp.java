@@ -7,12 +7,12 @@ import io.spirula.common.types.ObjectId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests an object that is missing at the sender. Ceph: PullOp, which lacks the last two fields. They are encoded
- * only if they are set.
+ * Asks a peer to push an object that the sender is missing. Ceph: PullOp, which lacks the last two fields. They are
+ * encoded only if they are set.
  *
- * @param missing for the first piece: the items of the sender's missing set by which the source may choose a base;
- *     empty to request the whole object
- * @param base for a later piece: the base of the first piece, or null if that had none
+ * @param missing for the first chunk: the items of the sender's missing set from which the source may choose a
+ *     {@link RecoveryBase}; empty to request the whole object
+ * @param base for a later chunk: the base of the first chunk, or null if it had none
  */
 public record PullOp(
         ObjectId object,

@@ -12,10 +12,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of an object, sent to an OSD that lacks the object. Ceph: PushOp.
+ * One chunk of an object that recovery pushes to an OSD that is missing it. Ceph: PushOp.
  *
- * @param base the receiver's object that has the regions which no piece includes; null if the pieces have the whole
- *     object. Ceph lacks this field.
+ * @param base the receiver's object that supplies the regions which no chunk includes; null if the chunks contain the
+ *     whole object. Ceph lacks this field.
  */
 public record PushOp(
         ObjectId object,

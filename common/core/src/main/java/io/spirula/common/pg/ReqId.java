@@ -5,7 +5,7 @@ import io.spirula.common.types.EntityId;
 
 /** The identity of a client's request, by which repeated writes are recognized. Ceph: osd_reqid_t. */
 public record ReqId(EntityId name, long tid, int incarnation) implements Comparable<ReqId> {
-    /** The value for operations without a request, which is Ceph's default. */
+    /** The request id of operations that no client requested. It equals Ceph's default osd_reqid_t. */
     public static final ReqId NONE = new ReqId(EntityId.NONE, 0, 0);
 
     public static final Codec<ReqId> CODEC = Codec.struct(

@@ -36,7 +36,7 @@ public record SnapSet(
     /** The name of the attribute that contains the encoded snap set. Ceph: SS_ATTR. */
     public static final Bytes ATTRIBUTE = Bytes.of("snapset");
 
-    /** Stands for no object in the result of {@link #find}. No snapshot has this id. */
+    /** The result of {@link #find} if the object did not exist in the snapshot. No snapshot has this id. */
     public static final long NOTHING = 0;
 
     public static final SnapSet EMPTY = new SnapSet(0, List.of(), List.of(), Map.of(), Map.of(), Map.of());
@@ -80,7 +80,7 @@ public record SnapSet(
         return NOTHING;
     }
 
-    /** Returns the snapshots that a clone stands for, newest first. */
+    /** Returns the snapshots that a clone belongs to, newest first. */
     public List<Long> snapsOf(long clone) {
         return cloneSnaps.getOrDefault(clone, List.of());
     }
@@ -97,7 +97,9 @@ public record SnapSet(
         return cloneSize.getOrDefault(clone, 0L) - overlapOf(clone).size();
     }
 
-    /** Returns the bytes of all clones that their successors do not share. */
+    /**
+     * Returns the total bytes of all clones, without the ranges that each shares with the next newer clone or the head.
+     */
     public long ownBytes() {
         return clones.stream().mapToLong(this::ownBytes).sum();
     }
@@ -134,7 +136,10 @@ public record SnapSet(
                 with(cloneSnaps, clone, List.copyOf(itsSnaps)));
     }
 
-    /** Returns this set after a change of the head: the newest clone shares only the {@code kept} ranges with it. */
+    /**
+     * Returns the snap set after a write to the head. {@code kept} maps the newest clone's overlap to the ranges that
+     * are still shared.
+     */
     public SnapSet withShared(UnaryOperator<IntervalSet> kept) {
         if (clones.isEmpty()) {
             return this;
@@ -148,7 +153,10 @@ public record SnapSet(
         return new SnapSet(sequence, List.of(), clones, with(cloneOverlap, newest, shared), cloneSize, cloneSnaps);
     }
 
-    /** Returns this set without a clone. The next older one shares only what both shared with their successors. */
+    /**
+     * Returns the snap set without a clone. The overlap of the next older clone is intersected with that of the removed
+     * one.
+     */
     public SnapSet withoutClone(long clone) {
         int index = clones.indexOf(clone);
         List<Long> rest = new ArrayList<>(clones);
@@ -172,7 +180,7 @@ public record SnapSet(
                 sequence, List.of(), clones, cloneOverlap, cloneSize, with(cloneSnaps, clone, List.copyOf(itsSnaps)));
     }
 
-    /** Returns this set with a sequence that is at least {@code newest}. */
+    /** Returns the snap set with its snap sequence raised to at least {@code newest}. */
     public SnapSet withSequence(long newest) {
         return Long.compareUnsigned(newest, sequence) <= 0
                 ? this

@@ -65,7 +65,11 @@ public record EntityAddr(Kind kind, int nonce, String host, int port) implements
         return host.isEmpty() ? null : literal(host);
     }
 
-    /** Returns the host and port as a socket address. Throws IllegalStateException if there is no host. */
+    /**
+     * Returns the host and port as a socket address.
+     *
+     * @throws IllegalStateException if there is no host
+     */
     public InetSocketAddress toSocketAddress() {
         if (host.isEmpty()) {
             throw new IllegalStateException("the address has no host");

@@ -13,10 +13,13 @@ public record EntityId(EntityType type, long number) {
     public static final Codec<EntityId> CODEC = Codec.of(
             (id, out) -> out.u8(id.type.code()).u64(id.number), in -> shared(EntityType.of(in.u8()), in.u64()));
 
-    /** The latest decoded ids. Threads may race for a slot, because any equal id serves. */
+    /** A cache of recently decoded ids. Threads may race for a slot, because equal ids are interchangeable. */
     private static final EntityId[] DECODED = new EntityId[256];
 
-    /** Returns an id that was decoded before, if possible: an OSD's logs name a few clients some 100,000 times. */
+    /**
+     * Returns an interned id if the cache has one. This saves memory, because an OSD's PG logs name a few clients some
+     * 100,000 times.
+     */
     private static EntityId shared(EntityType type, long number) {
         int slot = Math.floorMod(number, DECODED.length);
         EntityId id = DECODED[slot];

@@ -15,7 +15,11 @@ public record EntityName(EntityType type, String id) implements Comparable<Entit
         return new EntityName(EntityType.CLIENT, id);
     }
 
-    /** Parses {@code type.id}. Throws IllegalArgumentException for anything else. */
+    /**
+     * Parses {@code type.id}.
+     *
+     * @throws IllegalArgumentException if the text has another form
+     */
     public static EntityName parse(String text) {
         int dot = text.indexOf('.');
         if (dot < 0) {

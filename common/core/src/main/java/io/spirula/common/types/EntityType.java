@@ -36,7 +36,11 @@ public enum EntityType {
         throw new MalformedInput("no entity type " + code);
     }
 
-    /** Returns the type with Ceph's name, such as {@code osd}. Throws IllegalArgumentException if there is none. */
+    /**
+     * Returns the type with Ceph's name, such as {@code osd}.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
     public static EntityType of(String name) {
         for (EntityType type : ALL) {
             if (type != NONE && type.lower.equals(name)) {

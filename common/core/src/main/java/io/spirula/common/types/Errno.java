@@ -46,7 +46,7 @@ public final class Errno {
     public static final int EBADMSG = 74;
     public static final int EOVERFLOW = 75;
     public static final int EILSEQ = 84;
-    /** The error for a write that does not know of the object's newest snapshot. Ceph: EOLDSNAPC. */
+    /** The error for a write whose snap context is older than the object's newest snapshot. Ceph: EOLDSNAPC. */
     public static final int ERESTART = 85;
 
     public static final int EMSGSIZE = 90;

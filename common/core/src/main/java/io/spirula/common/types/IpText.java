@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.ShortBuffer;
 
 /**
- * Formats IP addresses as {@code inet_ntop} and stock Ceph do. The longest run of zeros in an IPv6 address is omitted:
- * {@code fd00::1}. The JDK writes all eight groups.
+ * Formats IP addresses as {@code inet_ntop} and upstream Ceph do. The longest run of zeros in an IPv6 address is
+ * omitted: {@code fd00::1}. The JDK writes all eight groups.
  */
 final class IpText {
     private static final int GROUPS = 8;

@@ -27,7 +27,10 @@ public record ObjectId(long pool, Bytes namespace, Bytes key, Bytes name, long s
         key = key.equals(name) ? Bytes.EMPTY : key; // Otherwise one stored object would have two ids.
     }
 
-    /** Returns the pool that holds another pool's incomplete objects. Source: hobject_t::get_temp_pool. */
+    /**
+     * Returns the id of the pool for a pool's temporary objects, such as partly recovered ones. Source:
+     * hobject_t::get_temp_pool.
+     */
     public static long temporaryPool(long pool) {
         return -2 - pool;
     }
@@ -41,7 +44,7 @@ public record ObjectId(long pool, Bytes namespace, Bytes key, Bytes name, long s
         return snap == id ? this : new ObjectId(pool, namespace, key, name, id, hash, max);
     }
 
-    /** Returns the length of namespace, key and name together. */
+    /** Returns the total length in bytes of the namespace, the locator key and the name. */
     public int nameBytes() {
         return namespace.size() + key.size() + name.size();
     }

@@ -13,7 +13,11 @@ public record PgId(long pool, int seed) implements Comparable<PgId> {
                 return pg;
             });
 
-    /** Parses {@code pool.seed} with the seed in hexadecimal. Throws IllegalArgumentException for anything else. */
+    /**
+     * Parses {@code pool.seed} with the seed in hexadecimal.
+     *
+     * @throws IllegalArgumentException if the text has another form
+     */
     public static PgId parse(String text) {
         int dot = text.indexOf('.');
         if (dot <= 0) {

@@ -16,8 +16,9 @@ public record ShardPgId(PgId pg, int shard) implements Comparable<ShardPgId> {
     }
 
     /**
-     * Parses the text of a placement group, with or without a shard: {@code 1.2f} or {@code 1.2fs0}. Throws
-     * IllegalArgumentException.
+     * Parses the text of a placement group, with or without a shard: {@code 1.2f} or {@code 1.2fs0}.
+     *
+     * @throws IllegalArgumentException if the text is not a PG id
      */
     public static ShardPgId parse(String text) {
         int at = text.indexOf('s');

@@ -12,7 +12,11 @@ public record Uuid(UUID value) {
                     .u64(Long.reverseBytes(uuid.value.getLeastSignificantBits())),
             in -> new Uuid(new UUID(Long.reverseBytes(in.u64()), Long.reverseBytes(in.u64()))));
 
-    /** Parses a UUID. Throws IllegalArgumentException for any other text. */
+    /**
+     * Parses a UUID.
+     *
+     * @throws IllegalArgumentException if the text is not a UUID
+     */
     public static Uuid parse(String text) {
         return new Uuid(UUID.fromString(text));
     }

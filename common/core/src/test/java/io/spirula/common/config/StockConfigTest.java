@@ -19,13 +19,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Compares the parsing of configuration files and command lines with that of stock's ceph-conf, whose output is
+ * Compares the parsing of configuration files and command lines with that of upstream Ceph's ceph-conf, whose output is
  * recorded in tables.
  */
 class StockConfigTest {
     private static final String REFUSED = "refused";
 
-    /** Unambiguous files that only Spirula accepts and stock Ceph refuses. */
+    /** Unambiguous files that only Spirula accepts and upstream Ceph refuses. */
     private static final Set<String> READ_BY_US_ALONE = Set.of(
             "[global]\na = b",
             "a = b\n[global]\nc = d\n",

@@ -10,8 +10,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * Reads the test resources: all epochs of a stock cluster's OSD map, and the output of stock osdmaptool for some of
- * them.
+ * Reads the test resources: all epochs of an upstream cluster's OSD map, and the output of upstream osdmaptool for some
+ * of them.
  */
 final class Corpus {
     static final int EPOCHS = 99;

@@ -150,8 +150,8 @@ final class RandomUpmaps {
     }
 
     /**
-     * Returns whether stock Ceph fails to check an upmap. If one OSD of a {@code pg_upmap} is out, Ceph does not check
-     * whether the OSDs are still below the buckets that the rule takes.
+     * Returns whether upstream Ceph fails to check an upmap. If one OSD of a {@code pg_upmap} is out, Ceph does not
+     * check whether the OSDs are still below the buckets that the rule takes.
      */
     private static boolean isForgottenByStock(OsdMap map, long pool, List<Integer> members) {
         RuleConstraints rule = map.ruleConstraints(Objects.requireNonNull(map.pool(pool)));

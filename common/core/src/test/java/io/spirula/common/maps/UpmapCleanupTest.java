@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares the removal of invalid upmaps with repeated runs of stock's {@code osdmaptool --upmap-cleanup}, on random
- * maps. The tool's output is recorded; {@code -Dspirula.record=upmaps} runs the installed tool again.
+ * Compares the removal of invalid upmaps with repeated runs of upstream Ceph's {@code osdmaptool --upmap-cleanup}, on
+ * random maps. The tool's output is recorded; {@code -Dspirula.record=upmaps} runs the installed tool again.
  */
 class UpmapCleanupTest {
     private static final int MAPS = Integer.getInteger("spirula.maps", 60);
@@ -67,7 +67,7 @@ class UpmapCleanupTest {
         }
     }
 
-    /** Returns the map after repeated cleanups by stock's osdmaptool, as successive epochs would apply them. */
+    /** Returns the map after repeated cleanups by upstream Ceph's osdmaptool, as successive epochs would apply them. */
     private static OsdMap cleanedByStock(OsdMap map, Path dir) throws IOException, InterruptedException {
         Path file = dir.resolve("osdmap");
         Path commands = dir.resolve("commands");
@@ -89,8 +89,8 @@ class UpmapCleanupTest {
     }
 
     /**
-     * Returns the map without upmaps that Spirula removes and stock Ceph keeps: those that place more OSDs in a bucket
-     * than the rule's next step chooses there.
+     * Returns the map without upmaps that Spirula removes and upstream Ceph keeps: those that place more OSDs in a
+     * bucket than the rule's next step chooses there.
      */
     private static OsdMap withoutCrowded(OsdMap map) {
         OsdMapIncremental.Builder changes = OsdMapIncremental.after(map);

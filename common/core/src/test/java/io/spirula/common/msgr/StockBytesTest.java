@@ -25,7 +25,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Sends the messenger the recorded bytes of stock {@code ceph -s} 16.2.15, with auth none in crc mode: banner,
+ * Sends the messenger the recorded bytes of upstream {@code ceph -s} 16.2.15, with auth none in crc mode: banner,
  * handshake, a request for the monitor map, and a subscription.
  */
 class StockBytesTest {

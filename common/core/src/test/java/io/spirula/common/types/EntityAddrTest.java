@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Compares the text of addresses with the output of stock's monmaptool. */
+/** Compares the text of addresses with the output of upstream Ceph's monmaptool. */
 class EntityAddrTest {
     @ParameterizedTest
     @CsvSource(textBlock = """

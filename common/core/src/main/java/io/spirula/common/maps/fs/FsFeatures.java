@@ -6,7 +6,7 @@ import java.util.TreeMap;
 
 /** The names of the features of CephFS clients. Source: mds/cephfs_features.cc. */
 public final class FsFeatures {
-    /** The names by their bits. */
+    /** The names of the CephFS client features, indexed by bit number. */
     public static final List<String> NAMES = List.of(
             "reserved",
             "reserved",
@@ -30,7 +30,7 @@ public final class FsFeatures {
 
     private FsFeatures() {}
 
-    /** Returns the names of the known features in a mask, by their bits. */
+    /** Returns the names of the known CephFS client features in a mask, keyed by bit number. */
     public static SortedMap<Integer, String> of(long mask) {
         SortedMap<Integer, String> names = new TreeMap<>();
         for (int bit = 0; bit < NAMES.size(); bit++) {

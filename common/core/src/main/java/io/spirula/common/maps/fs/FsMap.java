@@ -32,12 +32,12 @@ public record FsMap(
     /** The id that stands for no file system. */
     public static final int NONE = -1;
 
-    /** The first map of a cluster. */
+    /** The initial FSMap of a cluster, without file systems. */
     public static final FsMap FIRST = new FsMap(1, 1, NONE, MdsCompat.DEFAULT, true, Sorted.none(), Sorted.none());
 
     public static final Codec<FsMap> CODEC = Codec.struct(7, 6, FsMap::encode, FsMap::decode);
 
-    /** A standby daemon, and the epoch in which it last changed. */
+    /** A standby MDS, and the epoch in which it last changed. */
     public record Standby(MdsInfo info, int epoch) {}
 
     public FsMap {
@@ -50,7 +50,7 @@ public record FsMap(
         return find(fs -> fs.name().equals(name));
     }
 
-    /** Returns the id of the file system in which a daemon holds or follows a rank, or {@link #NONE}. */
+    /** Returns the id of the file system in which an MDS holds a rank or is in standby-replay, or {@link #NONE}. */
     public int roleOf(long gid) {
         return find(fs -> fs.daemons().containsKey(gid));
     }
@@ -68,7 +68,7 @@ public record FsMap(
         return Objects.requireNonNull(fileSystems.get(id), "file system");
     }
 
-    /** Returns all daemons by global id. */
+    /** Returns all MDS daemons, including the standbys, by global id. */
     public NavigableMap<Long, MdsInfo> daemons() {
         NavigableMap<Long, MdsInfo> all = new TreeMap<>();
         standbys.forEach((gid, standby) -> all.put(gid, standby.info));
@@ -76,7 +76,7 @@ public record FsMap(
         return all;
     }
 
-    /** Returns the map that the monitors send to the daemon with a global id. */
+    /** Returns the MDS map that the monitors send to the MDS with a global id. */
     public MdsMap viewOf(long gid) {
         int role = roleOf(gid);
         if (role != NONE) {
@@ -106,7 +106,7 @@ public record FsMap(
         return new FsMap(b.epoch, b.nextId, b.defaultId, b.defaultCompat, b.multipleEnabled, b.fileSystems, b.standbys);
     }
 
-    /** The changeable fields of a map, for {@link #with}. */
+    /** The mutable fields of an FSMap, for {@link #with}. */
     public final class Builder {
         public int epoch = FsMap.this.epoch;
         public int nextId = FsMap.this.nextId;
@@ -153,7 +153,10 @@ public record FsMap(
         });
     }
 
-    /** Returns this map with only the file systems whose names pass a test, such as that of a key's capabilities. */
+    /**
+     * Returns a copy with only the file systems whose names {@code isVisible} accepts, for example those that a
+     * client's capabilities allow.
+     */
     public FsMap limitedTo(Predicate<String> isVisible) {
         return with(b -> b.fileSystems.values().removeIf(fs -> !isVisible.test(fs.name())));
     }

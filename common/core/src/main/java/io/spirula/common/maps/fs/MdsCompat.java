@@ -5,7 +5,7 @@ import java.util.Map;
 
 /** The features of the metadata pool's format that metadata servers must support. Source: mds/mdstypes.h. */
 public final class MdsCompat {
-    /** The features that the monitors give a new file system. */
+    /** The compat set that the monitors give a new file system. */
     public static final CompatSet DEFAULT = new CompatSet(
             Map.of(),
             Map.of(),
@@ -20,13 +20,16 @@ public final class MdsCompat {
                     9L, "file layout v2",
                     10L, "snaprealm v2"));
 
-    /** The feature that Ceph adds to every file system and daemon. */
+    /** The incompat feature for inline data, which Ceph adds to every file system and MDS. */
     public static final CompatSet INLINE = new CompatSet(Map.of(), Map.of(), Map.of(7L, "mds uses inline data"));
 
     /** The features that pacific's metadata server supports. */
     public static final CompatSet ALL = DEFAULT.plus(INLINE);
 
-    /** The format of Spirula's metadata server. It and Ceph's server cannot read each other's metadata pools. */
+    /**
+     * The incompat feature of Spirula's metadata format. Spirula's MDS and upstream Ceph's cannot read each other's
+     * metadata pools.
+     */
     public static final CompatSet SPIRULA = new CompatSet(Map.of(), Map.of(), Map.of(62L, "spirula metadata format"));
 
     private MdsCompat() {}

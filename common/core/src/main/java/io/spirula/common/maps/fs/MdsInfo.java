@@ -65,7 +65,7 @@ public record MdsInfo(
         });
     }
 
-    /** The fields that change during the life of a daemon, for {@link #with}. */
+    /** The fields that change during the life of an MDS, for {@link #with}. */
     public final class Builder {
         public int rank = MdsInfo.this.rank;
         public int incarnation = MdsInfo.this.incarnation;
@@ -77,7 +77,7 @@ public record MdsInfo(
         public boolean frozen = MdsInfo.this.frozen;
     }
 
-    /** Returns a copy with changes. */
+    /** Returns a copy of this MDS entry with the changes that {@code change} makes to a builder. */
     public MdsInfo with(Consumer<Builder> change) {
         Builder c = new Builder();
         change.accept(c);

@@ -71,7 +71,7 @@ public record MdsMap(
     public static final int ALLOW_STANDBY_REPLAY = 1 << 5;
     public static final int REFUSE_CLIENT_SESSION = 1 << 6;
 
-    /** The map without a file system and without daemons. */
+    /** The MDS map without a file system and without daemons. */
     public static final MdsMap EMPTY = new Builder().build();
 
     public static final Codec<MdsMap> CODEC = Codec.struct(5, 4, MdsMap::encode, MdsMap::decode);
@@ -94,13 +94,13 @@ public record MdsMap(
         return (flags & flag) != 0;
     }
 
-    /** Returns the daemon that holds a rank, or null. */
+    /** Returns the MDS that holds a rank, or null if the rank is not up. */
     public @Nullable MdsInfo holder(int rank) {
         Long gid = up.get(rank);
         return gid == null ? null : daemons.get(gid);
     }
 
-    /** Returns the daemon that follows a rank in standby-replay, or null. */
+    /** Returns the standby-replay MDS of a rank, or null if it has none. */
     public @Nullable MdsInfo follower(int rank) {
         return daemons.values().stream()
                 .filter(d -> d.rank() == rank && !d.holdsRank())
@@ -126,9 +126,9 @@ public record MdsMap(
     }
 
     /**
-     * Returns this map as clients must see it. libcephfs takes a rank from {@code maxMds} upwards for stopped as soon
-     * as it has no daemon, and drops its session there with all unwritten changes. So that limit includes the failed
-     * ranks.
+     * Returns this map as it is sent to clients, with {@code maxMds} raised to include the failed ranks. Otherwise
+     * libcephfs considers a rank from {@code maxMds} upwards stopped as soon as it has no daemon, and drops its session
+     * there with all unflushed changes.
      */
     public MdsMap forClients() {
         int ranks = in.stream()
@@ -181,7 +181,7 @@ public record MdsMap(
         return b.build();
     }
 
-    /** The changeable fields of a map, for {@link #with}. */
+    /** The mutable fields of an MDS map, for {@link #with}. */
     public static final class Builder {
         public int epoch;
         public String name = "cephfs";

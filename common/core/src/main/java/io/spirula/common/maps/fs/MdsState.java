@@ -5,17 +5,17 @@ import io.spirula.common.encoding.Decoder;
 /** The state of a metadata server. Ceph: MDSMap::DaemonState. */
 public enum MdsState {
     NULL(-10, "null"),
-    /** Follows the journal of a rank in order to take it over quickly. */
+    /** The MDS tails the journal of a rank in order to take it over quickly. */
     STANDBY_REPLAY(-8, "up:standby-replay"),
-    /** Starts a rank that was stopped cleanly. */
+    /** The MDS starts a rank that was stopped cleanly. */
     STARTING(-7, "up:starting"),
-    /** Creates the objects of a new rank. */
+    /** The MDS creates the RADOS objects of a new rank. */
     CREATING(-6, "up:creating"),
     STANDBY(-5, "up:standby"),
-    /** Asks to be added to the map. */
+    /** The MDS asks the monitors to add it to the map. */
     BOOT(-4, "up:boot"),
     STOPPED(-1, "down:stopped"),
-    /** Asks to be removed from the map, because the process ends. */
+    /** The MDS asks the monitors to remove it from the map, because it is shutting down. */
     DNE(0, "down:dne"),
     REPLAY(8, "up:replay"),
     RESOLVE(9, "up:resolve"),
@@ -34,7 +34,11 @@ public enum MdsState {
         this.text = text;
     }
 
-    /** Returns the state with a number. Throws MalformedInput if there is none. */
+    /**
+     * Returns the MDS state with a CEPH_MDS_STATE_* code.
+     *
+     * @throws io.spirula.common.encoding.MalformedInput if there is none
+     */
     public static MdsState of(int code) {
         return Decoder.constant(values(), MdsState::code, code, "state of a metadata server has the number");
     }
@@ -48,7 +52,7 @@ public enum MdsState {
         return code >= REPLAY.code && code <= CLIENTREPLAY.code;
     }
 
-    /** Returns whether a daemon may go from this state to another one by its own request. */
+    /** Returns whether an MDS in this state may request the state {@code next} in a beacon. */
     public boolean mayRequest(MdsState next) {
         return next == this
                 || next == DAMAGED && this != STANDBY

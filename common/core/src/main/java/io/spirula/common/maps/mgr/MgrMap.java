@@ -43,7 +43,7 @@ public record MgrMap(
         long activeFeatures,
         int lastFailureOsdEpoch,
         List<Client> clients) {
-    /** A connection of a manager's module to the cluster as a client. */
+    /** A RADOS client instance of a manager module, which is blocklisted on failover. */
     public record Client(String name, EntityAddrs addrs) {}
 
     public static final Codec<MgrMap> CODEC = Codec.struct(12, 6, MgrMap::encode, MgrMap::decode);
@@ -89,7 +89,7 @@ public record MgrMap(
                 clients);
     }
 
-    /** The changeable fields of a map, for {@link #with}. */
+    /** The mutable fields of a manager map, for {@link #with}. */
     public final class Builder {
         public EntityAddrs activeAddrs = MgrMap.this.activeAddrs;
         public long activeGid = MgrMap.this.activeGid;
@@ -108,7 +108,7 @@ public record MgrMap(
         return CODEC.toBytes(this);
     }
 
-    /** Writes the map as members of the open object, as {@code ceph mgr dump --format json} does. */
+    /** Writes the map into the formatter's current object, as {@code ceph mgr dump --format json} does. */
     public void dump(Formatter f) {
         MgrMapDump.dump(this, f);
     }

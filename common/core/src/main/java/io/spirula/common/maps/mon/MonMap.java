@@ -54,7 +54,7 @@ public record MonMap(
     private static final Codec<MonMap> WITH_POLICY = Codec.struct(10, 6, MonMap::encode, MonMap::decode);
     public static final Codec<MonMap> CODEC =
             Codec.of((map, out) -> out.put(map.statesKeyPolicy() ? WITH_POLICY : PACIFIC, map), WITH_POLICY::decode);
-    /** The election strategy by which the monitor with the lowest rank becomes leader. */
+    /** The election strategy in which the monitor with the lowest rank becomes leader. */
     public static final int CLASSIC = 1;
 
     public static final int DISALLOW = 2;
@@ -134,7 +134,7 @@ public record MonMap(
         return changed(c -> c.ranks = newRanks);
     }
 
-    /** Returns this monitor map without a monitor. The ranks of those behind it decrease by one. */
+    /** Returns this monitor map without a monitor. All higher ranks decrease by one. */
     public MonMap without(String removed) {
         return changed(c -> {
             c.monitors.remove(removed);
@@ -143,7 +143,7 @@ public record MonMap(
         });
     }
 
-    /** Returns this monitor map with another election strategy and other monitors that must not become leader. */
+    /** Returns a copy of this monitor map with the given election strategy and disallowed leaders. */
     public MonMap withElections(int newStrategy, NavigableSet<String> newDisallowedLeaders) {
         return changed(c -> {
             c.strategy = newStrategy;
@@ -152,7 +152,7 @@ public record MonMap(
     }
 
     /**
-     * Returns this monitor map with the minimum release pacific and its monitor features. A map from stock's
+     * Returns this monitor map with the minimum release pacific and its monitor features. A map from upstream Ceph's
      * {@code monmaptool --create} has neither. Source: MonmapMonitor::apply_mon_features.
      */
     public MonMap ofPacific() {
@@ -174,7 +174,7 @@ public record MonMap(
         return changed(c -> c.fsid = newFsid);
     }
 
-    /** A modifiable copy of the fields that can change. */
+    /** A mutable copy of the monitor map's fields, from which a changed map is built. */
     private final class Copy {
         Uuid fsid = MonMap.this.fsid;
         int epoch = MonMap.this.epoch;
@@ -257,20 +257,20 @@ public record MonMap(
     }
 
     /**
-     * Writes the map as members of the open object, as {@code ceph mon dump --format json} does, but without the
+     * Writes the map into the formatter's current object, as {@code ceph mon dump --format json} does, but without the
      * quorum.
      */
     public void dump(Formatter f) {
         MonMapText.dump(this, f);
     }
 
-    /** Writes the members of {@link #dump}, and those that Ceph 20 has besides. */
+    /** Writes the fields of {@link #dump}, and the additional fields of Ceph 20. */
     public void dumpWithNewerMembers(Formatter f) {
         dump(f);
         MonMapText.dumpNewerMembers(this, f);
     }
 
-    /** Writes one monitor as members of the open object. */
+    /** Writes one monitor into the formatter's current object. */
     public void dumpMonitor(int rank, Formatter f) {
         MonMapText.monitor(this, rank, f);
     }

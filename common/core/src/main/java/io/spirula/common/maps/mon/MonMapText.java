@@ -89,7 +89,10 @@ final class MonMapText {
         f.objects("mons", "mon", map.ranks(), name -> monitor(map, map.rank(name), f));
     }
 
-    /** Writes the members of Ceph 20 that {@link #dump} lacks. Ceph 16 has a colon at the end of two keys. */
+    /**
+     * Writes the monitor map fields of Ceph 20 that {@link #dump} lacks. Ceph 16 has a colon at the end of two of these
+     * keys.
+     */
     static void dumpNewerMembers(MonMap map, Formatter f) {
         if (!map.statesKeyPolicy()) {
             keyPolicy(map.keyPolicy(), f);

@@ -58,7 +58,9 @@ public final class PgPool extends PgPoolFields {
         return peeringCrushBucketCount != 0;
     }
 
-    /** Returns the settings of a stretch pool. A change of any of them starts a new interval. */
+    /**
+     * Returns the peering_crush_* settings of a stretch pool. A change of any of them starts a new peering interval.
+     */
     public List<Integer> stretchSettings() {
         return List.of(
                 peeringCrushBucketCount,
@@ -79,7 +81,9 @@ public final class PgPool extends PgPoolFields {
                 .toArray();
     }
 
-    /** Names a setting of this pool that may decide about placement and is unknown here, or returns null. */
+    /**
+     * Returns a description of an unsupported setting of this pool that may affect placement, or null if there is none.
+     */
     public @Nullable String unknownPlacementFeature() {
         if (!isReplicated() && !isErasure()) {
             return "the pool type " + type;
@@ -134,7 +138,7 @@ public final class PgPool extends PgPoolFields {
         return count <= 1 ? 0 : -1 >>> Integer.numberOfLeadingZeros(count - 1);
     }
 
-    /** Writes the pool as members of the open object, without its id and name. */
+    /** Writes the pool into the formatter's current object, without its id and name. */
     public void dump(Formatter f) {
         PgPoolText.dump(this, f);
     }

@@ -207,7 +207,11 @@ final class PgPoolCodec {
         return p;
     }
 
-    /** Throws MalformedInput for a pool with values that make placement impossible. */
+    /**
+     * Validates a decoded pool and returns it.
+     *
+     * @throws MalformedInput if pg_num or pgp_num is not positive
+     */
     private static PgPool checked(PgPool p) {
         if (p.pgNum <= 0 || p.pgpNum <= 0) {
             throw new MalformedInput("a pool of " + p.pgNum + " placement groups, " + p.pgpNum + " for placement");

@@ -79,10 +79,10 @@ abstract sealed class PgPoolFields implements Cloneable permits PgPool {
     NavigableSet<Integer> nonprimaryShards = Sorted.noneOf();
     /** The version of the encoding that this pool was decoded from, or 0. */
     int decodedVersion = 0;
-    /** Whether the encoding had fields in use that are newer than this code. */
+    /** Whether the encoded pool used fields of a newer release, which the decoder skipped. */
     boolean hasUnknownFields = false;
 
-    /** Returns a copy, whose fields this package may set until it hands the copy out. */
+    /** Returns a shallow copy. Code in this package may modify the copy until it is published. */
     PgPool copy() {
         try {
             return (PgPool) clone();
@@ -115,7 +115,7 @@ abstract sealed class PgPoolFields implements Cloneable permits PgPool {
         return pgNum;
     }
 
-    /** Returns the number of placement groups that CRUSH places independently of each other. */
+    /** Returns pgp_num: the number of PGs that CRUSH places independently of each other. */
     public final int pgpNum() {
         return pgpNum;
     }

@@ -187,7 +187,7 @@ public final class PgPoolText {
         f.array("grade_table", () -> dumpGrades(p, f));
     }
 
-    /** Writes the weights of accesses by the age of their hit set, in millionths. */
+    /** Writes the pool's grade_table: the weight of an access by the age of its hit set, in millionths. */
     private static void dumpGrades(PgPool p, Formatter f) {
         int grade = 1000000;
         for (int i = 0; i < Math.min(p.hitSetCount, 1000); i++) {

@@ -10,7 +10,7 @@ import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The optional settings of a pool that are set. Ceph: pool_opts_t.
+ * The options that are set on a pool, such as compression_mode. Ceph: pool_opts_t.
  *
  * @param values a String, Long or Double by the option's number; {@linkplain #KEYS names} are known for pacific's
  *     numbers

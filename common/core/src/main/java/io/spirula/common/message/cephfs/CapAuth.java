@@ -7,18 +7,19 @@ import io.spirula.common.encoding.Encoder;
 import java.util.List;
 
 /**
- * A rule by which a client of a file system checks the writes that need no request. The client follows the last rule
- * that matches the user and the path, and permits the write if none does. Ceph: MDSCapAuth, Client::mds_check_access.
+ * An MDS capability rule that a CephFS client enforces itself, for writes that need no MDS request. The client applies
+ * the last rule that matches the user and the path, and permits the write if none matches. Ceph: MDSCapAuth,
+ * Client::mds_check_access.
  *
- * @param uid the only user, or -1 for all
- * @param gids the groups of which that user needs one; empty for any
- * @param path the only tree, without a leading slash; empty for all
+ * @param uid the user that the rule matches, or -1 for all
+ * @param gids the POSIX groups of which that user needs one; empty for any
+ * @param path the subtree that the rule matches, without a leading slash; empty for all
  */
 public record CapAuth(long uid, List<Long> gids, Bytes path, Writers writers) {
-    /** Writes rules that hold in every file system and permit reads. Reading skips these two fields. */
+    /** Encodes every rule with an empty file system name and with read access. Decoding skips these two fields. */
     public static final Codec<CapAuth> CODEC = Codec.struct(1, 1, CapAuth::encode, CapAuth::decode);
 
-    /** The users who may write, among those that a rule matches. */
+    /** The users that a rule allows to write, among the users that it matches. {@code ALL_BUT_ROOT} is root_squash. */
     public enum Writers {
         NOBODY,
         ALL_BUT_ROOT,

@@ -16,7 +16,10 @@ public final class CapBits {
     public static final int FILE_WRITE = 1 << 12;
     public static final int FILE_BUFFER = 1 << 13;
 
-    /** Never issued. In the mask of a request, it asks for recursive statistics. Ceph: CEPH_STAT_RSTAT. */
+    /**
+     * The capability Fa, which is never issued. In the mask of a request, it asks for recursive statistics. Ceph:
+     * CEPH_STAT_RSTAT.
+     */
     public static final int FILE_EXTEND = 1 << 14;
 
     public static final int FILE_LAZY = 1 << 15;

@@ -10,7 +10,11 @@ public record ClientCapRelease(List<Item> items, int epochBarrier) implements Me
     public static final MessageType<ClientCapRelease> TYPE =
             new MessageType<>(0x313, "MClientCapRelease", 2, 1, ClientCapRelease::encode, ClientCapRelease::decode);
 
-    /** @param issueSeq the sequence number of the last reply that carried the capability */
+    /**
+     * One released capability. Ceph: ceph_mds_cap_item.
+     *
+     * @param issueSeq the sequence number of the last reply that carried the capability
+     */
     public record Item(long ino, long capId, int issueSeq) {}
 
     private void encode(Payload.Out out) {

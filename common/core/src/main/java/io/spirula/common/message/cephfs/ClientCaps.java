@@ -10,10 +10,10 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A change of a capability: the server grants or revokes bits; the client gives bits back, asks for others or flushes
- * the attributes that it has changed. Ceph: MClientCaps.
+ * A change of a capability: the MDS grants or revokes bits; the client releases bits, requests others or flushes dirty
+ * attributes. Ceph: MClientCaps.
  *
- * @param tid the number of a flush
+ * @param tid the tid of a cap flush
  * @param follows the newest snapshot before the flushed changes
  * @param epochBarrier the OSD map that the receiver must have before it uses the capability
  * @param oldestFlushTid the client has the acknowledgements of all its flushes before this one
@@ -44,15 +44,15 @@ public record ClientCaps(
     public static final int FLUSHSNAP = 9;
     public static final int FLUSHSNAP_ACK = 10;
 
-    /** The client waits for the acknowledgement. */
+    /** Set if the client waits for the acknowledgement of its cap flush. */
     public static final int FLAG_SYNC = 1;
 
     private static final int PEER_BYTES = 21;
 
-    /** The size of the fields from the file's size to the sequence number of its times. */
+    /** The encoded size in bytes of the fields from the file size to time_warp_seq. */
     private static final int FILE_BYTES = 84;
 
-    /** Creates a message that moves no capability. */
+    /** Creates a cap message that neither imports nor exports a capability. */
     public ClientCaps(
             long tid,
             int op,
@@ -91,7 +91,7 @@ public record ClientCaps(
     }
 
     /**
-     * The capability as the sender knows it.
+     * The sender's view of the capability.
      *
      * @param issueSeq the sequence number of the last reply that carried the capability
      * @param dirty the bits whose attributes are flushed
@@ -99,7 +99,7 @@ public record ClientCaps(
     public record State(long ino, long realm, long id, int seq, int issueSeq, int caps, int wanted, int dirty) {}
 
     /**
-     * The inode as the sender knows it.
+     * The sender's view of the inode's attributes.
      *
      * @param xattrs an encoded map of names and values, or nothing
      * @param files the number of a directory's entries that are not directories

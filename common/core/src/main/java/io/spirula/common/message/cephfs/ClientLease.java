@@ -5,7 +5,7 @@ import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
 import io.spirula.common.message.Payload;
 
-/** A change of the lease on a name in a directory. Ceph: MClientLease. */
+/** Revokes, releases or renews a client's lease on a dentry. Ceph: MClientLease. */
 public record ClientLease(int action, long directory, int seq, int durationMs, Bytes name) implements Message {
     public static final MessageType<ClientLease> TYPE =
             new MessageType<>(0x311, "MClientLease", 1, 1, ClientLease::encode, ClientLease::decode);

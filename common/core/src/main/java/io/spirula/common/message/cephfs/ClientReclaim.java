@@ -3,9 +3,7 @@ package io.spirula.common.message.cephfs;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
 
-/**
- * Asks the server to end the session of an earlier instance of a client, such as an NFS server. Ceph: MClientReclaim.
- */
+/** Asks the MDS to end the session of an earlier instance of a client, such as an NFS server. Ceph: MClientReclaim. */
 public record ClientReclaim(String uuid, int flags) implements Message {
     public static final MessageType<ClientReclaim> TYPE = new MessageType<>(
             27,

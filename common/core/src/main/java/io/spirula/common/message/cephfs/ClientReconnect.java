@@ -9,7 +9,7 @@ import io.spirula.common.message.Payload;
 import java.util.List;
 
 /**
- * The capabilities and locks that a client holds, for a server that has taken over. Ceph: MClientReconnect.
+ * The capabilities and locks that a client holds, sent to an MDS in the state reconnect. Ceph: MClientReconnect.
  *
  * @param more whether another such message follows
  */
@@ -18,7 +18,7 @@ public record ClientReconnect(List<Held> caps, boolean more) implements Message 
             new MessageType<>(23, "MClientReconnect", 5, 4, ClientReconnect::encode, ClientReconnect::decode);
 
     /**
-     * One capability. Ceph: cap_reconnect_t.
+     * One capability that a reconnecting client holds. Ceph: cap_reconnect_t.
      *
      * @param follows the snapshot that the client's oldest unflushed snapshot of the inode follows, or 0
      */
@@ -77,7 +77,9 @@ public record ClientReconnect(List<Held> caps, boolean more) implements Message 
         out.data(new Encoder().list(caps, Held::encode).u32(0).bool(more).toBytes());
     }
 
-    /** Skips the client's snapshot realms: the server sends it the current ones in any case. */
+    /**
+     * Decodes the message, skipping the client's snap realms: the MDS sends the client the current ones in any case.
+     */
     private static ClientReconnect decode(Payload.In in) {
         Decoder data = new Decoder(in.data());
         List<Held> caps = data.list(14, Held::decode);

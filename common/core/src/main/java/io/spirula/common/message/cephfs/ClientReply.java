@@ -31,7 +31,7 @@ public record ClientReply(
     public static final MessageType<ClientReply> TYPE =
             new MessageType<>(26, "MClientReply", 1, 1, ClientReply::encode, ClientReply::decode);
 
-    /** The directory entry that a request names. Without a target, the reply says that the name does not exist. */
+    /** The dentry that a request refers to. A reply with a dentry but no target inode is a negative lookup. */
     public record Dentry(InodeStat directory, DirStat fragment, Bytes name, LeaseStat lease) {}
 
     private void encode(Payload.Out out) {

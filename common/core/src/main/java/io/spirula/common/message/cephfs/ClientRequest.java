@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A request for a metadata operation. Ceph: MClientRequest.
  *
  * @param oldestTid the client has the final reply to all its requests before this one
- * @param forwards the number of times that a rank has sent the request on
+ * @param forwards the number of times that a rank has forwarded the request
  * @param code the code of an {@link MdsOp}, or an unknown number
  * @param ino the number of the new inode, if the request is replayed
  * @param path the target; the new name for link and rename
@@ -45,17 +45,20 @@ public record ClientRequest(
     public static final MessageType<ClientRequest> TYPE =
             new MessageType<>(24, "MClientRequest", 5, 1, ClientRequest::encode, ClientRequest::decode);
 
-    /** An earlier server has answered the request, but has not said that it is durable. */
+    /** Marks a replayed request: a previous MDS sent an unsafe reply, but no safe one. */
     public static final int FLAG_REPLAY = 1;
 
-    /** The reply has to describe the last name of the path. The kernel's client looks up and opens in one request. */
+    /**
+     * Asks for the dentry of the last path component in the reply. The kernel client looks up and opens a file in one
+     * request.
+     */
     public static final int FLAG_WANT_DENTRY = 2;
 
-    /** Has room for the 65,536 groups that a user can have. */
+    /** The maximum size of a request's front segment. It is large enough for a user's 65,536 supplementary groups. */
     private static final int MAX_FRONT_BYTES = 1 << 20;
 
     /**
-     * Capabilities, and the lease on a name, that the client gives up with its request.
+     * A release of capabilities and of a dentry lease, piggybacked on a client's request.
      *
      * @param caps the capabilities that the client keeps
      */
@@ -85,7 +88,10 @@ public record ClientRequest(
         }
     }
 
-    /** The fields for fscrypt. The alternate name also has the spelling of a name whose case is ignored. */
+    /**
+     * The fscrypt fields of a request. In a case-insensitive directory, the alternate name also holds the original
+     * spelling.
+     */
     public record Encryption(Bytes alternateName, Bytes auth, Bytes file) {
         public static final Encryption NONE = new Encryption(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY);
 

@@ -44,22 +44,25 @@ public record ClientSession(
     public static final int REJECT = 11;
     public static final int REQUEST_FLUSH_MDLOG = 12;
 
-    /** The feature of versioned structures in replies, which clients have since nautilus. */
+    /** The CephFS feature bit for versioned structures in replies, which clients have since nautilus. */
     public static final long REPLY_ENCODING = 1 << 9;
 
-    /** The features that Spirula has: all up to MULTI_RECONNECT, and OP_GETVXATTR. */
+    /** The CephFS feature bits that Spirula supports: all up to MULTI_RECONNECT, and OP_GETVXATTR. */
     public static final long FEATURES = 0x1fff | 1 << 17;
 
     /** With this key in its metadata, a client gets EAGAIN for changes of quiesced directories. Ceph ignores it. */
     public static final String NO_QUIESCE_WAIT = "no_quiesce_wait";
 
-    /** The feature of realms with the time of their last change, which libcephfs 18 shows for {@code .snap}. */
+    /** The CephFS feature bit for snap realms with a modification time, which libcephfs 18 shows for {@code .snap}. */
     public static final long NEW_SNAPREALM_INFO = 1 << 19;
 
-    /** The feature of a server that has {@link MdsOp#FILE_BLOCKDIFF}. */
+    /** The CephFS feature bit of an MDS that supports {@link MdsOp#FILE_BLOCKDIFF}. */
     public static final long BLOCKDIFF = 1 << 23;
 
-    /** Decoded metadata takes many times the memory of its encoding. */
+    /**
+     * The maximum size of a session message. It is small because decoded client metadata takes many times the memory of
+     * its encoding.
+     */
     private static final int MAX_BYTES = 256 << 10;
 
     public ClientSession {
@@ -75,7 +78,7 @@ public record ClientSession(
         return new ClientSession(op, seq, Instant.EPOCH, 0, Map.of(), 0);
     }
 
-    /** Returns the request for a session. */
+    /** Returns the message with which a client asks an MDS to open a session. */
     public static ClientSession requestOpen(Map<String, String> metadata) {
         return new ClientSession(REQUEST_OPEN, 0, Instant.EPOCH, 0, metadata, FEATURES);
     }

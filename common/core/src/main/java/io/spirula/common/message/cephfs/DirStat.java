@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Codec;
 
 /** A fragment of a directory and the rank that serves it. Ceph: DirStat. */
 public record DirStat(int frag, int rank) {
-    /** A directory of one fragment at rank 0. */
+    /** The dirfrag of an unfragmented directory whose authority is rank 0. */
     public static final DirStat WHOLE = new DirStat(0, 0);
 
     static final Codec<DirStat> CODEC = Codec.struct(

@@ -26,7 +26,7 @@ public record FileLayout(int stripeUnit, int stripeCount, int objectSize, long p
                 && stripeCount > 0;
     }
 
-    /** Returns the number of bytes in one set of objects. */
+    /** Returns the layout's period: the number of bytes in one object set. */
     public long periodBytes() {
         return (long) objectSize * stripeCount;
     }
@@ -35,18 +35,18 @@ public record FileLayout(int stripeUnit, int stripeCount, int objectSize, long p
         return Long.toHexString(ino) + "." + String.format(Locale.ROOT, "%08x", object);
     }
 
-    /** Returns the number of the first object of the set that holds an offset. */
+    /** Returns the number of the first object in the object set that holds a file offset. */
     public long firstObjectAt(long offset) {
         return offset / periodBytes() * stripeCount;
     }
 
-    /** Returns the number of objects of a file without holes. */
+    /** Returns the number of RADOS objects that a file of {@code fileBytes} bytes occupies if it is not sparse. */
     public long objectCount(long fileBytes) {
         long rest = fileBytes % periodBytes();
         return firstObjectAt(fileBytes) + Math.min(stripeCount, Math.ceilDiv(rest, stripeUnit));
     }
 
-    /** Returns the size of an object of a file without holes. */
+    /** Returns the size in bytes of one RADOS object of a file of {@code fileBytes} bytes that is not sparse. */
     public long objectBytes(long object, long fileBytes) {
         long inSet = Math.clamp(fileBytes - object / stripeCount * periodBytes(), 0, periodBytes());
         long stripe = (long) stripeUnit * stripeCount;
@@ -54,7 +54,7 @@ public record FileLayout(int stripeUnit, int stripeCount, int objectSize, long p
         return inSet / stripe * stripeUnit + Math.clamp(inLastStripe, 0, stripeUnit);
     }
 
-    /** Returns the offset in the file behind an object's last byte, or 0 if the object is empty. */
+    /** Returns the file offset just past an object's last byte, or 0 if the object is empty. */
     public long fileEnd(long object, long objectBytes) {
         if (objectBytes == 0) {
             return 0;
@@ -76,7 +76,7 @@ public record FileLayout(int stripeUnit, int stripeCount, int objectSize, long p
         return new FileLayout(in.i32(), in.i32(), in.i32(), in.u64(), in.name());
     }
 
-    /** Writes the form without a namespace. Ceph: ceph_file_layout. */
+    /** Encodes the layout in the legacy format, which has no namespace. Ceph: ceph_file_layout. */
     void encodeLegacy(Encoder out) {
         out.u32(stripeUnit).u32(stripeCount).u32(objectSize).zeros(12).u32(Math.max(0, pool));
     }

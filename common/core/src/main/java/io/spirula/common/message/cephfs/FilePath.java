@@ -22,7 +22,7 @@ public record FilePath(long ino, Bytes path) {
         return new FilePath(ino, Bytes.of(path));
     }
 
-    /** Returns the names in the path. An empty name stands for the directory of snapshots. */
+    /** Returns the components of the path. An empty component stands for the {@code .snap} directory. */
     public List<Bytes> components() {
         List<Bytes> names = new ArrayList<>(1);
         for (int from = 0, at = 0; from < path.size(); at++) {

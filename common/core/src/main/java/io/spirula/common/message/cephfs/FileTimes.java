@@ -12,12 +12,15 @@ public record FileTimes(Instant ctime, Instant mtime, Instant atime, Instant bti
         return new FileTimes(time, time, time, time, 0);
     }
 
-    /** Returns the times after a change of the inode. */
+    /** Returns a copy with a new ctime, for a change of the inode's metadata. */
     public FileTimes changed(Instant time) {
         return new FileTimes(time, mtime, atime, btime, warpSeq);
     }
 
-    /** Returns the times after a change of the contents. Clients take an earlier mtime only with a new warpSeq. */
+    /**
+     * Returns a copy with a new mtime and ctime. Increments {@code warpSeq} if the mtime moves backwards, because
+     * clients would ignore it otherwise.
+     */
     public FileTimes modified(Instant time) {
         return new FileTimes(time, time, atime, btime, warpSeq + (time.isBefore(mtime) ? 1 : 0));
     }

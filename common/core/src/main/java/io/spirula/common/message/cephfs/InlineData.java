@@ -17,7 +17,10 @@ public record InlineData(long version, Bytes data) {
     public static final Codec<InlineData> CODEC = Codec.of(
             (inline, out) -> out.u64(inline.version).bytes(inline.data), in -> new InlineData(in.u64(), in.name()));
 
-    /** Returns the same contents with the last version before {@link #NONE}, which marks them as bound for the pool. */
+    /**
+     * Returns the same data with the last version before {@link #NONE}, which marks it as being moved to the data pool
+     * (uninlined).
+     */
     public InlineData leaving() {
         return new InlineData(LEAVING, data);
     }

@@ -46,11 +46,12 @@ public record InodeStat(
 
     public static final Codec<InodeStat> CODEC = Codec.struct(6, 1, InodeStat::encode, InodeStat::decode);
 
-    /** The hash of names that orders a listing. Ceph: CEPH_STR_HASH_RJENKINS. */
+    /** The hash function of dentry names, which determines the readdir order. Ceph: CEPH_STR_HASH_RJENKINS. */
     private static final int RJENKINS = 2;
 
     /**
-     * A capability. An inode without one is a copy from a rank that does not serve it. Ceph: ceph_mds_reply_cap.
+     * The capability that a reply issues on an inode. An inode without one comes from a rank that is not its authority.
+     * Ceph: ceph_mds_reply_cap.
      *
      * @param migrateSeq of a client's capabilities on an inode, the one with the highest number is authoritative
      * @param authoritative whether the client may use the capability to write. Ceph: CEPH_CAP_FLAG_AUTH

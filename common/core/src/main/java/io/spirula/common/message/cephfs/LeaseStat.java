@@ -7,7 +7,7 @@ import io.spirula.common.encoding.Codec;
 public record LeaseStat(int mask, int durationMs, int seq) {
     public static final LeaseStat NONE = new LeaseStat(0, 0, 0);
 
-    /** The mask of a lease that is in force. */
+    /** The value of {@code mask} for a valid dentry lease. */
     public static final int VALID = 3;
 
     static final Codec<LeaseStat> CODEC = Codec.struct(

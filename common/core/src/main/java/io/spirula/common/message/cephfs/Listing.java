@@ -13,13 +13,13 @@ import java.util.List;
  * @param flags this record's constants. Ceph: CEPH_READDIR_*
  */
 public record Listing(DirStat directory, int flags, List<Entry> entries) {
-    /** No entries follow this page. */
+    /** Set in the last page of a readdir reply. */
     public static final int END = 1;
 
-    /** The page has all entries. */
+    /** Set if one readdir reply contains all entries of the directory. */
     public static final int COMPLETE = 1 << 8;
 
-    /** The entries are ordered by the hashes of their names, and a request may begin at a hash. */
+    /** Set if the entries are ordered by the hashes of their names, so that a readdir request may start at a hash. */
     public static final int HASH_ORDER = 1 << 9 | 1 << 10;
 
     public static final Codec<Listing> CODEC = Codec.of(Listing::encode, Listing::decode);

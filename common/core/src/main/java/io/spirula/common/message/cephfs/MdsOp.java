@@ -53,7 +53,10 @@ public enum MdsOp {
         return code;
     }
 
-    /** Returns whether the operation changes something. The diffs only read, although their codes have the bit. */
+    /**
+     * Returns whether the operation modifies metadata. The snapshot diffs only read, although their codes have the bit
+     * CEPH_MDS_OP_WRITE.
+     */
     public boolean isWrite() {
         return (code & 0x1000) != 0 && this != READDIR_SNAPDIFF && this != FILE_BLOCKDIFF;
     }

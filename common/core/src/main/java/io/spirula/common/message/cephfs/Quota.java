@@ -2,7 +2,7 @@ package io.spirula.common.message.cephfs;
 
 import io.spirula.common.encoding.Codec;
 
-/** The limits of a directory tree; 0 means no limit. Ceph: quota_info_t. */
+/** The quota of a CephFS directory tree; 0 means no limit. Ceph: quota_info_t. */
 public record Quota(long maxBytes, long maxFiles) {
     public static final Quota NONE = new Quota(0, 0);
 

@@ -15,13 +15,25 @@ public sealed interface RequestArgs {
     /** Stands for the arguments of an operation that has none. */
     record None() implements RequestArgs {}
 
-    /** @param mask the shared capabilities whose attributes must be current in the reply */
+    /**
+     * The arguments of getattr and of lookups by name.
+     *
+     * @param mask the shared capabilities whose attributes must be current in the reply
+     */
     record Getattr(int mask) implements RequestArgs {}
 
-    /** @param snap 0 for the current inode */
+    /**
+     * The arguments of lookups by inode number.
+     *
+     * @param snap the snapshot id, or 0 for the head inode
+     */
     record LookupIno(int mask, long snap) implements RequestArgs {}
 
-    /** @param mask the attributes to set, from this record's constants */
+    /**
+     * The arguments of setattr.
+     *
+     * @param mask the attributes to set, from this record's constants
+     */
     record Setattr(int mask, Ownership owner, Instant mtime, Instant atime, Instant btime, long size, long oldSize)
             implements RequestArgs {
         public static final int MODE = 1;
@@ -40,19 +52,34 @@ public sealed interface RequestArgs {
         }
     }
 
-    /** The limits of a page of a listing; 0 leaves them to the server. The request's second path is the last name. */
+    /**
+     * The arguments of readdir and lssnap. A limit of 0 lets the MDS choose. The request's second path is the name
+     * after which to continue.
+     */
     record Readdir(int frag, int maxEntries, int maxBytes, int flags, int offsetHash) implements RequestArgs {}
 
-    /** @param other the id of the snapshot with which the one of the path is compared */
+    /**
+     * The arguments of readdir_snapdiff.
+     *
+     * @param other the id of the snapshot to compare with the snapshot in the request's path
+     */
     record SnapshotDiff(Readdir page, long other) implements RequestArgs {}
 
-    /** @param firstObject 0, or the position from the last reply */
+    /**
+     * The arguments of file_blockdiff.
+     *
+     * @param firstObject the object at which to continue: 0, or the position from the last reply
+     */
     record BlockDiff(long firstObject, long maxObjects) implements RequestArgs {}
 
     /** The arguments of mknod and mkdir. */
     record Make(int mode, int rdev) implements RequestArgs {}
 
-    /** @param layout zeros, and -1 for the pool, stand for the inherited values */
+    /**
+     * The arguments of open and create.
+     *
+     * @param layout the layout of a new file; zeros, and -1 for the pool, stand for the inherited values
+     */
     record Open(int flags, int mode, FileLayout layout, int mask) implements RequestArgs {
         public static final int READ_ONLY = 0;
         public static final int WRITE_ONLY = 1;
@@ -84,7 +111,11 @@ public sealed interface RequestArgs {
 
     record SetLayout(FileLayout layout) implements RequestArgs {}
 
-    /** @param lock the lock, whose client is 0 */
+    /**
+     * The arguments of setfilelock and getfilelock.
+     *
+     * @param lock the requested lock; its client id is not sent, and is 0
+     */
     record Lock(int rule, FileLock lock, boolean blocks) implements RequestArgs {
         public static final int FCNTL = 1;
         public static final int FLOCK = 2;

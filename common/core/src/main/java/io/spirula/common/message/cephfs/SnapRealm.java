@@ -31,7 +31,7 @@ public record SnapRealm(
             Codec.of((realms, out) -> realms.forEach(realm -> realm.encode(out)), SnapRealm::decodeAll);
 
     /**
-     * Encodes a trace for a client with {@link ClientSession#NEW_SNAPREALM_INFO}. Ceph: SnapRealmInfoNew.
+     * Encodes a snap trace for a client with {@link ClientSession#NEW_SNAPREALM_INFO}. Ceph: SnapRealmInfoNew.
      *
      * @param modified the mtime and ctime of {@code .snap}; in nanoseconds, it is also its change attribute
      */

@@ -28,7 +28,7 @@ public record TreeStats(long bytes, long files, long directories, long snapshots
                 other.ctime.isAfter(ctime) ? other.ctime : ctime);
     }
 
-    /** Returns the difference of the counts, with the time of these statistics. */
+    /** Returns these statistics minus the counts of {@code other}. The ctime is unchanged. */
     public TreeStats minus(TreeStats other) {
         return new TreeStats(
                 bytes - other.bytes,

@@ -10,16 +10,16 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The clients' operations on the data of one rbd image. The manager names the pools in {@link MgrConfigure}, and OSDs
- * report what they have counted since their last {@link MgrReport}. Both lists are Spirula's own: they follow the end
- * of Ceph's messages, where Ceph's daemons do not read.
+ * The I/O statistics of one rbd image. The manager names the pools in {@link MgrConfigure}, and OSDs report what they
+ * have counted since their last {@link MgrReport}. Both lists are Spirula's own: they follow the end of Ceph's
+ * messages, where Ceph's daemons do not read.
  */
 public record ImageLoad(Image image, Sum reads, Sum writes) {
-    /** The number of images that a daemon counts at most. */
+    /** The maximum number of rbd images for which a daemon keeps I/O statistics. */
     public static final int IMAGES_MAX = 10_000;
 
     /**
-     * An image.
+     * Identifies an rbd image.
      *
      * @param pool the pool of the image's header; its data may be in another one
      */
@@ -56,7 +56,10 @@ public record ImageLoad(Image image, Sum reads, Sum writes) {
         return new ImageLoad(new Image(in.u64(), in.string(), in.string()), Sum.decode(in), Sum.decode(in));
     }
 
-    /** Returns the {@linkplain MgrConfigure#metricQueries queries} that ask for the images of some pools. */
+    /**
+     * Encodes the {@linkplain MgrConfigure#metricQueries metric queries} that ask OSDs for the I/O statistics of the
+     * rbd images in {@code pools}.
+     */
     public static Bytes query(Set<Long> pools) {
         return pools.isEmpty()
                 ? MgrConfigure.NO_METRICS
@@ -66,12 +69,15 @@ public record ImageLoad(Image image, Sum reads, Sum writes) {
                         .toBytes();
     }
 
-    /** Returns the pools whose images the manager asks for. */
+    /** Returns the pools for whose rbd images the manager requests I/O statistics. */
     public static Set<Long> queried(MgrConfigure message) {
         return Set.copyOf(listAfter(MgrConfigure.NO_METRICS, message.metricQueries(), Decoder::u64));
     }
 
-    /** Returns the {@linkplain MgrReport#metrics metrics} of a report. */
+    /**
+     * Encodes the I/O statistics of rbd images as the {@linkplain MgrReport#metrics metrics} of an OSD's report to the
+     * manager.
+     */
     public static Bytes report(Collection<ImageLoad> loads) {
         return loads.isEmpty()
                 ? MgrReport.NO_METRICS
@@ -85,7 +91,10 @@ public record ImageLoad(Image image, Sum reads, Sum writes) {
         return listAfter(MgrReport.NO_METRICS, message.metrics(), ImageLoad::decode);
     }
 
-    /** Returns the list that follows {@code start}, or an empty one if the bytes are anything else. */
+    /**
+     * Decodes the list that follows the prefix {@code start}. Returns an empty list if the prefix or the list is
+     * missing or malformed.
+     */
     private static <T> List<T> listAfter(Bytes start, Bytes bytes, Function<Decoder, T> element) {
         if (bytes.size() == start.size() || !bytes.startsWith(start)) {
             return List.of();

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A complaint in a metadata server's beacon, which the monitors show as a health check. Ceph: MDSHealthMetric.
+ * A health warning in a metadata server's beacon, which the monitors show as a health check. Ceph: MDSHealthMetric.
  *
  * @param kind one of the constants of this class
  */

@@ -20,7 +20,11 @@ public record MdsMapMessage(Uuid fsid, int epoch, Bytes map, String fsName) impl
         return new MdsMapMessage(fsid, map.epoch(), map.encoded(), map.name());
     }
 
-    /** Returns the decoded map. Throws MalformedInput if it is invalid. */
+    /**
+     * Returns the decoded map.
+     *
+     * @throws io.spirula.common.encoding.MalformedInput if it is invalid
+     */
     public MdsMap decoded() {
         return MdsMap.CODEC.fromBytes(map);
     }

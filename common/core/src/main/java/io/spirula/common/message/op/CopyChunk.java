@@ -8,8 +8,8 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * A part of an object that is copied, with the object's properties. The first part has the attributes. Ceph:
- * object_copy_data_t, without snapshots and without the ids of earlier requests.
+ * One chunk of an object in the reply to a copy-get, with the object's metadata. The first chunk has the attributes.
+ * Ceph: object_copy_data_t, without snapshots and without the ids of earlier requests.
  *
  * @param flags which digests are valid
  */
@@ -31,7 +31,7 @@ public record CopyChunk(
 
     public static final Codec<CopyChunk> CODEC = Codec.struct(8, 5, CopyChunk::encode, CopyChunk::decode);
 
-    /** The progress of a copy. Ceph: object_copy_cursor_t. */
+    /** The position up to which a copy-from has read its source object. Ceph: object_copy_cursor_t. */
     public record Cursor(boolean hasAttributes, long dataOffset, boolean hasData, Bytes omapKey, boolean hasOmap) {
         public static final Cursor START = new Cursor(false, 0, false, Bytes.EMPTY, false);
         public static final Cursor END = new Cursor(true, 0, true, Bytes.EMPTY, true);
@@ -46,7 +46,7 @@ public record CopyChunk(
                         .bool(c.hasOmap),
                 in -> new Cursor(in.bool(), in.u64(), in.bool(), in.bytes(), in.bool()));
 
-        /** Returns the operation that reads the next part of a copy. */
+        /** Returns the copy-get operation that reads the next chunk of the source object. */
         public ObjectOp read(long maxBytes) {
             Encoder input = new Encoder(64).put(CODEC, this).u64(maxBytes);
             return new ObjectOp(OsdOpCode.COPY_GET, input.toBytes());
@@ -95,7 +95,8 @@ public record CopyChunk(
         int flags = in.i32();
         int dataDigest = in.i32();
         int omapDigest = in.i32();
-        in.list(request -> Map.entry(request.structBytes(), request.u64())); // Only stock OSDs send earlier requests.
+        in.list(request ->
+                Map.entry(request.structBytes(), request.u64())); // Only upstream OSDs send earlier requests.
         return new CopyChunk(
                 size,
                 mtime,

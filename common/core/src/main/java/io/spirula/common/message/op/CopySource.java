@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.maps.ObjectLocator;
 
-/** The object that a copy reads, as the start of the operation's input names it. */
+/** The source object of a copy-from operation, as encoded at the start of the operation's input. */
 public record CopySource(Bytes name, ObjectLocator place) {
     public static CopySource decode(Decoder in) {
         return new CopySource(in.name(), in.get(ObjectLocator.CODEC));

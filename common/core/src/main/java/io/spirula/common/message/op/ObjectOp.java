@@ -62,7 +62,11 @@ public record ObjectOp(int code, int flags, ObjectOpArgs args, Bytes input) {
             return new Header(code, in.i32(), ObjectOpArgs.decode(code, in), in.i32());
         }
 
-        /** Returns the payload, which begins at a position of a message's data. Throws MalformedInput. */
+        /**
+         * Returns the operation's payload, which begins at offset {@code at} of the message's data segment.
+         *
+         * @throws MalformedInput if the segment is too short
+         */
         Bytes payload(Bytes data, int at) {
             if (payloadLength < 0 || payloadLength > data.size() - at) {
                 throw new MalformedInput("an operation's payload ends behind the message's data");

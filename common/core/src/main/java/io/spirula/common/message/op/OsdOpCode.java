@@ -111,7 +111,10 @@ public enum OsdOpCode {
         RAW
     }
 
-    /** The bits of a code that tell what the operation does, also those of unknown operations. */
+    /**
+     * The bit of an op code that marks a read. Like the other {@code MODE_*} bits, it also classifies unknown
+     * operations.
+     */
     public static final int MODE_READ = 0x1000;
 
     public static final int MODE_WRITE = 0x2000;

@@ -27,7 +27,7 @@ public final class BindFailure {
         return false;
     }
 
-    /** Returns the reason for the user, with what to do about it. */
+    /** Returns the reason for a failed bind as a message for the user, with a hint if the port is in use. */
     public static String reason(InetSocketAddress address, Throwable cause) {
         String message =
                 String.valueOf(cause.getMessage()).replaceFirst("^bind\\(\\.\\.\\) failed with error\\(-\\d+\\): ", "");

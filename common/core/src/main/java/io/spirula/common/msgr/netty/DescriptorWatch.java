@@ -23,7 +23,8 @@ public final class DescriptorWatch implements AutoCloseable {
     }
 
     /**
-     * Runs {@code readable} on the reactor whenever the descriptor can be read. The caller still owns the descriptor.
+     * Runs {@code readable} on the reactor whenever the file descriptor is readable. The caller still owns the
+     * descriptor.
      *
      * @param reactor a reactor for which {@link #isPossible} holds
      */

@@ -23,17 +23,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A link over one socket. Collects written bytes in large buffers that are sent together, and passes received bytes on
- * without copying them.
+ * A messenger's link over one Netty socket channel. Collects written bytes in large buffers that are sent together, and
+ * passes received bytes on without copying them.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write reaches exceptionCaught. Closing needs no result.
 final class NettyLink extends ChannelInboundHandlerAdapter implements Transport.Link, Transport.ByteSource {
     /** The largest buffer that Netty's pool caches for a thread. */
     private static final int CHUNK_BYTES = 32 << 10;
-    /** A long message is sent in parts of this size, while its copied bytes are still in the processor's cache. */
+    /** The number of bytes after which a long message is flushed, while its copied bytes are still in the CPU cache. */
     private static final int SENT_AT_ONCE_BYTES = 256 << 10;
 
-    /** The largest number of pieces in one of Netty's buffers. It copies those with more than a system call takes. */
+    /**
+     * The maximum number of ranges in one composite Netty buffer. Netty copies a buffer with more ranges than one
+     * writev call accepts.
+     */
     private static final int MOST_GATHERED = 256;
 
     private final NettyReactor reactor;
@@ -42,7 +45,7 @@ final class NettyLink extends ChannelInboundHandlerAdapter implements Transport.
     private @Nullable ByteBuf chunk;
     private @Nullable ByteBuf arrived;
 
-    /** The handler's buffer to which the socket's next bytes go. */
+    /** The handler's buffer into which the socket is read directly, or null. */
     private @Nullable ByteBuffer filling;
 
     private boolean reading = true;
@@ -110,7 +113,9 @@ final class NettyLink extends ChannelInboundHandlerAdapter implements Transport.
         writeLent(bytes, lent);
     }
 
-    /** Writes pieces of the lent buffers of {@code bytes} without a copy, and clears their list. */
+    /**
+     * Writes ranges of the pooled buffers behind {@code bytes} to the socket without a copy, and clears {@code pieces}.
+     */
     private void writeLent(Bytes bytes, List<ByteBuffer> pieces) {
         Channel to = channel;
         if (!pieces.isEmpty() && !closed && to != null) {

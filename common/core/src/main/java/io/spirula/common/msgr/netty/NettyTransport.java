@@ -35,7 +35,10 @@ import org.slf4j.LoggerFactory;
 public final class NettyTransport implements Transport {
     private static final Logger log = LoggerFactory.getLogger(NettyTransport.class);
     private static final Duration ACCEPT_PAUSE = Duration.ofSeconds(1);
-    /** The bytes of a link that Netty buffers outside of the heap. The limits of unread replies do not count them. */
+    /**
+     * The water marks for the bytes that Netty buffers off-heap for one socket. The limits for unread replies do not
+     * count these bytes.
+     */
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
     private final NettyReactor reactor;

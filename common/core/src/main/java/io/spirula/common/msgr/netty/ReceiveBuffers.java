@@ -15,18 +15,25 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // Netty has deprecated Handle, but its allocators must return one.
 final class ReceiveBuffers {
-    /** So many bytes stay in the processor's cache until their checksums are computed. */
+    /**
+     * The maximum size of one read into a link's own buffer, so that the bytes stay in the CPU cache until their
+     * checksums are computed.
+     */
     private static final int FILLED_AT_ONCE_BYTES = 256 << 10;
 
-    /** The number of reads of one socket before the others have their turn. */
+    /** The maximum number of consecutive reads from one socket before the event loop serves the others. */
     private static final int READS_AT_ONCE = 16;
 
     private final int readBytes;
 
-    /** Allocated by the first read, and freed by the garbage collector. */
+    /** The receive buffer that all sockets share. Allocated by the first read, and freed by the garbage collector. */
     private @Nullable ByteBuf common;
 
-    /** @param readBytes the length of the common buffer */
+    /**
+     * Creates the receive buffers of one event loop.
+     *
+     * @param readBytes the size in bytes of the shared buffer
+     */
     ReceiveBuffers(int readBytes) {
         this.readBytes = readBytes;
     }

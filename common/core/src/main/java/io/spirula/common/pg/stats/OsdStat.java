@@ -40,7 +40,10 @@ public record OsdStat(
      */
     public record PingTimes(int lastUpdate, Network back, Network front) {}
 
-    /** Averages, minima and maxima over 1, 5 and 15 minutes, and the last round trip. */
+    /**
+     * The heartbeat round-trip times on one network, in microseconds: averages, minima and maxima over 1, 5 and 15
+     * minutes, and the last value.
+     */
     public record Network(List<Integer> average, List<Integer> minimum, List<Integer> maximum, int last) {
         public Network {
             average = List.copyOf(average);

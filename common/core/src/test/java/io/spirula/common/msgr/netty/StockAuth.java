@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tests cephx with a running stock monitor: logs in as client and as OSD, renews tickets and fetches rotating keys.
+ * Tests cephx with a running upstream monitor: logs in as client and as OSD, renews tickets and fetches rotating keys.
  * Arguments: HOST:PORT CLIENT_KEYRING OSD_KEYRING OSD_ADDR(HOST:PORT/NONCE).
  */
 final class StockAuth {
@@ -147,7 +147,7 @@ final class StockAuth {
         var more = (AuthServer.Reply.More) there.request(request.method(), ConnectionMode.SECURE, request.payload());
         var done = (AuthServer.Reply.Done) there.more(here.replyMore(more.payload()));
         AuthClient.Outcome outcome = here.done(done.peer().globalId(), ConnectionMode.SECURE, done.payload());
-        System.out.println("a stock ticket is good with us: " + done.peer().name() + " caps "
+        System.out.println("an upstream ticket is accepted: " + done.peer().name() + " caps "
                 + done.peer().caps().hex() + ", secrets alike " + outcome.equals(done.secrets()));
         // A reconnecting client reclaims its global id with the old ticket.
         reactor.execute(mon::close);

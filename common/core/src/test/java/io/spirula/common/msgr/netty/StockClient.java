@@ -21,7 +21,7 @@ import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Requests the map of a running stock monitor. Arguments: HOST:PORT KEYRING|- AUTH MODES. */
+/** Requests the map of a running upstream monitor. Arguments: HOST:PORT KEYRING|- AUTH MODES. */
 final class StockClient {
     public static void main(String[] args) throws Exception {
         String[] hostPort = args[0].split(":");

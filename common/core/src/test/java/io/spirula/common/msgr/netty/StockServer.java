@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A monitor that only answers requests for its map, so that stock clients can log in. Arguments: PORT KEYRING AUTH
+ * A monitor that only answers requests for its map, so that upstream clients can log in. Arguments: PORT KEYRING AUTH
  * MODES MONMAP [FILE for the bytes of the first client].
  */
 final class StockServer {
