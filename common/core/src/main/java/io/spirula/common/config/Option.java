@@ -90,7 +90,7 @@ public record Option(
         if (name.startsWith("ms_") && name.endsWith("_mode") && !value.matches("\\s*((crc|secure)([,;\\s]+|$)){1,2}")) {
             throw new InvalidValue("'" + value + "' is not a list of the modes crc and secure");
         }
-        if (value.equals("nan") || value.endsWith("inf") || min.isEmpty() && max.isEmpty()) {
+        if (value.endsWith("nan") || value.endsWith("inf") || min.isEmpty() && max.isEmpty()) {
             return value;
         }
         BigDecimal number = number(value);

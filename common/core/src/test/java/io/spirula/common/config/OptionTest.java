@@ -37,6 +37,12 @@ class OptionTest {
         }
     }
 
+    @Test
+    void aNanWithASignIsNotComparedWithTheBounds() {
+        Option bounded = Objects.requireNonNull(OptionTable.find("mon_osd_laggy_weight"));
+        assertThat(bounded.normalized("-nan")).isEqualTo("-nan");
+    }
+
     @ParameterizedTest
     @MethodSource("samples")
     void aValueIsKeptOrRefusedAsStockDoes(Sample sample) {
