@@ -31,12 +31,13 @@ public final class EmbeddedGateway implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 30;
     private static final String USER = "test";
 
-    private final NettyReactor reactor = NettyReactor.start("s3-gateway");
+    private final NettyReactor reactor;
     private final GatewayStore store = new MemoryStore();
     private final Gateway gateway;
     private final S3Endpoint endpoint;
 
-    private EmbeddedGateway() {
+    private EmbeddedGateway(NettyReactor reactor) {
+        this.reactor = reactor;
         gateway = await(Gateway.open(reactor, store, GatewaySettings.LOCAL));
         User.AccessKey key = new User.AccessKey("test-access-key", "test-secret-key", "", true);
         await(gateway.objects().users().replace(null, new User(USER, "Test").withKey(key)));
@@ -50,7 +51,13 @@ public final class EmbeddedGateway implements AutoCloseable {
 
     /** Starts a gateway whose objects are in memory, and are gone when it is closed. */
     public static EmbeddedGateway inMemory() {
-        return new EmbeddedGateway();
+        NettyReactor reactor = NettyReactor.start("s3-gateway");
+        try {
+            return new EmbeddedGateway(reactor);
+        } catch (RuntimeException e) {
+            reactor.close();
+            throw e;
+        }
     }
 
     public S3Endpoint endpoint() {
