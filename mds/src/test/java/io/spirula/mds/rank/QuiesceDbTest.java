@@ -39,7 +39,7 @@ class QuiesceDbTest {
 
     private static QuiesceRequest parse(String words) {
         List<String> roots = new ArrayList<>();
-        Json json = Json.object().put("prefix", "quiesce db").put("roots", roots);
+        Json json = Json.object().put("prefix", "quiesce db");
         for (String word : words.split(" ", -1)) {
             String[] pair = word.split("=", 2);
             if (word.contains("/")) {
@@ -50,7 +50,7 @@ class QuiesceDbTest {
                 json.put(pair[0], pair[1].matches("-?[\\d.e]+") ? Json.raw(pair[1]) : pair[1]);
             }
         }
-        String text = Json.render(json, "json").utf8();
+        String text = Json.render(json.put("roots", roots), "json").utf8();
         return QuiesceRequest.of(CommandCall.parse(List.of(text), Bytes.EMPTY, CommandCall.Caller.NOBODY));
     }
 
