@@ -1,5 +1,6 @@
 package io.spirula.osd.backend;
 
+import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Clock;
 import io.spirula.common.message.pg.OsdRepOp;
 import io.spirula.common.message.pg.OsdRepOpReply;
@@ -13,15 +14,19 @@ import io.spirula.osd.store.Transaction;
 import java.util.Collection;
 import java.util.List;
 
-/** The primary's writes at another member: decodes them, makes them durable and replies. */
+/** The replica's side of a write: decodes the primary's sub-op, commits it to the store and replies. */
 record AppliedWrites(PgContext pg, MessageOrder order, DamagedCopies copies) {
     /**
-     * The result of a reply that reports an object as damaged to which a skipped write could not be applied. The
-     * reply's {@code tid} is the number of that write's version.
+     * The error with which a shard reports that it could not apply the log entry of a partial write that skipped it,
+     * because its object is damaged. The reply's {@code tid} is the number of that write's version.
      */
     static final int NOT_CAUGHT_UP = -Errno.ESTALE;
 
-    /** Decodes a write. Throws MalformedInput. */
+    /**
+     * Decodes the write in a primary's sub-op.
+     *
+     * @throws MalformedInput if the encoding is invalid
+     */
     PgWrite decode(OsdRepOp message) {
         PgWrite write = PgWrite.decode(message.logEntries(), message.transaction());
         for (ObjectChange change : write.changes()) {
@@ -30,7 +35,7 @@ record AppliedWrites(PgContext pg, MessageOrder order, DamagedCopies copies) {
         return write;
     }
 
-    /** Adds a write's entries to the log, and returns the version up to which no object is missing. */
+    /** Appends a write's entries to the PG log, and returns the PG's last_complete. */
     EVersion append(List<LogRecord> records, EVersion trimTo, Transaction transaction) {
         pg.members().appendAsReplica(records, trimTo, pg.statistics().take(records.getLast()), transaction);
         copies.note(transaction);
@@ -38,6 +43,8 @@ record AppliedWrites(PgContext pg, MessageOrder order, DamagedCopies copies) {
     }
 
     /**
+     * Submits the transaction of a replicated write, and replies to the primary once it has committed.
+     *
      * @param applies false if this OSD could not apply the changes, so that the transaction has the log entries only
      */
     void submit(OsdRepOp message, int epoch, Transaction transaction, boolean applies, EVersion lastComplete) {
@@ -50,8 +57,8 @@ record AppliedWrites(PgContext pg, MessageOrder order, DamagedCopies copies) {
     }
 
     /**
-     * Submits the entries of writes that have skipped this OSD. If the message has a write, too, the reply to that
-     * write acknowledges them.
+     * Commits the log entries of partial writes that skipped this shard. If the message also carries a write, the reply
+     * to that write acknowledges them.
      *
      * @param damaged the newest entry of each object whose info could not be changed
      */

@@ -20,11 +20,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log records of {@linkplain PartialWrites writes that have skipped a member}, which a primary has not sent yet. A
- * member gets them before the next write that does not skip it, so its log has no gaps.
+ * The primary's queue of unsent PG log records for shards that a {@linkplain PartialWrites partial write} has skipped.
+ * A shard gets them before the next write that includes it, so its log has no gaps.
  */
 final class Backlogs {
-    /** The number of writes in a row that may skip a member. The next one waits for it, even if it hangs. */
+    /**
+     * The maximum number of consecutive partial writes that may skip a shard. The next write waits for that shard's
+     * OSD, even if it hangs.
+     */
     private static final int MOST_RECORDS = 32;
 
     private final PgContext pg;
@@ -38,14 +41,14 @@ final class Backlogs {
         this.layout = layout;
     }
 
-    /** Drops the records, because the interval has ended. Peering gives them to the members. */
+    /** Drops the unsent log records, because the interval has ended. Peering brings the shards' logs up to date. */
     void clear() {
         records.clear();
     }
 
     /**
-     * Returns a write whose entry skips the members with data shards that it does not change. Only a write that changes
-     * nothing but data within the object's size, and the info, skips members.
+     * Returns the write with its log entry marked to skip the data shards that it leaves unchanged. Only an overwrite
+     * that changes nothing but data within the object's size, and the object info, skips shards.
      *
      * @param shards the changes of each shard's data
      * @param old the object on this OSD before the write
@@ -61,7 +64,7 @@ final class Backlogs {
                 skipped.set(member.shard());
             }
         }
-        // The skipped members must not suffice to serve the group, because none of them knows of the write.
+        // The skipped shards must not suffice to serve the PG, because none of them knows of the write.
         if (skipped.isEmpty() || skipped.cardinality() == layout.dataShards().size()) {
             return write;
         }
@@ -101,12 +104,15 @@ final class Backlogs {
         return before.size() == after.size() && one != null && other != null && one.size() == other.size();
     }
 
-    /** Keeps the record of a write that skips a member. */
+    /** Queues the log record of a partial write for a shard that the write skips. */
     void add(PgShard member, LogRecord record) {
         records.computeIfAbsent(member, m -> new ArrayList<>()).add(record);
     }
 
-    /** Returns the version in the info of a shard of an object, once its member has handled what was sent to it. */
+    /**
+     * Returns the version that a shard's object info has once its OSD has handled all messages sent so far. It is older
+     * than {@code newest} if log records for the object are still queued.
+     */
     EVersion versionAt(int shard, ObjectId object, EVersion newest) {
         for (Map.Entry<PgShard, List<LogRecord>> e : records.entrySet()) {
             if (e.getKey().shard() == shard) {
@@ -120,13 +126,16 @@ final class Backlogs {
         return newest;
     }
 
-    /** Returns a member's records, which the caller sends. */
+    /** Removes and returns the log records queued for a shard. The caller sends them. */
     List<LogRecord> take(PgShard member) {
         List<LogRecord> taken = records.remove(member);
         return taken == null ? List.of() : taken;
     }
 
-    /** Sends all records. Members handle later messages after them, so nobody has to wait for the replies. */
+    /**
+     * Sends all queued log records to their shards. OSDs handle messages in order, so the caller need not wait for the
+     * replies.
+     */
     void send() {
         records.forEach((member, skipped) -> pg.send(
                 member,

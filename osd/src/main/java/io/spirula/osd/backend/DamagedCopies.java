@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The objects of which a replica's copy turned out to be damaged when a write arrived. The log gets the write's entry
- * without the changes, and the object is missing here until the primary, which learns of it from the reply, has sent
- * it. Further writes may arrive before that.
+ * Tracks the objects that a replica found damaged when a write arrived. The replica logs the write without applying it,
+ * and reports the error to the primary. The object is missing until the primary has recovered it; further writes may
+ * arrive before that.
  */
 final class DamagedCopies {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedCopies.class);
@@ -31,8 +31,8 @@ final class DamagedCopies {
     }
 
     /**
-     * Returns whether none of the copies that a write changes is damaged. Otherwise the whole write is left out, so its
-     * other objects count as damaged from now on, too.
+     * Returns whether all objects that a write changes are intact on this replica. If not, the whole write is skipped,
+     * so its other objects count as damaged too.
      */
     boolean canApply(List<ObjectChange> changes) {
         boolean intact = areIntact(changes);
@@ -50,7 +50,7 @@ final class DamagedCopies {
             }
         }
         if (!pg.members().areCopies()) {
-            // The primary takes all writes for undone that it did not agree on, but this OSD may not have been able to.
+            // The primary assumes that divergent writes were rolled back, but that may have failed on this OSD.
             for (ObjectChange change : changes) {
                 if (pg.members().isMissing(change.object())) {
                     damaged.add(change.object());
@@ -60,13 +60,13 @@ final class DamagedCopies {
         }
         ObjectId bad = pg.store().unchangeable(pg.collection(), changes);
         if (bad != null) {
-            LOG.error("{}: {} can't be written to, because its record is damaged", pg, bad);
+            LOG.error("{}: cannot write to {}, because its onode is damaged", pg, bad);
             damaged.add(bad);
         }
         return bad == null;
     }
 
-    /** Notes that the data of an object that a write changes is damaged. It is not known which object's. */
+    /** Marks all objects of a write as damaged, because it is not known which of them has the damaged data. */
     void add(List<ObjectChange> changes) {
         changes.forEach(change -> damaged.add(change.changed()));
     }

@@ -36,17 +36,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a shard of each object on every member. All members have the object's attributes and the log. A write that did
- * not reach all members is rolled back by those that have it, so each member records how to undo a write until it is
- * durable on all. Operations lock objects exclusively for a write, until it is durable; so no shard changes while
- * others are read. Members whose data an overwrite does not change get its log entry later ({@link Backlogs}). Ceph:
- * ECBackend.
+ * The backend of erasure-coded PGs: each OSD stores one shard of an object, its attributes and the PG log. A write that
+ * did not reach all shards is rolled back, so each OSD keeps rollback information until the write is durable
+ * everywhere. A write holds the object's exclusive lock until it is durable, so no shard changes while others are read.
+ * Shards whose data an overwrite leaves unchanged get its log entry later ({@link Backlogs}). Ceph: ECBackend.
  */
 public final class ErasureBackend implements PgBackend {
     private static final Logger LOG = LoggerFactory.getLogger(ErasureBackend.class);
 
     /**
-     * The changes of an object's data by a write.
+     * The erasure-coded form of a write: the data changes of each shard of one object.
      *
      * @param shards the changes of each shard, by its position; empty if the write does not change the data
      * @param old the state of this OSD's shard before the write
@@ -56,7 +55,7 @@ public final class ErasureBackend implements PgBackend {
         static final Encoded NOTHING = new Encoded(ObjectId.MIN, List.of(), Map.of());
     }
 
-    /** The time after the last write at which all members forget how to undo it. */
+    /** The idle time after the last write at which the primary tells all shards to trim their rollback information. */
     private static final Duration SETTLES_AFTER = Duration.ofSeconds(1);
 
     private final PgContext pg;
@@ -67,7 +66,7 @@ public final class ErasureBackend implements PgBackend {
     private final AppliedWrites applied;
     private final Backlogs backlogs;
     private final ShardReads reads;
-    /** Counts the intervals, so that what was prepared in an earlier one is dropped. */
+    /** Counts the peering intervals, so that a write that was prepared in an earlier one is dropped. */
     private int interval;
 
     private boolean settling;
@@ -149,7 +148,10 @@ public final class ErasureBackend implements PgBackend {
             this.failed = failed;
         }
 
-        /** Makes sure that this OSD's shard is not stale. If it were, all other members would refuse the write. */
+        /**
+         * Starts the preparation by checking that the primary's own shard is not stale. If it were, all other shards
+         * would reject the write.
+         */
         void start() {
             if (before.version().equals(EVersion.ZERO)
                     || !pg.log().versionOf(object).equals(EVersion.ZERO)) {
@@ -184,7 +186,7 @@ public final class ErasureBackend implements PgBackend {
             });
         }
 
-        /** Returns the version and the size of an object, or an empty result if this OSD's record of it is damaged. */
+        /** Returns the version and the size of an object, or an empty result if this OSD's onode of it is damaged. */
         private Optional<ObjectInfo.Summary> infoOf(ObjectId id) {
             return Optional.ofNullable(ObjectInfo.Summary.read(pg.readableAttribute(id, ObjectInfo.ATTRIBUTE)));
         }
@@ -192,7 +194,7 @@ public final class ErasureBackend implements PgBackend {
         /** Fails the write, and marks this OSD's shards of the object and of its source clones as damaged. */
         private void isDamagedHere() {
             if (startedIn == interval) {
-                LOG.debug("a write of {} needs a record that is damaged on the primary", object);
+                LOG.debug("a write of {} needs an onode that is damaged on the primary", object);
                 Set<ObjectId> objects = new TreeSet<>(List.of(object));
                 changes.forEach(change -> objects.add(change.object()));
                 objects.forEach(damaged -> pg.isDamagedAt(pg.self(), damaged));
@@ -206,7 +208,11 @@ public final class ErasureBackend implements PgBackend {
             }
         }
 
-        /** @param later the changes that apply to the data of {@code source} */
+        /**
+         * Reads the old data of {@code source} that the write needs, and then encodes the write.
+         *
+         * @param later the changes that apply to the data of {@code source}
+         */
         private void readOld(ObjectId source, ObjectInfo.Summary info, List<ObjectChange> later) {
             StripeUpdate update = new StripeUpdate(layout, object, info.size(), !source.equals(object));
             for (ObjectChange change : later) {
@@ -236,8 +242,8 @@ public final class ErasureBackend implements PgBackend {
     }
 
     /**
-     * Tells all members that the last write is durable, if no other write follows soon. Each write tells them that of
-     * the writes before it.
+     * Schedules a message that tells all shards that the last write is durable, unless another write follows soon. Each
+     * write carries that information for the writes before it.
      */
     private void settleLater() {
         if (settling) {
@@ -265,7 +271,8 @@ public final class ErasureBackend implements PgBackend {
     }
 
     /**
-     * Returns a write's changes for one shard: those of the data behind the others, which replace or create objects.
+     * Returns a write's changes for one shard. The data changes come last, because the other changes may replace or
+     * create the object.
      */
     private static List<ObjectChange> ofShard(
             List<ObjectChange> changes, ObjectId object, List<List<ObjectChange>> shards, int shard) {
@@ -309,7 +316,7 @@ public final class ErasureBackend implements PgBackend {
         List<ObjectChange> changes =
                 ofShard(write.changes(), data.object, data.shards, pg.self().shard());
         changes.replaceAll(ShardBuffers::forStore);
-        // A lost object is deleted without preparation, even if its record is damaged. That cannot be undone.
+        // A lost object is deleted without preparation, even if its onode is damaged. That cannot be undone.
         boolean canUndo = prepared instanceof Encoded || store.unchangeable(collection, touching(changes)) == null;
         UndoableWrite own = canUndo
                 ? UndoableWrite.of(write.newest().version(), changes, data.old)
@@ -356,7 +363,7 @@ public final class ErasureBackend implements PgBackend {
     }
 
     /**
-     * Returns a write as this OSD applies it, or an empty result if a record is damaged. A write that creates an object
+     * Returns a write as this OSD applies it, or an empty result if an onode is damaged. A write that creates an object
      * first removes an old shard of it, which either this OSD has failed to remove or the primary has lost.
      */
     private Optional<PgWrite> applicable(PgWrite write) {
@@ -374,7 +381,10 @@ public final class ErasureBackend implements PgBackend {
         return Optional.of(write.with(changes));
     }
 
-    /** Returns the versions that this OSD's shards must have before a write. Those that it deletes may have any. */
+    /**
+     * Returns the version that each object must have on this OSD before a write. Objects that the write deletes may
+     * have any version.
+     */
     private static Map<ObjectId, EVersion> priorVersions(PgWrite write) {
         Map<ObjectId, EVersion> versions = new HashMap<>(2);
         for (LogRecord record : write.records()) {
@@ -386,8 +396,8 @@ public final class ErasureBackend implements PgBackend {
     }
 
     /**
-     * Returns changes that need the records of all changed objects to be readable: even an object that is removed is
-     * preserved first.
+     * Returns the changes with a touch of each changed object in front, so that the damage check covers all their
+     * onodes. Even an object that is removed is first preserved for rollback.
      */
     private static List<ObjectChange> touching(List<ObjectChange> changes) {
         List<ObjectChange> all = new ArrayList<>(changes.size() + 1);
@@ -396,7 +406,11 @@ public final class ErasureBackend implements PgBackend {
         return all;
     }
 
-    /** @param before the state before the write, or an empty result if this OSD's shard of an object is damaged */
+    /**
+     * Commits a write and its rollback information to this OSD's shard, and replies to the primary.
+     *
+     * @param before the state before the write, or an empty result if this OSD's shard of an object is damaged
+     */
     private void apply(OsdRepOp message, int epoch, PgWrite write, Optional<Map<ObjectId, OldObject>> before) {
         EVersion version = write.newest().version();
         UndoableWrite own = before.map(old -> UndoableWrite.of(version, write.changes(), old))

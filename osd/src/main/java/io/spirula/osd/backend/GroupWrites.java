@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Replicates a group's writes on the primary, and applies them on the replicas. Tasks can wait until a write is durable
- * on all members.
+ * Replicates a PG's writes on the primary, and applies them on the replicas. Tasks can wait until a write is durable on
+ * all OSDs of the PG.
  */
 public final class GroupWrites {
     private record Waiter(EVersion version, Runnable task) {}
@@ -36,7 +36,7 @@ public final class GroupWrites {
     private final ArrayDeque<Waiter> durableWaiters = new ArrayDeque<>(0);
     private String waitingForSubops = "";
 
-    /** @param deleted runs after a delete by which a member may have stopped missing an object */
+    /** @param deleted runs after a delete by which a replica may have stopped missing an object */
     public GroupWrites(PgContext pg, Runnable deleted) {
         this.pg = pg;
         this.deleted = deleted;
@@ -49,7 +49,7 @@ public final class GroupWrites {
                 : new ReplicatedBackend(pg, queue, applied);
     }
 
-    /** Starts replication in an interval in which this OSD is the primary of an active group. */
+    /** Starts replication in an interval in which this OSD is the primary of an active PG. */
     public void activated() {
         List<PgShard> replicas = pg.members().others();
         queue.start(pg.interval(), replicas, pg.lastUpdate());
@@ -58,7 +58,7 @@ public final class GroupWrites {
                 + replicas.stream().map(r -> Integer.toString(r.osd())).collect(Collectors.joining(","));
     }
 
-    /** Ends the interval: no write is completed any more. */
+    /** Drops all writes in flight and their waiters, because the peering interval has ended. */
     public void reset() {
         queue.stop();
         backend.stop();
@@ -72,8 +72,8 @@ public final class GroupWrites {
     }
 
     /**
-     * Runs {@code task} once a submitted version is durable on all members, which may be at once. The task does not run
-     * if the interval ends before.
+     * Runs {@code task} once a submitted version is durable on all OSDs of the PG, immediately if it already is. The
+     * task does not run if the interval ends first.
      */
     public void whenDurable(EVersion version, Runnable task) {
         if (isDurable(version)) {
@@ -89,12 +89,15 @@ public final class GroupWrites {
         }
     }
 
-    /** Returns Ceph's description of a write that waits for the replicas. */
+    /**
+     * Returns the op tracker's event text for a write that waits for the replicas, as in Ceph: "waiting for subops from
+     * 1,2".
+     */
     public String waitingForSubops() {
         return waitingForSubops;
     }
 
-    /** Handles the primary's message that all members have its writes up to a version on disk. */
+    /** Handles the primary's message that all OSDs of the PG have its writes up to a version on disk. */
     public void settled(OsdPgTrim message) {
         order.add(() -> {
             if (pg.isOfThisInterval(message.epoch()) && !pg.isPrimary()) {
@@ -103,17 +106,22 @@ public final class GroupWrites {
         });
     }
 
-    /** Returns the objects' data, and what depends on how the members store it. */
+    /** Returns the PG's backend, replicated or erasure-coded. */
     public PgBackend backend() {
         return backend;
     }
 
-    /** Makes changes with one or several log entries durable on this OSD and all replicas, all or none. */
+    /**
+     * Commits changes and their PG log entries atomically on this OSD and all replicas, and then runs {@code durable}.
+     */
     public void write(List<LoggedChange> steps, Runnable durable) {
         write(steps, PgBackend.Prepared.NONE, durable);
     }
 
-    /** Makes a write that may change objects' data durable on this OSD and all replicas, all or none. */
+    /**
+     * Commits a {@linkplain PgBackend#prepare prepared} write atomically on this OSD and all replicas, and then runs
+     * {@code durable}.
+     */
     public void write(List<LoggedChange> steps, PgBackend.Prepared prepared, Runnable durable) {
         PgMembers members = pg.members();
         EVersion trimTo = members.trimTarget(queue.minLastCompleteOndisk());
@@ -132,7 +140,10 @@ public final class GroupWrites {
         }
     }
 
-    /** Begins a write that the group makes without a client. The caller holds the object's lock, and adds changes. */
+    /**
+     * Begins an internal write of the PG, which no client has requested. The caller holds the object's lock, and adds
+     * the changes.
+     */
     public OpExecution begin(ObjectContext context) {
         OpSource source = new OpSource(ReqId.NONE, EntityAddr.NONE, Instant.EPOCH);
         return new OpExecution(pg.environment(), context, source, List.of());

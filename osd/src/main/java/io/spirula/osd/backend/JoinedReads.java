@@ -6,21 +6,24 @@ import io.spirula.osd.store.StoreException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Several reads that run at the same time and end together. */
+/** Joins several concurrent reads: runs one callback when all have completed. */
 public final class JoinedReads {
-    /** The number of running reads, and one until {@link #then} is called. */
+    /** The number of reads in flight, plus one until {@link #then} is called. */
     private int left = 1;
 
     private @Nullable StoreException failure;
     private Runnable done = () -> {};
     private Consumer<StoreException> failed = _ -> {};
 
-    /** Returns the receiver for one more read, which passes the data to {@code arrived}. */
+    /** Returns the completion callback for one more read. It passes the data to {@code arrived}. */
     public ObjectStore.ReadDone add(Consumer<Bytes> arrived) {
         return add(false, arrived);
     }
 
-    /** Like {@link #add}, for data that {@linkplain ObjectStore.ReadDone#mayLend may be lent}. */
+    /**
+     * Like {@link #add}, but the read may deliver its data in a {@linkplain ObjectStore.ReadDone#mayLend pooled
+     * buffer}.
+     */
     public ObjectStore.ReadDone addLent(Consumer<Bytes> arrived) {
         return add(true, arrived);
     }
@@ -47,7 +50,9 @@ public final class JoinedReads {
         };
     }
 
-    /** Calls one of its arguments when all added reads have ended, which may be at once. */
+    /**
+     * Calls {@code allDone} or {@code anyFailed} when all added reads have completed, immediately if they already have.
+     */
     public void then(Runnable allDone, Consumer<StoreException> anyFailed) {
         done = allDone;
         failed = anyFailed;

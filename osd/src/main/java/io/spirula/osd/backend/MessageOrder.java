@@ -9,9 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The order of a primary's messages at another member of the group. A write may have to wait until its objects' records
- * have been read from the disk; the messages behind it wait for it. The primaries' writes in flight limit the number of
- * waiting messages.
+ * Makes a replica handle the primary's messages in order. A write may have to wait until its onodes have been read from
+ * disk, and later messages queue behind it. The primary's writes in flight bound the queue.
  */
 final class MessageOrder {
     private static final Logger LOG = LoggerFactory.getLogger(MessageOrder.class);
@@ -40,14 +39,17 @@ final class MessageOrder {
         }
     }
 
-    /** Looks up what the message that is being handled needs; {@code done} is the rest of its handling. */
+    /**
+     * Runs store reads for the current message, and holds back later messages until {@code done} has handled the
+     * result.
+     */
     <T> void lookUp(Supplier<T> reads, Consumer<T> done) {
         await(found -> pg.store().lookUp(reads, found), done);
     }
 
     /**
-     * Starts something that gives its result later, for the message that is being handled. {@code done} is the rest of
-     * its handling.
+     * Starts an asynchronous step for the current message, and holds back later messages until {@code done} has handled
+     * the result.
      */
     <T> void await(Consumer<Consumer<T>> start, Consumer<T> done) {
         ArrayDeque<Runnable> behind = later;
@@ -79,7 +81,7 @@ final class MessageOrder {
         try {
             message.run();
         } catch (MalformedInput e) {
-            LOG.warn("{}: nothing done for a peer, which sent what can't be read: {}", pg, e.getMessage());
+            LOG.warn("{}: dropped a malformed message from a peer: {}", pg, e.getMessage());
         }
     }
 }

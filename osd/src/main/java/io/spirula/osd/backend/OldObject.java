@@ -34,8 +34,8 @@ record OldObject(long size, SortedMap<Bytes, Bytes> attributes, SortedMap<Long, 
     interface Done extends Consumer<Optional<Map<ObjectId, OldObject>>> {}
 
     /**
-     * Reads the state of the objects that a write changes, and checks their shards and those that the write clones.
-     * Objects that the write replaces are not included in the result.
+     * Reads the state before a write of the objects that it changes, and verifies this OSD's shards of them and of the
+     * clone sources. The result omits objects that the write replaces.
      *
      * @param versions the version that objects must have before the write; zero for one that must not exist
      */
@@ -91,7 +91,11 @@ record OldObject(long size, SortedMap<Bytes, Bytes> attributes, SortedMap<Long, 
         }
     }
 
-    /** @param version the version that the shard must have, or null if that is not known */
+    /**
+     * Returns whether the shard has the expected version, size and shard position.
+     *
+     * @param version the version that the shard must have, or null if that is not known
+     */
     private boolean isIntact(StripeLayout layout, int position, @Nullable EVersion version) {
         if (size < 0) {
             return version == null || version.equals(EVersion.ZERO);

@@ -16,14 +16,14 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /**
- * Reads this OSD's shards of a group's objects, for itself or for the primary. The store's checksums do not tell
- * whether a shard is the right one, so each read checks its position, its version and its size.
+ * Reads this OSD's shards of an erasure-coded PG's objects, for itself or for the primary. The store's checksums cannot
+ * detect a stale or misplaced shard, so each read checks position, version and size.
  */
 record OwnShards(ObjectStore store, CollectionId collection, StripeLayout layout, int position) {
     /** The result of a read of a shard that is newer than expected. */
     static final int NEWER = -Errno.ERANGE;
 
-    /** Receives 0 and the data, or a negative errno. */
+    /** The callback of a shard read. It receives 0 and the data, or a negative errno. */
     interface Done {
         void read(int result, Bytes data);
     }

@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A write to a stripe in which old data remains. Only the columns that change are coded, in one of two ways. A parity
- * delta reads the old data that goes away, and yields what the coding shards XOR with their bytes. A partial write
- * reads the old data that remains, and yields their new bytes. The way that reads fewer chunks is taken.
+ * A read-modify-write of one stripe of an erasure-coded object. Only the changed columns (byte offsets within a chunk)
+ * are encoded, in whichever of two ways reads fewer chunks. A parity delta reads the data that is overwritten, and
+ * yields a delta that the coding shards XOR into their bytes. A partial write reads the data that remains, and yields
+ * the new coding bytes.
  */
 final class PartialStripe {
     private final StripeLayout layout;
@@ -20,9 +21,9 @@ final class PartialStripe {
     private final boolean isDifference;
     /** The XOR of the new and the needed old data in the changed columns, by position; null where there is none. */
     private final byte[][] chunks;
-    /** The first changed column. */
+    /** The offset within a chunk of the first byte that the write changes. */
     private int from = Integer.MAX_VALUE;
-    /** The column behind the last changed one. */
+    /** The offset within a chunk just past the last byte that the write changes. */
     private int to;
 
     /**
@@ -57,7 +58,7 @@ final class PartialStripe {
         return range.offset() + range.length();
     }
 
-    /** Adds a range behind the others, unless it is empty. Joins it with the last one if they touch. */
+    /** Appends a range to a list, unless it is empty. Merges it with the last range if they are adjacent. */
     private static void append(List<Extent> ranges, long start, long end) {
         if (start < end) {
             long first = !ranges.isEmpty() && end(ranges.getLast()) == start
@@ -67,7 +68,7 @@ final class PartialStripe {
         }
     }
 
-    /** Adds the columns of a range to the changed ones. */
+    /** Widens the changed part of the chunks, {@code from} to {@code to}, so that it covers a range of the object. */
     private void cover(Extent range) {
         int first = (int) (range.offset() % layout.unit());
         boolean wraps = first + range.length() > layout.unit();
@@ -75,7 +76,10 @@ final class PartialStripe {
         to = Math.max(to, wraps ? layout.unit() : first + (int) range.length());
     }
 
-    /** Returns the ranges of the changed columns in which old data remains. It ends at {@code kept}. */
+    /**
+     * Returns the ranges of the object, within the changed part of each data chunk, whose old data survives the write.
+     * The old data ends at offset {@code kept}.
+     */
     private List<Extent> remaining(long kept) {
         List<Extent> all = new ArrayList<>(2);
         for (int index = 0; index < layout.code().dataChunks(); index++) {
@@ -91,7 +95,7 @@ final class PartialStripe {
         return all;
     }
 
-    /** Returns the number of reads of chunks that the ranges take. */
+    /** Returns the number of chunk reads that are needed to read the given ranges of the object. */
     private long chunksWith(List<Extent> ranges) {
         long count = 0;
         for (Extent range : ranges) {
@@ -124,7 +128,10 @@ final class PartialStripe {
         return number * layout.unit() + from;
     }
 
-    /** Adds data for a position in the object. It must be within the changed columns. */
+    /**
+     * XORs data at an offset of the object into the data chunks. The data must lie within the changed part of the
+     * chunks.
+     */
     void add(long offset, Bytes data) {
         layout.visit(offset, data.size(), (index, at, skipped, size) -> {
             int position = layout.code().position(index);
@@ -139,7 +146,7 @@ final class PartialStripe {
     }
 
     /**
-     * Returns the changed columns of the coding chunks, by position. All new data must have been added.
+     * Returns the changed part of each coding chunk, by shard position. All new data must have been added.
      *
      * @param old the old data of each range that {@link #needed} has returned
      */
@@ -161,7 +168,7 @@ final class PartialStripe {
         return chunks;
     }
 
-    /** Returns the sum of what the changed data chunks change in the coding chunks. */
+    /** Returns the parity delta of each coding chunk: the XOR of the contributions of all changed data chunks. */
     private byte[][] differences() {
         byte[][] sum = codingChunks();
         boolean isFirst = true;

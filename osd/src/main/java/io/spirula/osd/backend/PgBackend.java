@@ -1,5 +1,6 @@
 package io.spirula.osd.backend;
 
+import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.message.pg.OsdRepOp;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.types.EVersion;
@@ -22,23 +23,26 @@ public interface PgBackend {
     /** Called when the {@link WriteQueue} has started an interval with this OSD as the primary. */
     default void start() {}
 
-    /** Drops what is under way, because the interval has ended. */
+    /** Drops all operations in flight, because the peering interval has ended. */
     default void stop() {}
 
-    /** The old data that a write to a part of an object's data depends on. */
+    /** The result of {@link #prepare}: the old data that a partial overwrite of an object depends on. */
     interface Prepared {
         /** A write that needs no old data, such as one that changes attributes only. */
         Prepared NONE = new Prepared() {};
     }
 
-    /** Returns whether writes to objects' data must be prepared. */
+    /**
+     * Returns whether a write to an object's data needs {@link #prepare} before {@link #submit}, as in erasure-coded
+     * pools.
+     */
     default boolean preparesWrites() {
         return false;
     }
 
     /**
-     * Reads what {@link #submit} needs for a write to an object's data. The caller must hold the object's lock until it
-     * submits the write. Gives no result after the interval has ended.
+     * Reads the old data that {@link #submit} needs for a write to an object's data. The caller must hold the object's
+     * lock until it submits the write. Calls neither callback after the interval has ended.
      *
      * @param write the executed operations, which are not sealed yet
      * @param ready gets the result, before this method returns if nothing has to be read
@@ -49,14 +53,14 @@ public interface PgBackend {
     }
 
     /**
-     * Makes a write durable on all members. A backend whose members can undo a write that did not reach enough of them
-     * adds to the log entries what that takes.
+     * Makes a write durable on all OSDs of the PG. An erasure-coded backend also records how to roll the write back, in
+     * case it does not reach enough shards.
      *
      * @param steps at least one
      * @param prepared the result of {@link #prepare}
-     * @param info the group's info after the write
-     * @param trimTo the version up to which all members may trim their logs
-     * @param durable runs once the write and all earlier ones are on the disk of every member that they do not skip
+     * @param info the PG's info after the write
+     * @param trimTo the version up to which all OSDs of the PG may trim their logs
+     * @param durable runs once the write and all earlier ones are on the disk of every shard that they do not skip
      */
     void submit(List<LoggedChange> steps, Prepared prepared, FastInfo info, EVersion trimTo, Runnable durable);
 
@@ -67,17 +71,24 @@ public interface PgBackend {
      */
     void read(ObjectId object, ObjectInfo.Summary info, long offset, long length, ObjectStore.ReadDone done);
 
-    /** Returns the access to the members' shards, or null if every member has whole objects. */
+    /** Returns the reader of the PG's erasure-coded shards, or null in a replicated pool. */
     default @Nullable ShardReads shards() {
         return null;
     }
 
-    /** Sends the members the log entries of all writes that have skipped them. Later messages find them applied. */
+    /**
+     * Sends each shard the log entries of the partial writes that have skipped it. The shard applies them before any
+     * later message.
+     */
     default void sendSkipped() {}
 
-    /** On a replica: carries out a primary's write, and replies once it is durable. Throws MalformedInput. */
+    /**
+     * On a replica: applies a primary's write, and replies once it is durable.
+     *
+     * @throws MalformedInput if the write cannot be decoded
+     */
     void replicate(OsdRepOp message, int epoch);
 
-    /** On a replica: notes that all members have the writes up to a version on disk. */
+    /** On a replica: notes that all OSDs of the PG have the writes up to a version on disk. */
     default void settled(EVersion durable) {}
 }

@@ -3,6 +3,7 @@ package io.spirula.osd.backend;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.ObjectId;
@@ -23,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A write to a placement group: log entries in order, each with the changes of objects that it stands for. The write is
- * encoded once; the group's log, the replicas and the stores use the encoded form.
+ * encoded once; the PG's log, the replicas and the stores use the encoded form.
  */
 public final class PgWrite {
     /** The two parts of the encoding: the log records with the changes, and the written data. */
     record Parts(Bytes head, Bytes data) {}
 
-    /** No write, to which {@link #after} adds records. */
+    /** An empty write. With {@link #after}, it carries only the log records of skipped partial writes. */
     static final PgWrite NONE = new PgWrite(List.of(), List.of());
 
     private final List<LogRecord> records;
@@ -42,8 +43,10 @@ public final class PgWrite {
     }
 
     /**
+     * Creates a write from log entries and their object changes.
+     *
      * @param steps at least one
-     * @param info the group's info after the write
+     * @param info the PG's info after the write
      */
     public static PgWrite of(List<LoggedChange> steps, FastInfo info) {
         if (steps.size() == 1) {
@@ -64,7 +67,10 @@ public final class PgWrite {
         return records;
     }
 
-    /** Returns the changes of all entries; empty for a replica that gets the objects later. */
+    /**
+     * Returns the object changes of all log entries. They are empty for a replica that gets the objects by backfill or
+     * recovery.
+     */
     public List<ObjectChange> changes() {
         return changes;
     }
@@ -100,7 +106,7 @@ public final class PgWrite {
         return new PgWrite(records, others);
     }
 
-    /** Returns this write behind the records of earlier writes that have skipped the member that gets it. */
+    /** Returns this write, preceded by the log records of earlier partial writes that skipped the receiving shard. */
     PgWrite after(List<LogRecord> skipped) {
         if (skipped.isEmpty()) {
             return this;
@@ -110,7 +116,7 @@ public final class PgWrite {
         return new PgWrite(all, changes);
     }
 
-    /** Returns the records that {@link #after} has added for the member with this shard. */
+    /** Returns the leading log records that belong to partial writes that skipped a shard; see {@link #after}. */
     List<LogRecord> skipping(int shard) {
         int count = 0;
         while (count < records.size() && PartialWrites.skips(records.get(count).entry(), shard)) {
@@ -119,14 +125,14 @@ public final class PgWrite {
         return records.subList(0, count);
     }
 
-    /** Returns this write without its first records. */
+    /** Returns this write with only the log records from the given index on. */
     PgWrite from(int record) {
         return new PgWrite(records.subList(record, records.size()), changes);
     }
 
     /**
-     * Returns the write for a member: with all log entries, but without the changes of objects that the member gets
-     * later. Tells the group of these objects.
+     * Returns the write to send to a replica: all log entries, but no changes of objects that the replica gets later by
+     * backfill or recovery. Reports these objects to the PG.
      */
     PgWrite forMember(PgContext pg, PgShard member) {
         Set<ObjectId> later = new HashSet<>(0);
@@ -152,7 +158,11 @@ public final class PgWrite {
         return new Parts(out.toBytes(), data);
     }
 
-    /** Reads what {@link #encode} wrote. Throws MalformedInput. */
+    /**
+     * Decodes the output of {@link #encode}.
+     *
+     * @throws MalformedInput if the encoding is invalid
+     */
     static PgWrite decode(Bytes head, Bytes data) {
         Decoder in = new Decoder(head);
         List<LogRecord> records = in.list(d -> LogRecord.decode(d.bytes()));

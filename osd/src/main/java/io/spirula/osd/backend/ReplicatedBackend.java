@@ -14,7 +14,7 @@ import io.spirula.osd.store.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keeps a copy of each object on every member. Ceph: ReplicatedBackend. */
+/** The backend of replicated PGs: every OSD of the PG stores a full replica of each object. Ceph: ReplicatedBackend. */
 record ReplicatedBackend(PgContext pg, WriteQueue queue, AppliedWrites applied) implements PgBackend {
 
     @Override

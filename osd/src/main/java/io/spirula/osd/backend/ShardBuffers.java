@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The memory of the large shards that a primary computes. They are in {@linkplain LentBuffer lent buffers}, which go to
- * sockets and to the disk without a copy. All OSDs of a process share the pool, whose state affects only their speed.
+ * Allocates the large shards that a primary encodes, in {@linkplain LentBuffer pooled buffers} that go to sockets and
+ * to the disk without a copy. All OSDs of a process share the pool, whose state affects only their speed.
  */
 final class ShardBuffers {
     private static final DataBuffers POOL = DataBuffers.of(Runtime.getRuntime().maxMemory() / 64);

@@ -9,24 +9,25 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attribute that tells which shard of an erasure-coded object a member has. Checksums do not tell that a store's
- * bytes are those of another shard, and decoding them would result in wrong data. The primary sends the attribute
- * together with the shard, and each member compares it with its own position. An object whose data was never written
- * may lack the attribute.
+ * The object attribute that records which shard of an erasure-coded object an OSD stores. Checksums cannot detect that
+ * the bytes belong to another shard, and decoding them would yield wrong data. The primary sends the attribute with the
+ * shard, and each OSD compares it with its own position. An object whose data was never written may lack the attribute.
  */
 public final class ShardPosition {
     static final Bytes ATTRIBUTE = Bytes.of("shard");
 
     private ShardPosition() {}
 
-    /** Returns an object's attributes as the member at a position stores them. */
+    /** Returns a copy of an object's attributes with the shard position attribute added. */
     public static SortedMap<Bytes, Bytes> with(SortedMap<Bytes, Bytes> attributes, int position) {
         SortedMap<Bytes, Bytes> all = new TreeMap<>(attributes);
         all.put(ATTRIBUTE, new Encoder(1).u8(position).toBytes());
         return all;
     }
 
-    /** Returns an object's attributes without the one that differs between the members. */
+    /**
+     * Returns a copy of an object's attributes without the shard position, the only one that differs between shards.
+     */
     public static SortedMap<Bytes, Bytes> without(SortedMap<Bytes, Bytes> attributes) {
         SortedMap<Bytes, Bytes> all = new TreeMap<>(attributes);
         all.remove(ATTRIBUTE);
@@ -34,8 +35,8 @@ public final class ShardPosition {
     }
 
     /**
-     * Adds the position to a change that stores an object's info, which every write does. Writes to the data only may
-     * do that: before them, each member has made sure that the old data has the right position.
+     * Adds the shard position attribute to a change that sets the object info. Only data writes may do so, because each
+     * OSD verifies the position of its old data before them.
      */
     static ObjectChange stamp(ObjectChange change, int position) {
         return change instanceof ObjectChange.SetAttributes set
@@ -44,12 +45,16 @@ public final class ShardPosition {
                 : change;
     }
 
-    /** Returns whether a shard with these attributes may be the one at a position. */
+    /** Returns whether a shard's attributes record the given shard position, or none. */
     public static boolean isRight(SortedMap<Bytes, Bytes> attributes, int position) {
         return isRight(attributes.get(ATTRIBUTE), position);
     }
 
-    /** @param attribute the value of {@link #ATTRIBUTE}, or null if the object does not have it */
+    /**
+     * Returns whether the shard position attribute is absent or equals {@code position}.
+     *
+     * @param attribute the value of {@link #ATTRIBUTE}, or null if the object does not have it
+     */
     static boolean isRight(@Nullable Bytes attribute, int position) {
         return attribute == null || attribute.size() == 1 && attribute.get(0) == position;
     }

@@ -34,10 +34,10 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A primary's reads of the shards of its group's objects. Reads the shards that have the requested data, or, if one of
- * them is not available, enough others to restore it. A shard that is damaged, stale or of the wrong size is left out
- * and reported. If a member is slower than usual, others are read instead. Ceph:
- * ECBackend::objects_read_and_reconstruct, which waits for slow members.
+ * Reads erasure-coded objects on the primary: from the shards that hold the requested data or, if one is unavailable,
+ * from enough others to decode it. A shard that is damaged, stale or of the wrong size is skipped and reported. If an
+ * OSD is slower than usual, other shards are read instead. Ceph: ECBackend::objects_read_and_reconstruct, which waits
+ * for slow OSDs.
  */
 public final class ShardReads {
     /** Receives the content of shards. */
@@ -49,28 +49,31 @@ public final class ShardReads {
         void failed(StoreException why);
 
         /**
-         * Returns whether the content is only sent once, so that it may stay in {@linkplain LentBuffer lent buffers}.
+         * Returns whether the caller only sends the data in one message, so that it may stay in {@linkplain LentBuffer
+         * pooled buffers}.
          */
         default boolean isSent() {
             return false;
         }
     }
 
-    /** An object's attributes as a member has them, and the info in them. */
+    /** An object's attributes as read from one shard, and the object info decoded from them. */
     public record Metadata(ObjectId object, PgShard member, SortedMap<Bytes, Bytes> attributes, ObjectInfo info) {
         private Target target() {
             return new Target(object, info.summary(), member);
         }
     }
 
-    /** The version of an object that is read, and the member according to which it is the newest one. */
+    /** The object version to read, and the shard ({@code witness}) that reported it as the newest. */
     private record Target(ObjectId object, ObjectInfo.Summary info, PgShard witness) {}
 
     private enum Purpose {
         CLIENT,
-        /** Waits long for a member, so that it reads no more than the code requires. */
+        /**
+         * A recovery read. It tolerates a slow OSD for longer, to read no more shards than the erasure code requires.
+         */
         RECOVERY,
-        /** Restores nothing. */
+        /** A read of the shards as they are stored, to compare them. It fails instead of decoding a missing shard. */
         COMPARISON
     }
 
@@ -104,7 +107,10 @@ public final class ShardReads {
         interval++;
     }
 
-    /** Returns the state in which a shard must be. It may not have the info of writes that have skipped it. */
+    /**
+     * Returns the range of versions and the size that a shard must have. Its version may lag by the partial writes that
+     * have skipped it.
+     */
     private Expected expected(Target target, int shard) {
         EVersion newest = target.info.version();
         EVersion oldest = backlogs.versionAt(shard, target.object, newest);
@@ -151,7 +157,7 @@ public final class ShardReads {
     }
 
     /**
-     * Restores the same range of several shards.
+     * Reads the same range of several shards for recovery, and decodes those that are unavailable.
      *
      * @param offset the position in the shards
      */
@@ -159,21 +165,25 @@ public final class ShardReads {
         new Read(object.target(), offset, length, wanted, Purpose.RECOVERY, done).start();
     }
 
-    /** Reads the same range of all shards as the members have them. Fails if one of them cannot be read. */
+    /** Reads the same range of all shards as they are stored, without decoding. Fails if any shard cannot be read. */
     public void readStored(Metadata object, long offset, int length, Done done) {
         new Read(object.target(), offset, length, layout.allShards(), Purpose.COMPARISON, done).start();
     }
 
     /**
-     * Reads an object's attributes, which every member has, from this OSD or from another member. All members get the
-     * writes that have skipped them first, so none of these arrives behind a push with the attributes.
+     * Reads an object's attributes from this OSD or from another shard. Sends the log entries of skipped partial writes
+     * first, so that none of them arrives after a recovery push with these attributes.
      */
     public void readAttributes(ObjectId object, Consumer<Metadata> done, Consumer<StoreException> failed) {
         backlogs.send();
         readAttributes(object, new ArrayDeque<>(pg.members().having(object).reversed()), done, failed);
     }
 
-    /** @param members the members to ask, this OSD first */
+    /**
+     * Reads an object's attributes from the first shard that has a current copy of them.
+     *
+     * @param members the shards to ask, this OSD first
+     */
     private void readAttributes(
             ObjectId object, Deque<PgShard> members, Consumer<Metadata> done, Consumer<StoreException> failed) {
         PgShard member = members.poll();
@@ -214,7 +224,7 @@ public final class ShardReads {
     }
 
     /**
-     * Asks another member whether it has a newer version of an object than this OSD. The answer is false if no member
+     * Asks another shard's OSD whether it has a newer version of an object than this OSD. The answer is false if no OSD
      * replies in time.
      */
     void isOutdated(ObjectId object, EVersion version, Consumer<Boolean> answer) {
@@ -244,7 +254,9 @@ public final class ShardReads {
         pg.later(RECOVERY_PATIENCE, request.gone);
     }
 
-    /** A request to one member. {@code gone} runs instead of {@code answered} if the member is down. */
+    /**
+     * A sub-read in flight to one shard. {@code gone} runs instead of {@code answered} if the shard's OSD goes down.
+     */
     private record Request(PgShard member, Consumer<OsdEcSubOpReadReply> answered, Runnable gone) {}
 
     /** Requests a range of a shard, or the attributes if the range is empty. */
@@ -267,7 +279,7 @@ public final class ShardReads {
                         range.length() == 0));
     }
 
-    /** Reads from other members what was requested from OSDs that are down now. */
+    /** Handles a new OSD map: retries on other shards the sub-reads that were sent to OSDs that are now down. */
     public void mapAdvanced(IntPredicate isUp) {
         List<Request> gone = requests.values().stream()
                 .filter(request -> !isUp.test(request.member.osd()))
@@ -315,7 +327,10 @@ public final class ShardReads {
             }
         }
 
-        /** Reads some of the shards {@code from}. Returns false, without any effect, if these do not suffice. */
+        /**
+         * Starts to read from a sufficient subset of the shards {@code from}. Returns false, without any effect, if
+         * there is none.
+         */
         boolean attempt(SortedMap<Integer, PgShard> available, Set<Integer> from) {
             Set<Integer> sources = sources(from);
             if (sources != null) {
@@ -325,7 +340,9 @@ public final class ShardReads {
             return sources != null;
         }
 
-        /** Returns the shards to read of the available ones, or null if these do not suffice. */
+        /**
+         * Returns which of the shards {@code from} must be read to get the wanted ones, or null if they do not suffice.
+         */
         @Nullable
         Set<Integer> sources(Set<Integer> from) {
             if (from.containsAll(wanted)) {
@@ -334,7 +351,9 @@ public final class ShardReads {
             return purpose == Purpose.COMPARISON ? null : layout.sources(wanted, from);
         }
 
-        /** Handles a member's refusal to read its shard. */
+        /**
+         * Handles an error reply to a sub-read: reports the damaged shard, and retries with other shards if possible.
+         */
         void refused(PgShard member, int result) {
             if (result == OwnShards.NEWER && !pg.log().versionOf(target.object).equals(target.info.version())) {
                 // The log does not confirm the version that was asked for, so the member that has named it is stale.
@@ -353,14 +372,15 @@ public final class ShardReads {
     }
 
     /**
-     * The reading of one set of shards, which fails if one of them is bad. If one is slow, others are read as well, and
-     * the first that suffice are taken. The range has whole pieces, because restoring takes them.
+     * One attempt to read a set of shards, which fails if one of them is bad. If a shard is slow, others are read as
+     * well (a hedged read), and the first sufficient set is used. The range is aligned to the code's piece size, as
+     * decoding requires.
      */
     private final class Attempt implements Hedging.Waiting {
         private final Read read;
         private final SortedMap<Integer, PgShard> available;
         private final Set<Integer> planned;
-        /** The parts of each stripe unit that are read; none for whole units. */
+        /** The sub-chunks of each stripe unit to read; empty for whole units. */
         private final List<SubChunks> parts;
 
         private final long from;
@@ -399,7 +419,10 @@ public final class ShardReads {
             return over || read.startedIn != interval;
         }
 
-        /** Requests other shards instead of those that have not arrived, and looks again after twice the time. */
+        /**
+         * Hedges a slow read: requests other shards in place of the outstanding ones, and checks again when twice the
+         * time has elapsed.
+         */
         @Override
         public void isLate() {
             if (isOver()) {
@@ -500,7 +523,7 @@ public final class ShardReads {
             }
         }
 
-        /** Drops the data, because a timer may refer to this attempt for a while. */
+        /** Ends this read attempt and releases its data, because a timer may keep the attempt reachable for a while. */
         private void end() {
             over = true;
             arrived.clear();
@@ -548,7 +571,7 @@ public final class ShardReads {
         }
     }
 
-    /** Handles a member's reply. */
+    /** Handles another OSD's reply to a sub-read. */
     public void answered(OsdEcSubOpReadReply reply) {
         Request request = requests.remove(reply.tid());
         if (request != null) {

@@ -15,7 +15,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Applies {@linkplain PartialWrites writes that have skipped this OSD's shard}: changes the objects' infos. */
+/**
+ * Applies the log entries of {@linkplain PartialWrites partial writes} that skipped this OSD's shard. Only the object
+ * info changes.
+ */
 public final class SkippedWrites {
     private SkippedWrites() {}
 
@@ -51,9 +54,9 @@ public final class SkippedWrites {
     }
 
     /**
-     * Adds the changes of the objects' infos to a transaction, and records how to undo those that are not settled.
-     * Returns the objects that are not as the primary had them before a write, each with its newest entry. They are
-     * left as they are: an outdated shard must not get the newest version.
+     * Adds the object info updates of skipped partial writes to a transaction, with rollback information for writes
+     * that may still be rolled back. Returns the objects whose info differs from the primary's before the write, each
+     * with its newest log entry. These stay unchanged: a stale shard must not get the newest version.
      *
      * @param infos the result of {@link #readInfos}
      */

@@ -37,13 +37,18 @@ final class StripeUpdate {
     private final StripeLayout layout;
     private final ObjectId object;
     private final TreeMap<Long, Patch> patches = new TreeMap<>();
-    /** True if the old data is a clone's, which the write copies first. Members read no old data of the copy. */
+    /**
+     * Whether the write first replaces the object by a clone (a snapshot rollback). Shards cannot apply a parity delta
+     * then, because they read no old data of the copy.
+     */
     private final boolean isRestored;
     /** The changed stripes in which old data remains, in their order. {@link #needed} finds them. */
     private final List<PartialStripe> partial = new ArrayList<>(2);
 
     private long oldSize;
-    /** The old data up to here remains where no patch is. */
+    /**
+     * The offset up to which the object's old data survives truncations by this write. Patches may still overwrite it.
+     */
     private long kept;
 
     private long size;
@@ -62,7 +67,7 @@ final class StripeUpdate {
         size = oldSize;
     }
 
-    /** Returns whether a change concerns data, so that shards cannot apply it as it is. */
+    /** Returns whether a change modifies object data, and so must be erasure-coded before shards can apply it. */
     static boolean isOfData(ObjectChange change) {
         return change instanceof ObjectChange.Write
                 || change instanceof ObjectChange.Zero
@@ -107,7 +112,7 @@ final class StripeUpdate {
         }
     }
 
-    /** Takes a range out of the patches. */
+    /** Discards the write's pending new content in the byte range {@code from} to {@code to}. */
     private void cut(long from, long to) {
         Map.Entry<Long, Patch> before = patches.lowerEntry(from);
         if (before != null) {
@@ -141,7 +146,7 @@ final class StripeUpdate {
         return left > 0;
     }
 
-    /** Returns the parts of a range that have new content. */
+    /** Returns the parts of a byte range of the object that the write overwrites or zeroes. */
     private List<Extent> patched(long from, long to) {
         List<Extent> found = new ArrayList<>();
         Long first = patches.floorKey(from);
@@ -171,8 +176,8 @@ final class StripeUpdate {
     }
 
     /**
-     * Returns about how much memory it takes to read and encode the bytes that share stripes with scattered changes.
-     * The two ends of one range and a truncation do not count.
+     * Estimates the memory in bytes needed to read and encode the unchanged parts of the stripes that scattered changes
+     * touch. Three stripes do not count: those at the two ends of one range, and that of a truncation.
      */
     static long paddingBytes(StripeLayout layout, List<ObjectChange> changes) {
         if (changes.size() < 2) {
@@ -246,7 +251,9 @@ final class StripeUpdate {
         return all;
     }
 
-    /** Returns the number of bytes of each chunk that stripes up to {@code last} need from stripe {@code first} on. */
+    /**
+     * Returns how many bytes of each chunk must be encoded for the stripes {@code first} to {@code last} (inclusive).
+     */
     private int columns(long first, long last) {
         long inLast = Math.min(size - last * layout.width(), layout.unit());
         return Math.toIntExact((last - first) * layout.unit() + layout.pieces(Math.max(0, inLast)));
@@ -296,7 +303,7 @@ final class StripeUpdate {
         }
     }
 
-    /** Returns the coding chunks, by position, of consecutive stripes that have new data only. */
+    /** Returns the coding chunks, by shard position, of consecutive stripes in which no old data remains. */
     private Bytes[] codingOfNew(long first, long last, int length) {
         int step = (int) layout.stride(ENCODED_AT_ONCE);
         byte[][] block = new byte[layout.shards()][Math.min(step, length)];
@@ -347,7 +354,7 @@ final class StripeUpdate {
         }
     }
 
-    /** Returns whether one patch has data for all of a range. */
+    /** Returns whether a single write of data (not of zeros) covers the whole byte range. */
     private boolean isData(long offset, long length) {
         Map.Entry<Long, Patch> patch = patches.floorEntry(offset);
         return patch != null
@@ -401,7 +408,11 @@ final class StripeUpdate {
             end = to;
         }
 
-        /** @param data null for zeros */
+        /**
+         * Adds a write of a range of the shard.
+         *
+         * @param data null for zeros
+         */
         void write(long offset, long length, @Nullable Bytes data) {
             if (data != null) {
                 changes.add(new ObjectChange.Write(object, offset, data));

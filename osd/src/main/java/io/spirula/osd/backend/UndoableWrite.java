@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member's part of a write to an erasure-coded group, with the changes that undo it. A write that changes
- * attributes, appends, or overwrites little is undone with the old values. Before any other write, the whole object is
- * preserved as a clone, which shares its data with the object.
+ * One shard's part of a write to an erasure-coded PG, with the changes that roll it back. A write that changes
+ * attributes, appends, or overwrites little is rolled back from the saved old values. Before any other write, the whole
+ * object is preserved as a clone, which shares its blocks with the object.
  *
  * @param changes the changes to apply, without any {@link ObjectChange.Xor}
  */
@@ -25,6 +25,8 @@ record UndoableWrite(List<ObjectChange> changes, List<ObjectChange> undo) {
     static final UndoableWrite NONE = new UndoableWrite(List.of(), List.of());
 
     /**
+     * Returns a write's changes together with the changes that roll them back.
+     *
      * @param version the version of the write's last log entry
      * @param before the objects' state before the write. An object whose state is not known is preserved as a whole.
      */

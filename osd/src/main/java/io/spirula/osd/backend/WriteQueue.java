@@ -16,14 +16,14 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * A primary's writes that are not durable on all members yet. A write is completed once this OSD and every other member
- * that it does not skip have it on disk, and after all earlier writes. Ceph: the repop queue of PrimaryLogPG.
+ * The primary's writes in flight. A write completes, in order, once this OSD and all replicas or shards that it
+ * involves have committed it. Ceph: the repop queue of PrimaryLogPG.
  */
 final class WriteQueue {
-    /** The number of a message that no write waits for. */
+    /** The tid of a sub-op that carries only log entries, and whose reply no write waits for. */
     static final long NO_WRITE = 0;
 
-    /** The other members of one interval, each with the version up to which it is complete on disk. */
+    /** The PG's other OSDs in one interval, each with its last_complete_ondisk. */
     private record Members(int intervalStart, List<PgShard> others, EVersion[] lastCompleteOndisk) {
         static final Members NONE = new Members(0, List.of(), new EVersion[0]);
     }
@@ -63,7 +63,7 @@ final class WriteQueue {
     /**
      * Starts an interval with this OSD as the primary. Writes of the previous one are dropped.
      *
-     * @param others the other members that get writes
+     * @param others the other OSDs of the PG that get writes
      */
     void start(int intervalStart, List<PgShard> others, EVersion lastUpdate) {
         queue.clear();
@@ -74,13 +74,13 @@ final class WriteQueue {
         localOndisk = lastUpdate;
     }
 
-    /** Ends the interval: no write is completed any more. */
+    /** Drops all writes in flight without completing them, because the peering interval has ended. */
     void stop() {
         queue.clear();
         members = Members.NONE;
     }
 
-    /** Returns the other members, which get writes. */
+    /** Returns the replicas or shards to which the primary sends writes. */
     List<PgShard> others() {
         return members.others;
     }
@@ -90,7 +90,7 @@ final class WriteQueue {
     }
 
     /**
-     * Returns the version up to which all members have all writes on disk, except those that skip them. Ceph:
+     * Returns the version up to which all writes have been committed by every OSD that they involve. Ceph:
      * last_update_ondisk.
      */
     EVersion lastDurable() {
@@ -98,7 +98,7 @@ final class WriteQueue {
     }
 
     /**
-     * Returns the version up to which no member misses an object. Logs may be trimmed up to it. Ceph:
+     * Returns the version up to which no OSD of the PG misses an object. Logs may be trimmed up to it. Ceph:
      * min_last_complete_ondisk.
      */
     EVersion minLastCompleteOndisk() {
@@ -109,7 +109,7 @@ final class WriteQueue {
         return min;
     }
 
-    /** Adds a write, and returns the number by which the members acknowledge it. */
+    /** Queues a write, and returns the tid with which the replicas acknowledge it. */
     long add(PgWrite write, Runnable durable) {
         long tid = ++lastTid;
         BitSet awaited = new BitSet(members.others.size());
@@ -122,7 +122,7 @@ final class WriteQueue {
         return tid;
     }
 
-    /** Returns the message that has a member apply a write. */
+    /** Builds the sub-op that tells a replica or shard to apply a write. */
     OsdRepOp message(long tid, PgWrite write, EVersion trimTo, PgShard to, EVersion durable) {
         PgWrite.Parts parts = write.encode();
         PgLogEntry newest = write.newest();
@@ -167,7 +167,7 @@ final class WriteQueue {
         }
     }
 
-    /** Notes that a write is durable at another member. */
+    /** Handles a replica's commit reply, and completes the writes that no longer wait for any OSD. */
     void acknowledged(OsdRepOpReply reply) {
         int index = members.others.indexOf(reply.from());
         if (index < 0 || Integer.compareUnsigned(reply.epoch(), members.intervalStart) < 0) {

@@ -6,9 +6,9 @@ import io.spirula.common.encoding.Encoder;
 import java.util.Arrays;
 
 /**
- * Computes the digests of a data shard's shares in the coding shards, for a deep scrub. A coding shard is the XOR of
- * its shares, which each member computes from its own data. Since CRCs are linear, the digests of the shares tell the
- * digest that the coding shard should have. So a scrub compares all shards without sending their data.
+ * Computes, for a deep scrub, the CRC of one data shard's contribution to each coding shard. A coding shard is the XOR
+ * of these contributions and CRCs are linear, so the primary can derive each coding shard's expected CRC without
+ * transferring data.
  */
 public final class CodingShares {
     /** The name under which a scrub map has the digests, as if they were an attribute of the object. */
@@ -24,7 +24,10 @@ public final class CodingShares {
         digests = new int[layout.shards()];
     }
 
-    /** Adds the next bytes of the shard: as many as {@link StripeLayout#stride} returns, or the last ones. */
+    /**
+     * Feeds the next part of the shard into the digests. Each part but the last has the length that
+     * {@link StripeLayout#stride} returns.
+     */
     public void add(Bytes data) {
         int length = (int) layout.pieces(data.size());
         byte[][] chunks = new byte[digests.length][];

@@ -7,12 +7,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The relation between the data that the members of a placement group store of an object. Peering, recovery and scrub
- * use this interface instead of assuming that any member has the whole object. Ceph: IsPGRecoverablePredicate,
- * be_get_ondisk_size.
+ * The redundancy scheme of a PG: replication or an erasure code. Peering, recovery and scrub use this interface instead
+ * of assuming that each OSD has the whole object. Ceph: IsPGRecoverablePredicate, be_get_ondisk_size.
  */
 public interface Redundancy {
-    /** Every member has a copy. */
+    /** The scheme of replicated pools: every OSD of the PG stores the whole object. */
     Redundancy REPLICATED = new Redundancy() {
         @Override
         public boolean isRecoverable(Collection<PgShard> having) {
@@ -30,34 +29,38 @@ public interface Redundancy {
         }
     };
 
-    /** Returns whether an object can be read, and restored on other members, from the members that have it. */
+    /** Returns whether an object can be read and recovered from the given replicas or shards. */
     boolean isRecoverable(Collection<PgShard> having);
 
-    /** Returns how many bytes a member stores of an object of that size. */
+    /** Returns how many bytes a replica or shard stores of an object of {@code objectBytes} bytes. */
     long storedBytes(PgShard member, long objectBytes);
 
-    /** Returns whether all members store the same bytes, so that their digests can be compared. */
+    /** Returns whether all OSDs of the PG store identical replicas, so that their digests can be compared. */
     boolean areCopies();
 
     /**
-     * Returns an object that computes from a member's data, in a deep scrub, what {@link #belongTogether} needs besides
-     * its digest. Returns null if nothing else is needed.
+     * Returns a calculator for the extra digests of a shard that {@link #belongTogether} needs in a deep scrub, or null
+     * if it needs none.
      */
     default @Nullable CodingShares codingShares(PgShard member) {
         return null;
     }
 
     /**
-     * Returns whether the members' data of an object belongs together. Copies are compared by their digests instead.
+     * Returns whether the coding shards of an object match its data shards. Always true for replicas, whose digests are
+     * compared directly.
      *
-     * @param digests the CRC32C from seed -1 of each member's data
+     * @param digests the CRC32C from seed -1 of each shard's data
      * @param shares the results of {@link #codingShares}
      */
     default boolean belongTogether(Map<PgShard, Integer> digests, Map<PgShard, Bytes> shares, long objectBytes) {
         return true;
     }
 
-    /** Returns how many bytes of a member's data a scrub should read at once, if it wants to read about that many. */
+    /**
+     * Returns the size in bytes of a scrub's reads: {@code bytes}, rounded to whole stripe units in an erasure-coded
+     * pool.
+     */
     default long stride(long bytes) {
         return bytes;
     }

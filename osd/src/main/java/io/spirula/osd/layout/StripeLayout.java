@@ -43,7 +43,7 @@ public final class StripeLayout implements Redundancy {
     private record Known(Map<String, String> profile, int stripeWidth) {}
 
     private static final int MOST_KNOWN = 1000;
-    /** Layouts depend on their arguments only, and making the matrices of some codes takes long. */
+    /** Caches layouts by erasure code profile and stripe width, because building the matrices of some codes is slow. */
     private static final Map<Known, StripeLayout> KNOWN = new ConcurrentHashMap<>();
 
     private final ErasureCode code;
@@ -178,12 +178,12 @@ public final class StripeLayout implements Redundancy {
                 : whole + pieces(Math.min(rest, unit));
     }
 
-    /** Rounds a number of bytes up to whole pieces. */
+    /** Rounds a byte count up to a multiple of the erasure code's {@linkplain ErasureCode#pieceSize piece size}. */
     public long pieces(long bytes) {
         return (bytes + piece - 1) / piece * piece;
     }
 
-    /** Visits the pieces of a range of an object in their order. */
+    /** Splits a range of an object at the stripe unit boundaries, and passes the parts to {@code visitor} in order. */
     public void visit(long offset, int length, PieceVisitor visitor) {
         int done = 0;
         while (done < length) {
@@ -196,7 +196,7 @@ public final class StripeLayout implements Redundancy {
         }
     }
 
-    /** Returns the part of a data shard in some bytes of an object, which begin at {@code offset}. Copies nothing. */
+    /** Returns the bytes that one data shard stores of object data that begins at {@code offset}. Copies nothing. */
     public Bytes partOf(int shard, long offset, Bytes bytes) {
         int size = (int) (shardSize(shard, offset + bytes.size()) - shardSize(shard, offset));
         long at = shardSize(shard, offset);
@@ -214,7 +214,7 @@ public final class StripeLayout implements Redundancy {
     }
 
     /**
-     * Returns a range of an object. Copies nothing.
+     * Assembles a range of an object from its data shards, without copying.
      *
      * @param shards the data shards that have bytes of the range, by position, from {@code start} on
      */
@@ -241,7 +241,7 @@ public final class StripeLayout implements Redundancy {
     }
 
     /**
-     * Computes a data chunk's shares in the coding chunks of consecutive stripes.
+     * Computes one data chunk's contribution to each coding chunk, for consecutive stripes.
      *
      * @param chunks the data chunk, and an array for each coding chunk, by position; null for the other data chunks
      */
@@ -270,8 +270,8 @@ public final class StripeLayout implements Redundancy {
     }
 
     /**
-     * Restores chunks of consecutive stripes from the available ones. As in Ceph, a layered code may find no way to a
-     * coding chunk although it restores the data. The data is encoded again then.
+     * Decodes the wanted chunks of consecutive stripes from the available ones. As in Ceph, a layered code (LRC) may be
+     * able to decode the data but not a coding chunk; the data is then encoded again.
      */
     public void decode(byte[][] chunks, Set<Integer> wanted, Set<Integer> available, int length) {
         if (code.isRecoverable(wanted, available)) {
@@ -290,8 +290,8 @@ public final class StripeLayout implements Redundancy {
     }
 
     /**
-     * Returns the parts of each unit that restore chunks from those that {@link ErasureCode#minimumToDecode} chooses.
-     * Returns none if whole units are needed.
+     * Returns the sub-chunks of each stripe unit to read from the shards that {@link ErasureCode#minimumToDecode}
+     * chooses, as for a CLAY repair. Returns an empty list if whole units are needed.
      */
     public List<SubChunks> subChunksToDecode(Set<Integer> wanted, Set<Integer> available) {
         SortedMap<Integer, List<ErasureCode.SubChunks>> reads =
@@ -305,7 +305,7 @@ public final class StripeLayout implements Redundancy {
         return selectedSize(unit, parts) == unit ? List.of() : parts;
     }
 
-    /** Returns whether these are sub-chunks of a unit, in ascending order. */
+    /** Returns whether {@code parts} are valid sub-chunk ranges of a stripe unit, in ascending order. */
     public boolean areSubChunks(List<SubChunks> parts) {
         int end = 0;
         for (SubChunks part : parts) {
@@ -317,7 +317,10 @@ public final class StripeLayout implements Redundancy {
         return true;
     }
 
-    /** Returns the size of the parts of the units that have {@code length} bytes, or that length if none are given. */
+    /**
+     * Returns the size in bytes of the given sub-chunks within {@code length} bytes of a shard, or {@code length} if
+     * {@code parts} is empty.
+     */
     public int selectedSize(int length, List<SubChunks> parts) {
         int count = 0;
         for (SubChunks part : parts) {
@@ -326,7 +329,7 @@ public final class StripeLayout implements Redundancy {
         return count == 0 ? length : Math.ceilDiv(length, unit) * count * (unit / code.subChunks());
     }
 
-    /** Returns some parts of each of consecutive units. The last unit is filled with zeros. */
+    /** Extracts the given sub-chunks from each of consecutive stripe units. A short last unit is padded with zeros. */
     public Bytes select(Bytes units, List<SubChunks> parts) {
         byte[] selected = new byte[selectedSize(units.size(), parts)];
         int size = unit / code.subChunks();
@@ -343,7 +346,7 @@ public final class StripeLayout implements Redundancy {
     }
 
     /**
-     * Restores a chunk of consecutive stripes from what {@link #select} has returned for others.
+     * Decodes one chunk of consecutive stripes from the {@linkplain #select sub-chunks} of other shards.
      *
      * @param selected the parts by position; those of a shard that ends early count as zeros
      * @param length the number of bytes to restore, a multiple of the unit
@@ -363,7 +366,10 @@ public final class StripeLayout implements Redundancy {
         return Bytes.wrap(restored);
     }
 
-    /** Codes all stripes at once, or one after the other if the code does not cut units into smaller pieces. */
+    /**
+     * Runs {@code coder} on consecutive stripes: in one call if the code's piece size is below the stripe unit, and
+     * otherwise once per stripe.
+     */
     private void eachStripe(byte[][] chunks, int length, ObjIntConsumer<byte[][]> coder) {
         if (piece < unit || length <= unit) {
             coder.accept(chunks, length);

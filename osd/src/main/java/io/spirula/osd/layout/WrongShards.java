@@ -11,16 +11,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Finds out which shards of an object are wrong if the coding shards do not match the data, although all checksums are
- * right. Assumes that one shard has wrong bytes, or that two shards were exchanged. For each of these possibilities,
- * the right shards are computed. The possibility is excluded if they do not match each other, or do not have the
- * object's digest. With a single coding shard, only the digest can exclude any.
+ * Locates the corrupt shards of an object whose coding shards do not match its data, although all checksums are
+ * correct. Tests each hypothesis that one shard is corrupt or two were swapped, and rejects it if the corrected shards
+ * are inconsistent or lack the object's data digest. With a single coding shard, only the digest can reject a
+ * hypothesis.
  */
 public final class WrongShards {
-    /** A possible reason of the mismatch: one shard is wrong, or two were exchanged. */
+    /** A hypothesis that explains inconsistent shards: one shard is corrupt, or two were swapped. */
     private static final class Reason {
         final SortedSet<Integer> shards;
-        /** The digest of the object's data if this is the reason. */
+        /** The CRC32C of the object's data, corrected according to this hypothesis. */
         int digest = -1;
 
         Reason(Set<Integer> shards) {
@@ -51,7 +51,10 @@ public final class WrongShards {
         return layout.pieces(layout.shardSize(layout.code().position(0), info.size()));
     }
 
-    /** Adds the next bytes of all shards: as many as {@link StripeLayout#stride} returns, or the last ones. */
+    /**
+     * Tests the remaining hypotheses against the next {@code length} bytes of all shards. Each part but the last has
+     * the length that {@link StripeLayout#stride} returns.
+     */
     public void add(Map<Integer, Bytes> shards, int length) {
         byte[][] chunks = new byte[layout.shards()][length];
         shards.forEach((shard, data) -> data.copyTo(chunks[shard], 0));
@@ -84,7 +87,7 @@ public final class WrongShards {
         return true;
     }
 
-    /** Returns the positions of the wrong shards, or an empty set if that cannot be told. */
+    /** Returns the positions of the corrupt shards, or an empty set if they cannot be determined. */
     public SortedSet<Integer> found() {
         if (info.hasFlag(ObjectInfo.FLAG_DATA_DIGEST)) {
             reasons.removeIf(reason -> reason.digest != info.dataDigest());

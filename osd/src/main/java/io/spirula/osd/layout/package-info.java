@@ -1,5 +1,5 @@
 /**
- * The distribution of an object's data over the members of a placement group: as copies, or as the shards of an erasure
- * code. Knows nothing of stores, logs or peering.
+ * The layout of an object's data on the OSDs of a PG: as replicas, or as the shards of an erasure code. Independent of
+ * stores, logs and peering.
  */
 package io.spirula.osd.layout;

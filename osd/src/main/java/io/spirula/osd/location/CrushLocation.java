@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * An OSD's place in the CRUSH tree. Ceph: CrushLocation.
+ * An OSD's location in the CRUSH hierarchy. Ceph: CrushLocation.
  *
  * @param buckets the names of the buckets by type
  * @param source the origin of the location, for messages
@@ -20,7 +20,9 @@ public record CrushLocation(SortedMap<String, String> buckets, String source) {
 
     /**
      * Parses {@code type=name} pairs, separated by spaces, tabs, commas or semicolons. If a type is given twice, the
-     * last name applies. Throws ConfigException.
+     * last name applies.
+     *
+     * @throws ConfigException if the text is malformed or names no bucket
      */
     public static CrushLocation parse(String text, String source) {
         SortedMap<String, String> buckets = new TreeMap<>();
@@ -42,12 +44,14 @@ public record CrushLocation(SortedMap<String, String> buckets, String source) {
 
     /**
      * Returns the location in the option {@code crush_location}, or the host's bucket under the root {@code default} if
-     * the option is empty. Throws ConfigException.
+     * the option is empty.
+     *
+     * @throws ConfigException if the option is malformed
      */
     public static CrushLocation configured(Config config, String host) {
         String text = config.get(CRUSH_LOCATION);
         return text.isEmpty()
-                ? parse("root=default host=" + host, "the default place")
+                ? parse("root=default host=" + host, "the default location")
                 : parse(text, CRUSH_LOCATION.name());
     }
 

@@ -1,2 +1,2 @@
-/** The place of an OSD in the CRUSH hierarchy, set by options or by an operator's program. */
+/** The location of an OSD in the CRUSH hierarchy, from {@code crush_location} or {@code crush_location_hook}. */
 package io.spirula.osd.location;

@@ -7,10 +7,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One try of work on the reactor that must not wait for the disk. A read of data that is not in memory throws
- * {@link NotInMemory}, which ends the try. Another thread reads the data, and the work starts again from its beginning
- * with the next attempt. A read that was already done for an earlier attempt may wait for the disk, so every attempt
- * gets further than the one before, however small the caches are.
+ * One attempt at a store operation on the reactor, which must not block on the disk. A cache miss throws
+ * {@link NotInMemory} and aborts the attempt; a worker thread reads the data, and the operation restarts. A read that
+ * was already done for an earlier attempt may block, so each attempt makes progress however small the caches are.
  */
 public final class Attempt {
     /** The first attempt, for which nothing has been read from the disk yet. */
@@ -26,9 +25,7 @@ public final class Attempt {
         this.found = found;
     }
 
-    /**
-     * Does the reads that an attempt was missing. Returns their results by the read's key. Any thread may call this.
-     */
+    /** Performs the disk reads that aborted an attempt, and returns their results by key. Any thread may call this. */
     public static Map<Object, @Nullable Object> read(List<NotInMemory.Missing> missing) {
         Map<Object, @Nullable Object> results = new HashMap<>();
         for (NotInMemory.Missing one : missing) {
@@ -41,7 +38,7 @@ public final class Attempt {
         return results;
     }
 
-    /** Returns the next attempt, which also has {@code results}. */
+    /** Returns the attempt for the retry, which has the results of earlier disk reads plus {@code results}. */
     public Attempt with(Map<Object, @Nullable Object> results) {
         if (this == FIRST) {
             return new Attempt(results);
@@ -60,8 +57,10 @@ public final class Attempt {
     }
 
     /**
-     * Returns the result of {@code read}, which another thread runs. Throws NotInMemory if that has not happened yet,
-     * and StoreException if the read failed.
+     * Returns the result of a disk read that a worker thread has run for this operation.
+     *
+     * @throws NotInMemory if the read has not run yet
+     * @throws StoreException if the read failed
      */
     @Nullable
     public Object fromDisk(Object key, Supplier<@Nullable Object> read) {

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 /**
  * The queue of submitted transactions that cannot be applied before the disk has been read or written. Transactions of
  * one collection are applied in the order of submission. Collections do not wait for each other, except that all
- * transactions wait for earlier ones of the OSD's own collection, because placement groups may rely on the OSD maps
- * stored there.
+ * transactions wait for earlier ones of the meta collection, because placement groups may rely on the OSD maps stored
+ * there.
  */
 public final class Backlog {
     /** A queued transaction. */
@@ -46,6 +46,8 @@ public final class Backlog {
     private boolean again;
 
     /**
+     * Creates an empty transaction backlog.
+     *
      * @param applier applies a transaction and returns true. It returns false, without any effect, if the transaction
      *     still has to wait; the store then calls {@link #resume} when it can be applied
      */
@@ -57,7 +59,7 @@ public final class Backlog {
         return waiting.isEmpty();
     }
 
-    /** Returns whether a new transaction has to be queued behind those in the backlog. */
+    /** Returns whether a new transaction must be queued, because it has to follow one that is in the backlog. */
     public boolean precedes(Transaction transaction) {
         return !isEmpty() && isHeld(counts.keySet(), transaction.collections());
     }

@@ -45,7 +45,11 @@ public final class ChangesCodec {
         return Bytes.concat(writer.data);
     }
 
-    /** Reads what {@link #encode} wrote. Throws MalformedInput. */
+    /**
+     * Decodes the object changes that {@link #encode} wrote.
+     *
+     * @throws MalformedInput if the encoding is invalid
+     */
     public static List<ObjectChange> decode(Decoder in, Bytes data) {
         Reader reader = new Reader(in, data);
         int count = in.count(1);

@@ -16,7 +16,10 @@ public final class ClonedSnaps {
 
     private ClonedSnaps() {}
 
-    /** Returns no snapshots if there is no attribute or it cannot be decoded. */
+    /**
+     * Returns the snapshots for which an encoded SnapSet has clones; an empty set if the attribute is null or cannot be
+     * decoded.
+     */
     public static Set<Long> of(@Nullable Bytes attribute) {
         if (attribute == null || attribute.size() <= EMPTY_BYTES) {
             return Set.of();
@@ -25,8 +28,8 @@ public final class ClonedSnaps {
     }
 
     /**
-     * Returns whether two values of the attribute have clones for the same snapshots. Most writes to an object change
-     * only the ranges that its clones share, and this method does not decode these.
+     * Returns whether two encoded SnapSets have clones for the same snapshots. Skips the clone overlaps, which are all
+     * that most writes change.
      */
     public static boolean areSame(@Nullable Bytes one, @Nullable Bytes other) {
         boolean neither = (one == null || one.size() <= EMPTY_BYTES) && (other == null || other.size() <= EMPTY_BYTES);

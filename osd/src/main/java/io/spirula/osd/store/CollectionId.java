@@ -3,10 +3,7 @@ package io.spirula.osd.store;
 import io.spirula.common.types.ShardPgId;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Identifies a collection of objects: that of one placement group's shard, or the OSD's own, {@link #META}. Ceph:
- * coll_t.
- */
+/** Identifies a collection of objects: that of one PG shard, or the meta collection, {@link #META}. Ceph: coll_t. */
 public record CollectionId(@Nullable ShardPgId pg) implements Comparable<CollectionId> {
     /** The collection of the OSD's superblock and OSD maps. */
     public static final CollectionId META = new CollectionId(null);

@@ -18,10 +18,14 @@ public record CollectionRange(CollectionId collection, int bits) {
     /** The objects from {@code first} (inclusive) to {@code end} (exclusive) in the order of objects. */
     public record Span(ObjectId first, ObjectId end) {}
 
-    /** The pool of the OSD's own objects. Ceph: POOL_META. */
+    /** The pool id of the objects in the meta collection. Ceph: POOL_META. */
     private static final long META_POOL = -1;
 
-    /** Throws IllegalStateException if {@code bits} is not between 0 and 32, or too small for the collection's seed. */
+    /**
+     * Validates the number of hash bits.
+     *
+     * @throws IllegalStateException if {@code bits} is not between 0 and 32, or too small for the PG's seed
+     */
     public CollectionRange {
         if (bits < 0 || bits > 32 || (seed(collection) & ~mask(bits)) != 0) {
             throw new IllegalStateException("collection " + collection + " cannot have " + bits + " bits");
@@ -77,8 +81,8 @@ public record CollectionRange(CollectionId collection, int bits) {
     }
 
     /**
-     * Returns the ranges that this one loses when its number of bits grows to {@code newBits}. Each is a range of the
-     * placement group that its objects would belong to.
+     * Returns the hash ranges that the collection loses when its bits grow to {@code newBits}, as in a PG split. Each
+     * is the range of the PG that its objects would belong to.
      */
     public List<CollectionRange> without(int newBits) {
         ShardPgId pg = collection.pg();
@@ -90,7 +94,10 @@ public record CollectionRange(CollectionId collection, int bits) {
         return rest;
     }
 
-    /** Returns the contiguous parts of the range, in the order of objects. */
+    /**
+     * Returns the collection's contiguous spans in object order: that of its temporary objects, if it is a PG's, and
+     * that of its regular objects.
+     */
     public List<Span> spans() {
         long pool = pool();
         return pool == META_POOL ? List.of(span(pool)) : List.of(span(ObjectId.temporaryPool(pool)), span(pool));

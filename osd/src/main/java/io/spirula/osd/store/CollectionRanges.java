@@ -46,7 +46,11 @@ public final class CollectionRanges {
         return lastRange;
     }
 
-    /** Returns a collection's range. Throws IllegalStateException if the collection does not exist. */
+    /**
+     * Returns a collection's hash range.
+     *
+     * @throws IllegalStateException if the collection does not exist
+     */
     public CollectionRange range(CollectionId id) {
         CollectionRange range = find(id);
         if (range == null) {
@@ -56,8 +60,10 @@ public final class CollectionRanges {
     }
 
     /**
-     * Throws IllegalStateException if a change of the transaction names an object outside of its collection's range, or
-     * a collection that does not exist at that point of the transaction.
+     * Checks that each change of a transaction names an object within its collection.
+     *
+     * @throws IllegalStateException if an object is outside the collection's range, or the collection does not exist at
+     *     that point of the transaction
      */
     public void check(Transaction transaction) {
         CollectionRanges now = this;
@@ -83,8 +89,9 @@ public final class CollectionRanges {
     }
 
     /**
-     * Applies a change of collections. Returns the ranges whose objects are removed by it. Throws
-     * IllegalStateException, without any effect, if the change is not possible.
+     * Creates, removes, splits or resizes a collection. Returns the ranges whose objects this removes.
+     *
+     * @throws IllegalStateException without any effect, if the operation is not possible
      */
     public List<CollectionRange> apply(Transaction.CollectionOp op) {
         try {

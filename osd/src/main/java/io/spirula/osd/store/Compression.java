@@ -16,12 +16,12 @@ public record Compression(Mode mode, Algorithm algorithm, double requiredRatio) 
     /** The allocation hint for data that does not compress. Ceph: CEPH_OSD_ALLOC_HINT_FLAG_INCOMPRESSIBLE. */
     public static final int INCOMPRESSIBLE = 512;
 
-    /** The objects that are compressed. Ceph: compression_mode. */
+    /** Selects which objects are compressed. Ceph: compression_mode. */
     public enum Mode {
         NONE,
-        /** Objects with the hint {@link #COMPRESSIBLE}. */
+        /** Compresses only objects with the allocation hint {@link #COMPRESSIBLE}. */
         PASSIVE,
-        /** Objects without the hint {@link #INCOMPRESSIBLE}. */
+        /** Compresses all objects without the allocation hint {@link #INCOMPRESSIBLE}. */
         AGGRESSIVE,
         FORCE
     }
@@ -31,7 +31,7 @@ public record Compression(Mode mode, Algorithm algorithm, double requiredRatio) 
         LZ4(4),
         ZSTD(3);
 
-        /** The number that stores record. Ceph: Compressor::CompressionAlgorithm. */
+        /** The algorithm's id in the on-disk format. Ceph: Compressor::CompressionAlgorithm. */
         public final int code;
 
         Algorithm(int code) {

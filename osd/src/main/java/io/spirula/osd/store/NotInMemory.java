@@ -7,14 +7,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown by a read within an {@link Attempt} if the data is only on the disk. The store catches it, has another thread
- * read the data, and starts the next attempt. It has no stack trace.
+ * Thrown by a read within an {@link Attempt} on a cache miss. The store catches it, reads the data on a worker thread,
+ * and retries. It has no stack trace.
  */
 public final class NotInMemory extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     /**
-     * A read that another thread has to do.
+     * A disk read that a worker thread must do before the aborted operation is retried.
      *
      * @param key identifies the read; equal reads have equal keys
      * @param read does the read; runs on any thread and may take long

@@ -24,7 +24,7 @@ public sealed interface ObjectChange {
     record Touch(ObjectId object) implements ObjectChange {}
 
     /**
-     * Creates the object if it does not exist, and tells whether later data is worth {@linkplain Compression
+     * Creates the object if it does not exist, and hints whether later data is worth {@linkplain Compression
      * compressing}.
      *
      * @param flags Ceph's CEPH_OSD_ALLOC_HINT_FLAG_*
@@ -34,9 +34,9 @@ public sealed interface ObjectChange {
     record Write(ObjectId object, long offset, Bytes data) implements ObjectChange {}
 
     /**
-     * Changes each byte of a range to its XOR with {@code data}. Bytes behind the object's end count as zeros. Only
-     * members of erasure-coded groups send this change to each other. Stores do not accept it: its receiver reads the
-     * old bytes, and writes the result.
+     * Changes each byte of a range to its XOR with {@code data}. Bytes past the object's end count as zeros. Only the
+     * OSDs of an erasure-coded PG send this change to each other. Stores do not accept it: its receiver reads the old
+     * bytes, and writes the result.
      */
     record Xor(ObjectId object, long offset, Bytes data) implements ObjectChange {}
 

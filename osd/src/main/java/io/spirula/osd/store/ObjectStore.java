@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ObjectStore extends AutoCloseable {
     /**
-     * The omap key with which a store reports a loss to damage that no read can reveal. In a pgmeta object, it means
-     * that objects of the collection or pairs of this omap may be missing. In an object of the meta collection, it
-     * means that pairs may be missing. The OSD removes the key if it has to deal with the loss.
+     * The omap key with which a store reports data loss that no read would reveal. In a pgmeta object, it means that
+     * objects of the collection or entries of this omap may be missing. In an object of the meta collection, it means
+     * that omap entries may be missing. The OSD removes the key if it has to deal with the loss.
      */
     Bytes INCOMPLETE = Bytes.of("_incomplete");
 
@@ -49,16 +49,18 @@ public interface ObjectStore extends AutoCloseable {
     long MAX_OBJECT_BYTES = 4L << 30;
 
     /**
-     * Applies {@code transaction}. Throws IllegalStateException, without any effect, if it names a collection that does
-     * not exist, or an object outside of its collection's range. Throws StoreException of kind DAMAGED, without any
-     * effect, if it changes an object with a damaged record without removing the object first. Data in
-     * {@linkplain LentBuffer lent buffers} is not used after {@code committed} has run, unless the store has retained
-     * or copied it.
+     * Applies {@code transaction}, and runs {@code committed} once it is durable. Data in {@linkplain LentBuffer pooled
+     * buffers} is not used after that, unless the store has retained or copied it.
+     *
+     * @throws IllegalStateException without any effect, if the transaction names a collection that does not exist, or
+     *     an object outside its collection's range
+     * @throws StoreException of kind DAMAGED, without any effect, if it changes an object with a damaged onode without
+     *     removing the object first
      */
     void submit(Transaction transaction, Runnable committed);
 
     /**
-     * Returns an object that {@link #submit} cannot change, because its record is damaged and the changes do not remove
+     * Returns an object that {@link #submit} cannot change, because its onode is damaged and the changes do not remove
      * it first. Returns null if there is none.
      */
     default @Nullable ObjectId unchangeable(CollectionId collection, List<ObjectChange> changes) {
@@ -95,7 +97,7 @@ public interface ObjectStore extends AutoCloseable {
     }
 
     /**
-     * Writes the data of a later transaction to the disk ahead of it, so that transactions submitted behind it do not
+     * Writes the data of a later transaction to the disk ahead of it, so that transactions submitted after it do not
      * wait for the data. {@code ready} gets the staged data on the reactor, possibly before this method returns, and
      * never after the store was closed or has failed. The caller passes it to {@link Transaction#use}, and closes it
      * when the transaction has been submitted or never will be.
@@ -137,12 +139,12 @@ public interface ObjectStore extends AutoCloseable {
     /** Returns all attributes by name. Returns an empty map if the object does not exist. */
     SortedMap<Bytes, Bytes> attributes(CollectionId collection, ObjectId object);
 
-    /** Returns about the memory of the metadata that each change of an object stores anew. */
+    /** Returns the approximate memory size in bytes of an object's onode, which each change of the object rewrites. */
     default long recordBytes(CollectionId collection, ObjectId object) {
         return weight(attributes(collection, object));
     }
 
-    /** Returns about the memory of decoded pairs in bytes. */
+    /** Returns the approximate heap size in bytes of decoded key-value pairs. */
     static long weight(Map<Bytes, Bytes> pairs) {
         long bytes = 0;
         for (Map.Entry<Bytes, Bytes> pair : pairs.entrySet()) {
@@ -161,7 +163,10 @@ public interface ObjectStore extends AutoCloseable {
         return omap(collection, object, after, max, Long.MAX_VALUE);
     }
 
-    /** Also ends with the first key, other than the empty one, at which the pairs' {@link #weight} reaches a limit. */
+    /**
+     * Returns up to {@code max} omap entries with keys greater than {@code after}. Stops early, at a non-empty key,
+     * once their {@link #weight} reaches {@code maxBytes}.
+     */
     default SortedMap<Bytes, Bytes> omap(
             CollectionId collection, ObjectId object, @Nullable Bytes after, int max, long maxBytes) {
         long[] bytes = {0};
@@ -187,11 +192,12 @@ public interface ObjectStore extends AutoCloseable {
         return Bytes.concat(List.of(key, Bytes.zeros(1)));
     }
 
-    /** Returns the omap pairs of those {@code keys} that exist. */
+    /** Returns the omap entries for {@code keys}. Keys that do not exist are omitted. */
     SortedMap<Bytes, Bytes> omapValues(CollectionId collection, ObjectId object, Iterable<Bytes> keys);
 
     /**
-     * Like the method without a limit, but may leave out the remaining keys once the values exceed {@code maxBytes}.
+     * Returns the omap entries for {@code keys}, but may omit the remaining keys once the values exceed
+     * {@code maxBytes}.
      */
     default SortedMap<Bytes, Bytes> omapValues(
             CollectionId collection, ObjectId object, Iterable<Bytes> keys, long maxBytes) {
@@ -207,7 +213,7 @@ public interface ObjectStore extends AutoCloseable {
     /**
      * Returns up to {@code max} objects from {@code from} (inclusive) on, in Ceph's object order, that have a clone for
      * a snapshot. These are the heads whose {@link io.spirula.common.pg.SnapSet} names the snapshot. The store keeps an
-     * index of them. After damage to records, the result may name objects that do not exist any more.
+     * index of them. After damage to onodes, the result may name objects that do not exist any more.
      */
     List<ObjectId> withSnapshot(CollectionId collection, long snapshot, ObjectId from, int max);
 
@@ -218,8 +224,8 @@ public interface ObjectStore extends AutoCloseable {
     List<Extent> extents(CollectionId collection, ObjectId object);
 
     /**
-     * Lets two objects use the same blocks on the disk where they have equal data, to save space. Has no other effect.
-     * That happens later, and only with blocks of {@code one} that are not damaged.
+     * Makes two objects share their blocks on disk where their data is equal, to save space. Runs in the background,
+     * uses only undamaged blocks of {@code one}, and has no visible effect.
      *
      * @param equal the ranges in which the objects are equal
      */
@@ -241,8 +247,8 @@ public interface ObjectStore extends AutoCloseable {
     default void compress(LongFunction<Compression> ofPool) {}
 
     /**
-     * Names the pools that have reached their quota of bytes. The store soon compacts their omaps, so that deleted and
-     * overwritten pairs do not count in {@link #poolUsage}. Stores without such garbage ignore the call.
+     * Sets the predicate for pools that have reached their byte quota. The store soon compacts their omaps, so that
+     * deleted and overwritten entries do not count in {@link #poolUsage}. Stores without such garbage ignore the call.
      *
      * @param isAtQuota tests a pool's id. The store calls it about once a second
      */
@@ -262,24 +268,24 @@ public interface ObjectStore extends AutoCloseable {
     boolean compact(Consumer<@Nullable StoreException> done);
 
     /**
-     * The use of the cache of object records.
+     * Statistics of the onode cache.
      *
-     * @param objects the number of records that are in memory
-     * @param hits the number of look-ups that found their record there
+     * @param objects the number of onodes that are in memory
+     * @param hits the number of look-ups that found their onode there
      * @param misses the number of look-ups that read it from the database
      */
     record CacheUse(int objects, long hits, long misses) {}
 
     CacheUse cacheUse();
 
-    /** Drops cached records: the next access to an object reads the database. */
+    /** Drops the cached metadata, so that the next access to an object reads the database. */
     void forgetCached();
 
     /**
      * Frees the space of up to {@code most} objects that were removed together with their collection. Readers do not
-     * see such objects any more, but the store may keep their records until this method deletes them, so that no
-     * removal of a collection takes long. {@code done} runs once the deletion is durable. Returns false, without any
-     * effect, if there is nothing to free.
+     * see such objects any more, but the store may keep their onodes until this method deletes them, so that no removal
+     * of a collection takes long. {@code done} runs once the deletion is durable. Returns false, without any effect, if
+     * there is nothing to free.
      */
     boolean reclaim(int most, Runnable done);
 
@@ -324,16 +330,16 @@ public interface ObjectStore extends AutoCloseable {
         void failed(StoreException why);
 
         /**
-         * Returns whether the data is read only to be sent in a message for a client or a primary, so that it may come
-         * from a cache or be {@linkplain LentBuffer#wrap lent}.
+         * Returns whether the data is read only to be sent to a client or a primary, so that it may come from the page
+         * cache, or be delivered in a {@linkplain LentBuffer#wrap pooled buffer}.
          */
         default boolean isForClient() {
             return false;
         }
 
         /**
-         * Returns whether the data may be {@linkplain LentBuffer#wrap lent}. Recovery permits that without being
-         * {@linkplain #isForClient for a client}: it reads from the disk, and leaves caches as they are.
+         * Returns whether the data may be delivered in a {@linkplain LentBuffer#wrap pooled buffer}. Recovery allows
+         * that without being {@linkplain #isForClient for a client}: it reads from the disk, and bypasses the caches.
          */
         default boolean mayLend() {
             return isForClient();

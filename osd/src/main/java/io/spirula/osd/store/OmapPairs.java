@@ -3,6 +3,7 @@ package io.spirula.osd.store;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
+import io.spirula.common.encoding.MalformedInput;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,11 @@ public record OmapPairs(Bytes encoded) {
                 .toBytes());
     }
 
-    /** Reads pairs, which share the decoder's array. Throws MalformedInput if they are cut short. */
+    /**
+     * Decodes omap entries, which share the decoder's array.
+     *
+     * @throws MalformedInput if the input is truncated
+     */
     public static OmapPairs decode(Decoder in) {
         int start = in.position();
         for (int left = in.count(2 * Integer.BYTES); left > 0; left--) {

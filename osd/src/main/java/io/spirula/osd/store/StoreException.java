@@ -70,7 +70,10 @@ public final class StoreException extends RuntimeException {
         return kind;
     }
 
-    /** Throws this exception unless it reports damage. Other errors may pass, so they are no reason to give data up. */
+    /**
+     * Rethrows this exception unless its kind is DAMAGED. Other errors may be transient, so they must not be treated as
+     * data loss.
+     */
     public void requireDamage() {
         if (kind != Kind.DAMAGED) {
             throw this;

@@ -85,7 +85,7 @@ public final class Transaction {
         return this;
     }
 
-    /** Orders this transaction behind all earlier ones of the collection, even if it changes nothing there. */
+    /** Orders this transaction after all earlier ones of the collection, even if it changes nothing there. */
     public Transaction follow(CollectionId collection) {
         follows = collection;
         return this;

@@ -16,7 +16,8 @@ public final class WeightLimit<K> {
     }
 
     /**
-     * Counts a new or changed entry, after it has evicted the oldest others to make room.
+     * Accounts for a new or changed cache entry of {@code weight} bytes, after evicting the oldest entries that exceed
+     * the limit.
      *
      * @param evict removes an entry if the cache still has it; returns false if the entry is in use
      */

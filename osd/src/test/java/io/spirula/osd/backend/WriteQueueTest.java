@@ -21,7 +21,7 @@ class WriteQueueTest {
     void aWriteWaitsForEachOfAHundredMembers() {
         List<PgShard> others =
                 IntStream.rangeClosed(1, 100).mapToObj(i -> new PgShard(i, i)).toList();
-        @SuppressWarnings("NullAway") // successful replies do not use the group
+        @SuppressWarnings("NullAway") // successful replies do not use the PG
         WriteQueue queue = new WriteQueue(null);
         queue.start(5, others, EVersion.ZERO);
         EVersion version = new EVersion(5, 1);

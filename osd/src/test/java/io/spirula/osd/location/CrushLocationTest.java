@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every text was given to a stock OSD as its crush_location. */
+/** Every text was given to an upstream Ceph OSD as its crush_location. */
 class CrushLocationTest {
     private final Config config = Config.of(new EntityName(EntityType.OSD, "3"), CephConf.EMPTY);
 

@@ -58,16 +58,20 @@ public interface BlockFile extends AutoCloseable {
         return false;
     }
 
-    /** Returns the space of a range to the file system, if that is possible. Its bytes have undefined values then. */
+    /**
+     * Releases a range's space to the file system (punches a hole), if possible. Its contents are undefined afterwards.
+     */
     default void discard(long position, long length) {}
 
     /**
-     * Announces a write up to {@code end} to a file that is written from its start on. The file may fill some space
-     * behind that with zeros, so that the syncs of the next writes need not record new blocks.
+     * Preallocates a sequentially written file before a write up to {@code end}. The file may write zeros past that
+     * offset, so that the syncs of later writes need not update file system metadata.
      */
     default void allocateBehind(long end) throws IOException {}
 
-    /** Extends a file that is shorter than {@code length} by some zeros. Returns false if there is nothing to do. */
+    /**
+     * Appends one step of zeros if the file is shorter than {@code length}. Returns false if it is long enough already.
+     */
     default boolean growTowards(long length) throws IOException {
         return false;
     }

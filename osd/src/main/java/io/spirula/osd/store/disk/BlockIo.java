@@ -26,13 +26,19 @@ public final class BlockIo {
     /** The size in bytes of the buffers for small reads and writes, which are the most frequent ones. */
     public static final int SMALL_BUFFER = 128 << 10;
 
-    /** The number of large buffers that may wait to be sent. Further reads copy their data to the heap. */
+    /**
+     * The maximum number of large read buffers that are lent out until their data has been sent. Further reads copy
+     * their data to the heap.
+     */
     private static final int MAX_LENT = 16;
 
-    /** The number of large buffers for reads that copy their data. Further ones wait, but no write does. */
+    /** The maximum number of large buffers for reads that copy their data. Further reads block; writes never do. */
     static final int MAX_READ_BUFFERS = 8;
 
-    /** The number of large reads that are remembered. It is a prime, so that regular addresses spread evenly. */
+    /**
+     * The size of the hash table of recent large reads. It is a prime, so that regularly spaced addresses spread
+     * evenly.
+     */
     private static final int RECENT_READS = 509;
 
     public final BlockFile file;
@@ -45,7 +51,10 @@ public final class BlockIo {
     private final Semaphore lendable = new Semaphore(MAX_LENT);
     private final Semaphore readable = new Semaphore(MAX_READ_BUFFERS, true);
 
-    /** The complements of the first addresses of large reads. A write to an address removes it. */
+    /**
+     * A hash table of the start addresses of recent large reads, stored as bitwise complements so that 0 means empty. A
+     * write to an address removes it.
+     */
     private final AtomicLongArray recentReads = new AtomicLongArray(RECENT_READS);
 
     public BlockIo(BlockFile file, LongSupplier nanoTime) {
@@ -54,8 +63,9 @@ public final class BlockIo {
     }
 
     /**
-     * Returns a buffer for a read of so many bytes, or the largest one. May wait for a large one until another read has
-     * ended. The caller {@linkplain #giveBack gives it back} before it takes the next one.
+     * Returns a pooled buffer for a read of {@code bytes} bytes, or the largest size if none is that large. May block
+     * until another read returns a large buffer. The caller {@linkplain #giveBack returns it} before taking the next
+     * one.
      */
     public ByteBuffer take(long bytes) {
         if (bytes > SMALL_BUFFER) {
@@ -80,10 +90,16 @@ public final class BlockIo {
         (buffer.capacity() == SMALL_BUFFER ? small : large).add(buffer);
     }
 
-    /** A large buffer for data that is sent from it. */
+    /**
+     * A large pooled read buffer that is lent out until its data has been sent. {@code giveBack} returns it to the
+     * pool.
+     */
     public record Loan(ByteBuffer buffer, Runnable giveBack) {}
 
-    /** Returns a large buffer that may be {@linkplain LentBuffer#wrap lent}, or null if too many are. */
+    /**
+     * Borrows a large buffer whose data may be {@linkplain LentBuffer#wrap sent without a copy}. Returns null if too
+     * many are in use.
+     */
     public @Nullable Loan lend() {
         if (!lendable.tryAcquire()) {
             return null;
@@ -95,7 +111,7 @@ public final class BlockIo {
         });
     }
 
-    /** Notes a client's large read, and returns whether a recent one began with the same data. */
+    /** Records the start address of a client's large read, and returns whether a recent read started there too. */
     public boolean isRepeated(long address) {
         return recentReads.getAndSet((int) (address % RECENT_READS), ~address) == ~address;
     }
@@ -126,7 +142,10 @@ public final class BlockIo {
         }
     }
 
-    /** Returns the lent buffer that has large data with the disk's alignment, or null if the data has to be copied. */
+    /**
+     * Returns the pooled buffer behind large, block-aligned data, so that it can be written without a copy. Returns
+     * null if the data must be copied.
+     */
     private static @Nullable ByteBuffer asItIs(Bytes data) {
         ByteBuffer lent = data.size() < SMALL_BUFFER ? null : LentBuffer.adjacent(List.of(data));
         return lent != null && lent.alignmentOffset(0, BlockFile.BLOCK) == 0 ? lent : null;

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * size of a file, ext4 to 16 TiB. A file is created by the first write to it.
  */
 public final class DataFiles implements BlockFile {
-    /** The size of a file in bytes. */
+    /** The maximum size in bytes of one data file. */
     public static final long FILE_BYTES = 1L << 40;
 
     private final Path directory;
@@ -26,10 +26,10 @@ public final class DataFiles implements BlockFile {
     private final boolean isWritable;
     private final Map<Long, DirectFile> files = new ConcurrentHashMap<>();
 
-    /** The files with writes that no sync has begun to cover. */
+    /** The data files that have been written since their last sync began. */
     private final Set<DirectFile> unsynced = ConcurrentHashMap.newKeySet();
 
-    /** Opens the files that exist. */
+    /** Opens the existing data files in {@code directory}. */
     public DataFiles(Path directory, long fileBytes, boolean isWritable) throws IOException {
         this.directory = directory;
         this.fileBytes = fileBytes;
@@ -48,7 +48,7 @@ public final class DataFiles implements BlockFile {
         }
     }
 
-    /** Returns the path of the file that has the first byte. */
+    /** Returns the path of the first data file, {@code block}. */
     public static Path first(Path directory) {
         return directory.resolve("block");
     }
@@ -160,7 +160,10 @@ public final class DataFiles implements BlockFile {
         }
     }
 
-    /** Syncs run one at a time, so that none returns while another one is covering its writes. */
+    /**
+     * Syncs all data files with unsynced writes. Calls are serialized, so that none returns while another is still
+     * syncing the caller's writes.
+     */
     @Override
     public void sync() throws IOException {
         synchronized (unsynced) {

@@ -30,12 +30,15 @@ public final class DirectFile implements BlockFile {
     private final long start;
     private volatile long length;
 
-    /** Opened by the first call that may wait, because linking its functions takes as long as many reads. */
+    /**
+     * The handle for Linux system calls. The first call that may block opens it, because linking the native functions
+     * takes as long as many reads.
+     */
     private volatile @Nullable LinuxFile linux;
 
     private final AtomicBoolean isLinuxTried = new AtomicBoolean();
 
-    /** Linux reports the loss of written data to one sync only, and several threads sync. */
+    /** The first sync error, which all later syncs throw again: Linux reports a writeback error to one fsync only. */
     private @Nullable IOException syncFailure;
 
     private DirectFile(Path path, @Nullable FileChannel direct, Set<OpenOption> options, long start)
@@ -53,7 +56,11 @@ public final class DirectFile implements BlockFile {
         return open(path, isWritable, 0);
     }
 
-    /** @param start the number of bytes at the start of the file that are not part of the block file */
+    /**
+     * Opens an existing file or device, without its first {@code start} bytes.
+     *
+     * @param start the number of bytes at the start of the file that are not part of the block file
+     */
     public static DirectFile open(Path path, boolean isWritable, long start) throws IOException {
         Set<OpenOption> options = isWritable
                 ? Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE)
@@ -62,8 +69,8 @@ public final class DirectFile implements BlockFile {
     }
 
     /**
-     * Returns null if direct I/O of single blocks is not possible. Some file systems refuse direct I/O. On others, the
-     * JDK demands their own block size, which is 128 KiB on ZFS.
+     * Opens the file with O_DIRECT. Returns null if direct I/O of single blocks is not possible: some file systems
+     * refuse it, and on others the JDK demands their own block size, which is 128 KiB on ZFS.
      */
     private static @Nullable FileChannel openDirect(Path path, Set<OpenOption> options) throws IOException {
         Set<OpenOption> direct = new HashSet<>(options);
@@ -127,7 +134,10 @@ public final class DirectFile implements BlockFile {
         BlockFile.super.readAll(atOnce(false, transfers));
     }
 
-    /** Gives the disk many transfers at a time. Returns those that are left, which then report their errors. */
+    /**
+     * Submits many transfers together with Linux AIO. Returns those that failed or were not submitted; the caller
+     * repeats them one by one to get their errors.
+     */
     private List<Transfer> atOnce(boolean writes, List<Transfer> transfers) {
         // A buffered write to a page could undo a direct write to another block of that page.
         LinuxFile opened = isDirect && transfers.size() > 1 ? linux() : null;
@@ -209,7 +219,7 @@ public final class DirectFile implements BlockFile {
     private @Nullable LinuxFile linux() {
         if (isLinuxTried.compareAndSet(false, true)) {
             linux = LinuxFile.open(path, isWritable);
-            isLinuxTried.set(linux != null); // A lack of file descriptors may pass.
+            isLinuxTried.set(linux != null); // A lack of file descriptors may be transient.
         }
         return linux;
     }

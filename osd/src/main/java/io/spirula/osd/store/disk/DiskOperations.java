@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 
 /** The operations of the disk that are in progress on the store's threads. Any thread may call the methods. */
 public final class DiskOperations {
-    /** One operation. The thread that has begun it closes it when the disk has answered. */
+    /** One disk operation in flight. The thread that began it closes it when the disk has answered. */
     public final class Operation implements AutoCloseable {
         private final long startNanos = clock.getAsLong();
 

@@ -13,12 +13,12 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Gives a disk many direct reads or writes with one system call, and waits for all of them. A small write then costs a
- * sixth of the processor time, and the disk can choose the order. It uses Linux's native AIO, which containers permit,
- * unlike io_uring. The layouts are those of linux/aio_abi.h. Any thread may call {@link #transfer}.
+ * Submits many direct reads or writes with one system call, and waits for all of them. A small write then costs a sixth
+ * of the CPU time, and the disk can reorder the requests. Uses Linux's native AIO, which containers permit, unlike
+ * io_uring. The struct layouts are those of linux/aio_abi.h. Any thread may call {@link #transfer}.
  */
 final class LinuxAio {
-    /** The number of transfers at a time. A sync of the journal may have to wait behind so many writes. */
+    /** The AIO queue depth. A journal sync may have to wait behind this many writes. */
     private static final int DEPTH = 32;
 
     private static final long SYS_IO_SETUP = LinuxCalls.IS_ARM ? 0 : 206;
@@ -41,7 +41,7 @@ final class LinuxAio {
     /** The number of interrupted waits in a row from which the context counts as broken. */
     private static final int MAX_INTERRUPTIONS = 10_000;
 
-    /** The contexts that no thread uses. They last as long as the process, because their destruction is slow. */
+    /** The pool of idle AIO contexts. They live as long as the process, because io_destroy is slow. */
     private static final Queue<LinuxAio> IDLE = new ConcurrentLinkedQueue<>();
 
     private final MemorySegment requests = Arena.ofAuto().allocate(DEPTH * IOCB_BYTES, Long.BYTES);
@@ -100,7 +100,7 @@ final class LinuxAio {
         for (int open = submitted, interruptions = 0; open > 0; ) {
             long count = LinuxCalls.syscall(SYS_IO_GETEVENTS, context.get(JAVA_LONG, 0), open, open, events.address());
             if (count < 0 && ++interruptions > MAX_INTERRUPTIONS) {
-                throw new IllegalStateException("io_getevents fails again and again");
+                throw new IllegalStateException("io_getevents keeps failing");
             }
             for (long i = 0; i < count; i++, open--) {
                 BlockFile.Transfer one = some.get((int) events.get(JAVA_LONG, i * EVENT_BYTES));

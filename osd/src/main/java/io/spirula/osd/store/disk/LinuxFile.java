@@ -44,11 +44,11 @@ public final class LinuxFile implements AutoCloseable {
 
     private static final int RU_INBLOCK = 11;
 
-    /** Memory for the structures that a thread passes to a function. */
+    /** Per-thread native memory for the structs that are passed to system calls. */
     private static final ThreadLocal<MemorySegment> SCRATCH =
             ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(JAVA_LONG, RUSAGE_LONGS));
 
-    /** The counter of reads for systems that have none. */
+    /** The fallback for {@link #diskReads} on systems without a per-thread count. It changes with every call. */
     private static final AtomicLong UNKNOWN_READS = new AtomicLong();
 
     private final int descriptor;
@@ -82,8 +82,8 @@ public final class LinuxFile implements AutoCloseable {
     }
 
     /**
-     * Keeps others from mounting, formatting or claiming a block device until the result is closed. Has no effect on
-     * other files. Returns null if the device is claimed already, or cannot be opened.
+     * Opens a block device with O_EXCL, so that no other program can mount, format or claim it until the result is
+     * closed. Has no effect on regular files. Returns null if the device is claimed already, or cannot be opened.
      */
     public static @Nullable Closeable claim(Path device) {
         if (!AVAILABLE) {
@@ -119,7 +119,7 @@ public final class LinuxFile implements AutoCloseable {
         }
     }
 
-    /** Gives the first bytes of the file space in its file system without writing them. Returns false if that fails. */
+    /** Allocates the first {@code length} bytes of the file with fallocate. Returns false if that fails. */
     public boolean allocate(long length) {
         try {
             return (int) LinuxCalls.FALLOCATE.invokeExact(descriptor, 0, 0L, length) == 0;
@@ -129,8 +129,8 @@ public final class LinuxFile implements AutoCloseable {
     }
 
     /**
-     * Fills the remaining space of a buffer outside the heap, without a change of its position. Returns false after any
-     * error, and if the cache lacks some bytes and {@code wait} is false.
+     * Reads through the page cache into a direct buffer, without changing its position. Returns false after any error,
+     * and on a cache miss if {@code wait} is false.
      */
     boolean read(long position, ByteBuffer target, boolean wait) {
         MemorySegment vector = SCRATCH.get();

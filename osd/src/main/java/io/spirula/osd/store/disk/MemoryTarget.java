@@ -12,11 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Divides an OSD's memory among its caches and its clients' requests. Without a target, the caches are as small as with
- * the least one. Ceph: osd_memory_target.
+ * Divides an OSD's memory among its caches and its clients' requests. Without a target, the caches are sized as for the
+ * minimum target. Ceph: osd_memory_target.
  *
- * <p>RocksDB's cache keeps the size with which it was opened, and an OSD opens its store before it hears the monitors.
- * So the OSD notes their value in its folder for its next start.
+ * <p>RocksDB's cache keeps the size with which it was opened, and an OSD opens its store before it gets the monitors'
+ * configuration. So the OSD saves their value in its data directory for its next start.
  *
  * @param bytes the resident memory that the OSD may have; 0 if no target is set
  */
@@ -25,14 +25,14 @@ public record MemoryTarget(long bytes) {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemoryTarget.class);
 
-    /** The least value that Ceph accepts. */
+    /** The smallest osd_memory_target that Ceph accepts, in bytes. */
     private static final long LEAST = 896L << 20;
 
     public MemoryTarget {
         bytes = bytes <= 0 ? 0 : Math.max(bytes, LEAST);
     }
 
-    /** Returns the target of the local configuration, or else the one that is noted in an OSD's folder. */
+    /** Returns osd_memory_target from the local configuration, or else the value saved in the OSD's data directory. */
     public static MemoryTarget read(Config config, Path folder) {
         return new MemoryTarget(config.ifSet(OSD_MEMORY_TARGET).orElse(noted(folder)));
     }
@@ -46,8 +46,9 @@ public record MemoryTarget(long bytes) {
     }
 
     /**
-     * Keeps the note in an OSD's folder up to date. Must be called before the monitors have sent their options. The
-     * note counts as their value until then, so that a removal while the OSD was down is a change, too.
+     * Saves the monitors' osd_memory_target in the OSD's data directory whenever it changes. Must be called before the
+     * monitors send their configuration. The saved value stands in for theirs until then, so that a removal while the
+     * OSD was down is seen as a change.
      */
     public static void follow(Config config, Path folder) {
         long noted = noted(folder);
@@ -68,7 +69,7 @@ public record MemoryTarget(long bytes) {
                 LOG.info("the monitors' change of {} takes effect at the next start", OPTION);
             }
         } catch (IOException e) {
-            LOG.warn("cannot note {} in {}: {}", OPTION, folder, e.getMessage());
+            LOG.warn("cannot save {} in {}: {}", OPTION, folder, e.getMessage());
         }
     }
 
@@ -76,7 +77,7 @@ public record MemoryTarget(long bytes) {
         return Math.max(0, bytes - LEAST);
     }
 
-    /** Returns the size of the cache for records, omaps and indexes in bytes. */
+    /** Returns the size of the cache for onodes, omaps and indexes in bytes. */
     public long cacheBytes() {
         return (64L << 20) + spareBytes() / 3;
     }
@@ -86,7 +87,10 @@ public record MemoryTarget(long bytes) {
         return (128L << 20) + Math.min(128L << 20, spareBytes() / 8);
     }
 
-    /** Returns the bytes of clients' requests at which the OSD reads no more of them. */
+    /**
+     * Returns the throttle limit in bytes for client requests in flight: {@code usual}, but at most an eighth of the
+     * memory target.
+     */
     public long requestBytes(long usual) {
         return bytes == 0 ? usual : Math.min(usual, bytes / 8);
     }

@@ -15,12 +15,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a reactor when a page of a file has arrived in the operating system's cache. So a small read from the disk
- * needs no other thread. Each wait is a read of one byte through Linux's io_uring, whose result is ignored. The layouts
- * are those of linux/io_uring.h. Except for {@link #open}, only the reactor may call the methods.
+ * Notifies a reactor when a page of a file has been read into the page cache, so that a small disk read needs no worker
+ * thread. Each wait is a one-byte read through io_uring, whose result is ignored. The struct layouts are those of
+ * linux/io_uring.h. Except for {@link #open}, only the reactor may call the methods.
  */
 public final class PageWaits implements AutoCloseable {
-    /** The number of waits at the same time. A power of 2. */
+    /** The maximum number of io_uring reads in flight. A power of 2. */
     static final int CAPACITY = 256;
 
     private static final long SYS_IO_URING_SETUP = 425;
@@ -63,8 +63,8 @@ public final class PageWaits implements AutoCloseable {
     private final MemorySegment queues;
 
     /**
-     * The entries for submissions. Only the first is used: the kernel has copied it when the call that submits it
-     * returns.
+     * The io_uring submission queue entries. Only the first is used: the kernel has copied it by the time
+     * io_uring_enter returns.
      */
     private final MemorySegment entry;
 
@@ -82,8 +82,8 @@ public final class PageWaits implements AutoCloseable {
     }
 
     /**
-     * Returns the waits of a reactor, or null if the reactor or the system lacks the means; containers often forbid
-     * io_uring. This takes some milliseconds, and any thread may call it.
+     * Sets up an io_uring for a reactor. Returns null if the reactor or the system does not support that; containers
+     * often forbid io_uring. Takes some milliseconds, and any thread may call it.
      */
     public static @Nullable PageWaits open(Reactor reactor) {
         if (!LinuxFile.AVAILABLE || !DescriptorWatch.isPossible(reactor)) {
@@ -147,7 +147,10 @@ public final class PageWaits implements AutoCloseable {
         }
     }
 
-    /** Returns the queues' counter whose offset is in a field of the parameters. */
+    /**
+     * Reads a head or tail counter of the rings. {@code field} selects the member of io_uring_params that holds the
+     * counter's offset.
+     */
     private int get(int field) {
         return (int) INT.getAcquire(queues, (long) params.get(JAVA_INT, field));
     }
@@ -156,7 +159,7 @@ public final class PageWaits implements AutoCloseable {
         INT.setRelease(queues, (long) params.get(JAVA_INT, field), value);
     }
 
-    /** Drops all waits. */
+    /** Closes the io_uring. The callbacks of pending page reads never run. */
     @Override
     public void close() {
         if (!closed) {

@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads on which a store waits for its disks. In the simulator, they are events that a seed puts in an order. Any
+ * The threads that do a store's blocking disk I/O. In the simulator, they are events whose order the seed decides. Any
  * thread may call the methods.
  */
 public interface Workers {
@@ -20,10 +20,13 @@ public interface Workers {
         void wake();
     }
 
-    /** Runs a task that reads. Many run at a time, in any order. */
+    /** Runs a task on a reader thread. Many tasks run concurrently, in any order. */
     void read(Runnable task);
 
-    /** Runs a task that writes, and that never calls {@link #await}. A few run at a time, in any order. */
+    /**
+     * Runs a task on a writer thread. A few tasks run concurrently, in any order. The task must not call
+     * {@link #await}.
+     */
     void write(Runnable task);
 
     /**
@@ -34,7 +37,8 @@ public interface Workers {
     Loop loop(LongSupplier step);
 
     /**
-     * Waits until a condition holds that writes or the loop bring about. These call {@link #signal} then.
+     * Blocks until {@code condition} holds. The writer threads and the commit thread call {@link #signal} when it may
+     * have changed.
      *
      * @throws StoreException if that takes so long that the disk must have failed
      */
@@ -47,7 +51,10 @@ public interface Workers {
     /** Returns a counter of the calling thread that changes whenever the thread reads from a disk. */
     long diskReads();
 
-    /** Returns the means for a reactor to wait for the page cache without a thread, or null if there are none. */
+    /**
+     * Returns a notifier with which a reactor waits for the page cache without a thread, or null if io_uring is not
+     * available.
+     */
     @Nullable
     PageWaits openWaits(Reactor reactor);
 

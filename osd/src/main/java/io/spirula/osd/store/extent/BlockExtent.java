@@ -9,7 +9,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adjacent blocks of an object, and their place on the data device. A compressed extent takes fewer blocks there, and
+ * Maps contiguous blocks of an object to blocks of the data device. A compressed extent takes fewer device blocks, and
  * can only be read and replaced as a whole. Immutable.
  *
  * @param first the index of the first block within the object
@@ -49,7 +49,9 @@ record BlockExtent(
         return algorithm != null;
     }
 
-    /** Returns whether each block of the object is a block on the device. */
+    /**
+     * Returns whether the extent is neither compressed nor lost, so that object blocks map one-to-one to device blocks.
+     */
     boolean isPlain() {
         return !isLost() && !isCompressed();
     }
@@ -59,7 +61,9 @@ record BlockExtent(
         return new BlockRange(Math.max(0, address), sums.length);
     }
 
-    /** Returns the address that a block of the object has, or would have if this plain extent reached it. */
+    /**
+     * Returns the device address of an object block, extrapolated if the block lies outside this uncompressed extent.
+     */
     long addressOf(int block) {
         return address + block - first;
     }
@@ -79,7 +83,10 @@ record BlockExtent(
                 : plain(start, addressOf(start), Arrays.copyOfRange(sums, start - first, stop - first));
     }
 
-    /** Returns one extent for this one and the next, or null if they do not continue each other on the device. */
+    /**
+     * Merges this extent with the next one. Returns null unless both are uncompressed, and contiguous in the object and
+     * on the device.
+     */
     @Nullable
     BlockExtent join(BlockExtent next) {
         if (!isPlain() || !next.isPlain() || end() != next.first || addressOf(next.first) != next.address) {

@@ -25,27 +25,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows how full a store is, and returns the space of free blocks to the file system. The store counts its blocks
- * itself, so its usage is exact at any time. Another thread measures all else: once a second, and sooner if the store
- * has written much compared with the space that is left. Only the reactor may call the methods.
+ * Tracks a store's used and free space, and discards free blocks to return their space to the file system. The count of
+ * data blocks is always exact. A worker thread measures the database and the file system once a second, and sooner
+ * after heavy writes to a nearly full disk. Only the reactor may call the methods.
  */
 final class Capacity {
     private static final Logger LOG = LoggerFactory.getLogger(Capacity.class);
     private static final int BLOCK = BlockFile.BLOCK;
 
-    /** Free blocks keep at most this fraction of a file system's free space, because writes to them are cheaper. */
+    /**
+     * Freed blocks stay allocated in the data files, where rewriting them is cheaper, up to the file system's free
+     * space divided by this number.
+     */
     private static final int KEPT_DIVISOR = 8;
 
-    /** The number of seconds without a large write after which free blocks keep no space. */
+    /** The number of seconds without a large write after which all free blocks are discarded. */
     private static final int QUIET_SECONDS = 30;
 
-    /** New metadata takes so many times its size, because it also needs room for its compaction. */
+    /** The factor by which new metadata is charged against the free space, because its compaction needs space too. */
     private static final int METADATA_FACTOR = 2;
 
-    /** The share of free space below which a store is tight. */
+    /** The fraction of free space below which the store counts as nearly full, and compacts more eagerly. */
     private static final double TIGHT_BELOW = 0.2;
 
-    /** Is told about the progress. */
+    /**
+     * The callbacks through which the space tracker reads the store, resumes delayed transactions and reports failures.
+     */
     interface Listener {
         /** Runs reads of the reference counts, as {@link ObjectStore#lookUp} does. */
         <T> void lookUp(Supplier<T> reads, Consumer<? super T> done);
@@ -71,13 +76,17 @@ final class Capacity {
     private boolean stopped;
     private int quietSeconds;
 
-    /** The bytes that the store has been given and that the last measurement may lack. */
+    /** The bytes submitted to the store that the last measurement of free space may not include. */
     private long unmeasuredBytes;
 
-    /** The part of these that the database gets. */
+    /** The part of {@link #unmeasuredBytes} that goes to the database. */
     private long unmeasuredMetadata;
 
-    /** @param limit {@link StoreOptions#blockBytes} */
+    /**
+     * Creates the tracker, and measures the store's space for the first time.
+     *
+     * @param limit {@link StoreOptions#blockBytes}
+     */
     Capacity(Devices devices, StoreParts store, long limit, Workers workers, Executor reactor, Listener listener) {
         this.devices = devices;
         this.store = store;
@@ -150,8 +159,8 @@ final class Capacity {
     }
 
     /**
-     * Returns whether so many bytes of data have to wait, because the file system may have no room for them until free
-     * blocks have been discarded. The listener is told when that has changed.
+     * Returns whether a write of {@code bytes} bytes must wait, because the file system may lack the space until free
+     * blocks have been discarded. The listener is called when it can be retried.
      */
     boolean delays(long bytes) {
         Devices.DataFileSpace files = measured.space.files();
@@ -168,7 +177,7 @@ final class Capacity {
         return discarding;
     }
 
-    /** Must be called once a second. */
+    /** Starts a new measurement of the free space. Must be called once a second. */
     void tick() {
         quietSeconds = Math.min(QUIET_SECONDS, quietSeconds + 1);
         measureAgain();

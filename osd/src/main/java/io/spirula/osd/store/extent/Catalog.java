@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The catalog of an {@link ExtentStore}: its collections, the ranges of removed collections, the allocation of object
- * numbers, and a cache of object records.
+ * numbers, and a cache of onodes.
  */
 public final class Catalog {
     private static final int NUMBERS_AT_ONCE = 1 << 20;
@@ -37,14 +37,17 @@ public final class Catalog {
     /** The first byte of a collection's key. The value is the collection's number of bits. */
     private static final char RANGE = 'r';
 
-    /** The first byte of a removed range's key. The value is the range's limit. */
+    /**
+     * The key prefix for the hash range of a removed collection. The value is the first object number that was assigned
+     * after the removal.
+     */
     private static final char REMOVED = 'd';
-    /** The first byte of the key for an object of the OSD's own. The value is the object's number. */
+    /** The key prefix for an internal object of the OSD (a meta or pgmeta object). The value is the object's number. */
     private static final char OWN = 'o';
 
-    /** An object of a shard, as its key in the database identifies it. */
+    /** Identifies an onode in the database: an object and its erasure code shard. */
     public record Ref(int shard, ObjectId object) implements Comparable<Ref> {
-        /** Keeps hash tables fast when a client gives many objects the same hash. */
+        /** Orders by shard and object, so that HashMap stays fast when a client gives many objects the same hash. */
         @Override
         public int compareTo(Ref other) {
             return shard != other.shard ? Integer.compare(shard, other.shard) : object.compareTo(other.object);
@@ -81,13 +84,13 @@ public final class Catalog {
     private CollectionRanges ranges = new CollectionRanges();
     private RemovedRanges removed = new RemovedRanges();
     /**
-     * The numbers of the OSD's own objects, such as those with the logs of placement groups. Such an object has an omap
-     * and nothing else, so its number is enough to replace a damaged record.
+     * The object numbers of the OSD's internal objects (meta and pgmeta) that have only an omap. The number is enough
+     * to rebuild such an object's damaged onode.
      */
     private final Map<Ref, Long> own = new HashMap<>();
     /**
-     * The last object that was looked up and does not exist. In most cases, it is looked up again at once and then
-     * created.
+     * A one-entry negative cache: the last object that was looked up and not found. It is usually looked up again right
+     * away, and then created.
      */
     private @Nullable Ref absent;
 
@@ -137,12 +140,12 @@ public final class Catalog {
         return removed;
     }
 
-    /** Returns the numbers of the OSD's own objects. */
+    /** Returns the object numbers of the OSD's internal objects (meta and pgmeta) that have only an omap. */
     public Map<Ref, Long> own() {
         return Collections.unmodifiableMap(own);
     }
 
-    /** A state of the catalog for {@link #restore}. */
+    /** A snapshot of the collection ranges, which {@link #restore} returns to if a transaction is aborted. */
     record Checkpoint(CollectionRanges ranges, RemovedRanges removed) {}
 
     Checkpoint checkpoint() {
@@ -156,8 +159,8 @@ public final class Catalog {
     }
 
     /**
-     * Applies a change of collections. Objects of removed collections disappear at once. Their records are deleted
-     * later.
+     * Creates, removes, splits or resizes a collection. The objects of a removed collection disappear immediately;
+     * their onodes are deleted later.
      */
     void apply(Transaction.CollectionOp op, Batch batch) {
         CollectionRange before = ranges.find(op.collection());
@@ -200,13 +203,13 @@ public final class Catalog {
         batch.delete(Family.COLLECTIONS, key(RANGE, id).toBytes().toArray());
     }
 
-    /** Drops a removed range when the database has no more records of its objects. */
+    /** Forgets the hash range of a removed collection, once all its onodes have been deleted from the database. */
     void emptied(CollectionRange range, Batch batch) {
         removed.remove(range);
         batch.delete(Family.COLLECTIONS, removedKey(range));
     }
 
-    /** Returns a number that no object has or had, for an object or for the pages of its omap. */
+    /** Allocates a unique number, which prefixes the database keys of an object or of its omap pages. */
     long newNumber(ObjectId object, Batch batch) {
         if (nextObject == reserved) {
             reserved += NUMBERS_AT_ONCE;
@@ -230,7 +233,7 @@ public final class Catalog {
         return reserved;
     }
 
-    /** Returns an object's record, or null if the collection or the object does not exist. */
+    /** Returns an object's onode, or null if the collection or the object does not exist. */
     @Nullable
     Onode find(CollectionId id, ObjectId object) {
         CollectionRange range = ranges.find(id);
@@ -266,7 +269,7 @@ public final class Catalog {
         cache.clear();
     }
 
-    /** Returns the record of a removed object that still has the key of a new object, or null if there is none. */
+    /** Returns the onode that an object of a removed collection has left under this key, or null if there is none. */
     @Nullable
     Onode leftover(Ref ref) {
         Onode onode = removed.isEmpty() ? null : stored(ref);
@@ -292,7 +295,8 @@ public final class Catalog {
     }
 
     /**
-     * Adds the number of an object of the OSD's own to {@code batch} if it has changed. Does nothing for other objects.
+     * Stores the number of an internal object (meta or pgmeta) in {@code batch} if it has changed. Does nothing for
+     * clients' objects.
      */
     void noteOwn(Ref ref, @Nullable Onode onode, Batch batch) {
         if (!isOwn(ref.object)) {
@@ -307,14 +311,14 @@ public final class Catalog {
         }
     }
 
-    /** Returns whether an object is the OSD's own, and not a client's. */
+    /** Returns whether an object is internal to the OSD: a pgmeta object, or one of the meta collection. */
     static boolean isOwn(ObjectId object) {
         return object.pool() == -1 || isPgMeta(object);
     }
 
     /**
-     * Returns whether an object has the log of a placement group. Temporary and preserved objects have no name either,
-     * but a key. They count as clients' objects, because a rename to one of these does not move the omap.
+     * Returns whether an object is a pgmeta object, which holds a PG's log. Temporary and rollback objects have no name
+     * either, but a key. They count as clients' objects, because a rename to one does not move the omap.
      */
     static boolean isPgMeta(ObjectId object) {
         return object.name().isEmpty() && object.key().isEmpty();

@@ -19,17 +19,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the compactions that an administrator requests, and those that return the space of deleted pairs. A database
+ * Runs the compactions that an administrator requests, and those that return the space of deleted keys. A database
  * compacts by itself only after many writes, which a full store does not get, and neither does a pool at its quota.
  * Only the reactor may call the methods.
  */
 final class Compactions {
     private static final Logger LOG = LoggerFactory.getLogger(Compactions.class);
 
-    /** The length of the pause after a collection of garbage, as a multiple of the time that it took. */
+    /** The pause after a compaction that reclaims deleted keys, as a multiple of the time that it took. */
     private static final int REST_RATIO = 9;
 
-    /** The least number of seconds between compactions for quotas, each of which flushes the database. */
+    /** The minimum number of seconds between compactions for pools at their quota. Each one flushes the database. */
     private static final int QUOTA_SECONDS = 10;
 
     private final KeyValueDatabase db;
@@ -37,7 +37,10 @@ final class Compactions {
     private final Workers workers;
     private final Executor reactor;
 
-    /** The first object numbers of the pools at their quota whose omaps have not changed since their compaction. */
+    /**
+     * The pools at their quota whose omaps have not changed since their last compaction, each identified by its first
+     * object number.
+     */
     private final Set<Long> compactedPools = new HashSet<>();
 
     LongPredicate isAtQuota = _ -> false;
@@ -69,14 +72,17 @@ final class Compactions {
         return true;
     }
 
-    /** Must be called when a change of a client's omap is submitted, with a number that begins its keys. */
+    /**
+     * Marks a pool's omaps as changed since their last compaction. Must be called with the key prefix of each client
+     * omap that a transaction changes.
+     */
     void omapChanges(long number) {
         if (!compactedPools.isEmpty()) {
             compactedPools.remove(number - Onode.serial(number));
         }
     }
 
-    /** Must be called once a second. */
+    /** Starts the compactions that are due to reclaim the space of deleted keys. Must be called once a second. */
     void tick(boolean isTight, Set<Long> poolsWithOmaps) {
         long began = workers.nanoTime();
         quotaRestSeconds = Math.max(0, quotaRestSeconds - 1);
@@ -99,7 +105,7 @@ final class Compactions {
         });
     }
 
-    /** Returns the pools at their quota whose omaps may have garbage, and assumes that they will be compacted. */
+    /** Returns the pools at their quota whose omaps may contain deleted entries, and marks them as compacted. */
     private List<Long> takeDue(Set<Long> pools) {
         List<Long> due = new ArrayList<>();
         for (long pool : pools) {

@@ -14,14 +14,17 @@ final class Compressor {
     /** Ceph: compressor_zstd_level. */
     private static final int ZSTD_LEVEL = 1;
 
-    /** Is loaded only when a pool uses lz4. Its Java code checks all bounds, and needs no native library. */
+    /**
+     * Loads the lz4 library lazily, when a pool first uses it. Its pure Java code checks all bounds, and needs no
+     * native library.
+     */
     private static final class Lz4 {
         static final LZ4Factory FACTORY = LZ4Factory.safeInstance();
     }
 
     private Compressor() {}
 
-    /** Returns the compressed data, or no bytes if it would take too many blocks to be worth it. */
+    /** Returns the compressed data, or empty bytes if compression saves no block or misses the required ratio. */
     static Bytes compress(Compression how, Bytes data) {
         byte[] plain = data.toReadOnlyArray();
         byte[] packed = switch (how.algorithm()) {
@@ -35,7 +38,7 @@ final class Compressor {
     }
 
     /**
-     * Returns the blocks of a compressed extent.
+     * Decompresses the data of a compressed extent.
      *
      * @param stored the extent's blocks on the device, whose checksums have been verified
      */

@@ -33,10 +33,15 @@ import org.slf4j.LoggerFactory;
 final class DataChanges {
     private static final Logger LOG = LoggerFactory.getLogger(DataChanges.class);
 
-    /** The number of a transaction's writes that another thread compresses. Each costs the transaction an attempt. */
+    /**
+     * The maximum number of a transaction's writes that a worker thread compresses. Each one restarts the transaction.
+     */
     private static final int MAX_COMPRESSED_ELSEWHERE = 8;
 
-    /** The number of a transaction's units that the reactor compresses. Further ones are stored as they are. */
+    /**
+     * The maximum number of a transaction's 64 KiB units that the reactor compresses. Further ones are stored
+     * uncompressed.
+     */
     private static final int MAX_COMPRESSED_HERE = 256;
 
     final SpaceChanges space;
@@ -44,14 +49,14 @@ final class DataChanges {
     private final ObjectStore.Staged staged;
     private final List<StagedData.Part> usedStaged = new ArrayList<>(0);
 
-    /** The changed shards that have or had keys of their own; empty ones are deleted. */
+    /** The changed extent map shards that are stored outside their onode. Empty ones are deleted. */
     private final Map<ExtentShard.Key, ExtentShard> shards = new LinkedHashMap<>(2);
 
     private final List<BlockWrite> direct = new ArrayList<>(0);
     private final Map<Long, BlockWrite> deferred = new LinkedHashMap<>(2);
     private final Map<Long, PoolUsage> growth = new HashMap<>(0);
 
-    /** The number of the transaction's change that is being applied. */
+    /** The index, within the transaction, of the op that is being applied. */
     int step;
 
     private int compressedElsewhere;
@@ -64,8 +69,8 @@ final class DataChanges {
     }
 
     /**
-     * Returns a shard of an object. If it is damaged, all of its blocks count as lost, and stay allocated until the
-     * references are counted anew.
+     * Returns a shard of an object's extent map. If the shard is damaged, its blocks count as lost, and stay allocated
+     * until a repair recounts the references.
      */
     ExtentShard shard(Onode onode, int index) {
         ExtentShard.Key key = new ExtentShard.Key(onode.number, index);
@@ -83,7 +88,10 @@ final class DataChanges {
         }
     }
 
-    /** Replaces a shard. The first one stays in the object's record as long as there is no other. */
+    /**
+     * Replaces a shard of an object's extent map. The first shard stays inline in the onode as long as it is the only
+     * one.
+     */
     void shard(Onode onode, int index, ExtentShard shard) {
         if (!onode.hasShardKeys() && index == 0) {
             onode.inline = shard;
@@ -98,7 +106,10 @@ final class DataChanges {
         onode.shardKey(index, !shard.isEmpty());
     }
 
-    /** Returns the extents of some shards, and reads their reference counts. Waits for all missing data at once. */
+    /**
+     * Returns the extents in the given extent map shards, and loads their reference counts. All cache misses are read
+     * in one batch.
+     */
     List<BlockExtent> load(Onode onode, List<Integer> indexes) {
         List<BlockExtent> all = new ArrayList<>();
         NotInMemory.readAll(indexes, index -> all.addAll(shard(onode, index).extents()));
@@ -108,7 +119,7 @@ final class DataChanges {
         return all;
     }
 
-    /** Returns the data of one plain block, or of a compressed extent. Returns null if it is damaged. */
+    /** Returns the data of one uncompressed block, or of a compressed extent. Returns null if it is damaged. */
     @Nullable
     Bytes read(BlockExtent extent) {
         try {
@@ -127,7 +138,10 @@ final class DataChanges {
         }
     }
 
-    /** Reads the old data that a change keeps if it begins or ends at a position of a stored object. */
+    /**
+     * Prefetches the old data that a read-modify-write needs if it begins or ends at {@code position}, within a block
+     * or a compressed extent.
+     */
     void readEdge(Onode onode, long position) {
         int block = (int) (position / BlockFile.BLOCK);
         BlockExtent old = position <= 0 || position >= onode.size
@@ -150,7 +164,11 @@ final class DataChanges {
         return Objects.equals(store.reads().fromDisk(key, check), true);
     }
 
-    /** @param blocks one block, or those of one write */
+    /**
+     * Returns the data of a device range that is still only in memory, including this transaction's writes.
+     *
+     * @param blocks one block, or those of one write
+     */
     private List<BlockWrite> unwritten(long address, int blocks) {
         BlockWrite small = deferred.get(address);
         if (small != null) {
@@ -165,7 +183,10 @@ final class DataChanges {
         return store.reader().unwritten(address, blocks);
     }
 
-    /** Returns the result of {@link Compressor#compress} for each unit. Another thread compresses several units. */
+    /**
+     * Returns the result of {@link Compressor#compress} for each 64 KiB unit of a write. A write of several units is
+     * compressed on a worker thread.
+     */
     List<Bytes> compress(Compression how, List<NewBlocks> units) {
         record Compressed(List<Bytes> units) {}
         Supplier<@Nullable Object> work = () -> new Compressed(units.stream()
@@ -181,7 +202,7 @@ final class DataChanges {
         return ((Compressed) Objects.requireNonNull(result)).units;
     }
 
-    /** Writes blocks to their new places, before the transaction's record. */
+    /** Adds a direct write to newly allocated blocks, which becomes durable before the transaction's journal record. */
     void writeDirectly(NewBlocks blocks, List<BlockRange> places) {
         addWrites(blocks, places, direct);
     }
@@ -198,14 +219,16 @@ final class DataChanges {
         }
     }
 
-    /** Writes one block through the journal, and returns its checksum. */
+    /** Adds a deferred write of one block, which goes through the journal, and returns the block's checksum. */
     int defer(long address, NewBlocks block) {
         Bytes data = block.detached();
         deferred.put(address, new BlockWrite(address, data));
         return data.crc32c(-1);
     }
 
-    /** Takes the part of a write that was staged, or returns null if there is none. */
+    /**
+     * Claims the blocks that {@link ObjectStore#stage} has already written for a write. Returns null if there are none.
+     */
     StagedData.@Nullable Part takeStaged(long offset, Bytes data) {
         StagedData.Part part = staged instanceof StagedData some ? some.find(offset, data) : null;
         if (part == null || usedStaged.stream().anyMatch(other -> other == part)) {

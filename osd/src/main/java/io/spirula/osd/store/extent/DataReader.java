@@ -23,7 +23,11 @@ final class DataReader {
     private final ReadPlan.Unwritten unwritten;
     final RecordCache<ExtentShard.Key, ExtentShard> shards;
 
-    /** @param cacheBytes the memory for shards */
+    /**
+     * Creates a reader with a cache of extent map shards.
+     *
+     * @param cacheBytes the memory for shards
+     */
     DataReader(ReactorReads reads, ReadPlan.Unwritten unwritten, long cacheBytes) {
         this.reads = reads;
         this.unwritten = unwritten;
@@ -43,7 +47,10 @@ final class DataReader {
         return shard;
     }
 
-    /** Returns the extents of the shards that cover the blocks {@code from} to {@code to}, in ascending order. */
+    /**
+     * Returns the extents of the extent map shards that cover the blocks {@code from} to {@code to}, in ascending
+     * order.
+     */
     List<BlockExtent> extents(Onode onode, int from, int to) {
         List<BlockExtent> all = new ArrayList<>();
         NotInMemory.readAll(

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Translates writes, zeros and truncations of one object, which may begin and end at any byte, into changes of whole
- * blocks. A block's bytes that are holes, or lie behind the object's end, are zeros.
+ * blocks. A block's bytes that are holes, or lie past the object's end, are zeros.
  */
 record DataWriter(DataChanges changes, Onode onode, ExtentWriter extents) {
     private static final int BLOCK = BlockFile.BLOCK;
@@ -48,7 +48,7 @@ record DataWriter(DataChanges changes, Onode onode, ExtentWriter extents) {
         onode.size = size;
     }
 
-    /** Returns the record of a clone, which shares all blocks. The omap is the caller's matter. */
+    /** Returns the onode of a new clone, which shares all blocks with this object. The caller copies the omap. */
     Onode cloneAs(long number) {
         Onode clone = onode.copy(number);
         extents.shareWith(clone);
@@ -87,7 +87,7 @@ record DataWriter(DataChanges changes, Onode onode, ExtentWriter extents) {
         onode.holes(holes.isEmpty() ? holes : holes.minus(offset, data.size()));
     }
 
-    /** Stores data without a change of the holes. */
+    /** Writes data to the onode or to blocks, without updating the onode's list of holes. */
     private void store(long offset, Bytes data) {
         long end = offset + data.size();
         if (onode.blocks == 0 && end <= Onode.SMALL_BYTES) {
@@ -112,7 +112,10 @@ record DataWriter(DataChanges changes, Onode onode, ExtentWriter extents) {
         storeInBlocks(offset + behind, data.slice(behind, data.size() - behind));
     }
 
-    /** Returns so many bytes that begin with {@code old}, with the part of {@code data} over them that fits. */
+    /**
+     * Returns {@code old}, zero-padded to {@code length} bytes and overwritten with {@code data} at offset {@code at}.
+     * Data outside that length is ignored.
+     */
     private static Bytes patched(Bytes old, int length, long at, Bytes data) {
         ByteBuffer all = ByteBuffer.allocate(length).put(LentBuffer.view(old));
         int skipped = (int) Math.max(0, -at);
@@ -153,7 +156,10 @@ record DataWriter(DataChanges changes, Onode onode, ExtentWriter extents) {
         extents.put(NewBlocks.of(first, parts));
     }
 
-    /** Returns the edge of a write at its start or its end, or null if no old data has to be kept there. */
+    /**
+     * Does the read-modify-write of the partly covered block or compressed extent at one end of a write. Returns null
+     * if the write is aligned there.
+     */
     private @Nullable Edge edge(long position, long offset, Bytes data) {
         int block = (int) (position / BLOCK);
         boolean isAligned = position % BLOCK == 0;

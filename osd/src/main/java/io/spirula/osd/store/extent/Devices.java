@@ -14,12 +14,12 @@ public interface Devices extends AutoCloseable {
     BlockFile data();
 
     /**
-     * Returns the number of blocks of the data device that may be allocated. Sparse files offer twice their room, so
-     * that neither short free runs nor a discard in progress get in a write's way.
+     * Returns the number of allocatable blocks of the data device. Sparse files report twice their capacity, so that
+     * neither fragmentation nor a discard in progress blocks a write.
      */
     long blocks();
 
-    /** Returns the number of pages in a region of the free space. It must never change for a store. */
+    /** Returns the number of reference count pages in one allocator region. It must never change for a store. */
     int regionPages();
 
     JournalFiles journal();
@@ -44,7 +44,7 @@ public interface Devices extends AutoCloseable {
      * @param dataRoom the space that the data may take, including the space that it takes now, and without the reserve
      * @param files the state of the data's files, or null if the data has a device of its own
      * @param metadata the space that database and journal take
-     * @param metadataRoom the further space that they may take, or -1 if they share the data's room
+     * @param metadataRoom the further space that they may take, or -1 if they share the data's space
      */
     record Space(long dataRoom, @Nullable DataFileSpace files, long metadata, long metadataRoom) {}
 

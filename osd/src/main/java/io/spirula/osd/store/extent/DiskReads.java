@@ -43,13 +43,19 @@ final class DiskReads {
     private final Runnable planned;
     private final List<Unplanned> unplanned = new ArrayList<>();
 
-    /** The reactor for which {@link #pageWaits} is opened. Null once the first small read has done that. */
+    /**
+     * The reactor for which {@link #pageWaits} still has to be opened; null once the first small read has started that.
+     */
     private @Nullable Reactor withoutWaits;
 
     private @Nullable PageWaits pageWaits;
     private boolean closed;
 
-    /** @param planned runs when a read no longer {@linkplain #precedes precedes} transactions */
+    /**
+     * Creates the store's asynchronous reader.
+     *
+     * @param planned runs when a read no longer {@linkplain #precedes precedes} transactions
+     */
     DiskReads(StoreParts store, Workers workers, Reactor owner, Executor reactor, Runnable planned) {
         this.store = store;
         this.workers = workers;
@@ -81,8 +87,9 @@ final class DiskReads {
     }
 
     /**
-     * Does the reads that an attempt was missing, and passes their results to {@code then}. Drops them if the store has
-     * failed meanwhile: a read may have waited for a commit, whose error is for the store's failure handler alone.
+     * Performs, on a worker thread, the disk reads that aborted an attempt, and passes the results to {@code then} on
+     * the reactor. Drops them if the store has failed meanwhile, because only the failure handler may see a commit's
+     * error.
      */
     void read(NotInMemory e, Consumer<Map<Object, @Nullable Object>> then) {
         runReader(() -> {
@@ -117,7 +124,7 @@ final class DiskReads {
                 visitor);
     }
 
-    /** Must be called when a change of the omap of the object with this number is submitted. */
+    /** Invalidates the read-ahead of an object's omap. Must be called when a change of that omap is submitted. */
     void omapChanges(long object) {
         listings.changes(object);
     }
@@ -157,7 +164,7 @@ final class DiskReads {
         });
     }
 
-    /** Plans a read, and returns the task that executes it. */
+    /** Resolves the extents of a read, and returns the task that reads the data. */
     private Runnable plan(Unplanned read, @Nullable Attempt attempt) {
         Runnable rest;
         Attempt before = store.reads().enter(attempt);
@@ -175,7 +182,10 @@ final class DiskReads {
         return rest;
     }
 
-    /** Returns whether a transaction changes an object whose earlier read does not know its extents yet. */
+    /**
+     * Returns whether a transaction must wait, because it may change an object for which an earlier read is still
+     * loading the extent map.
+     */
     boolean precedes(Transaction transaction) {
         for (Unplanned read : unplanned) {
             for (Transaction.Op op : transaction.ops()) {
@@ -189,7 +199,7 @@ final class DiskReads {
         return false;
     }
 
-    /** Plans all reads, and waits for the disk where they need it. */
+    /** Resolves the extents of all waiting reads, blocking on the disk if necessary, and schedules the data reads. */
     void planAll() {
         for (Unplanned read : List.copyOf(unplanned)) {
             Runnable rest = plan(read, null);
@@ -201,7 +211,11 @@ final class DiskReads {
         }
     }
 
-    /** @param seen the result of {@link WriteBack#readBegins} at the time when the plan was made */
+    /**
+     * Reads the data of a plan: immediately if it is in memory, and otherwise asynchronously.
+     *
+     * @param seen the result of {@link WriteBack#readBegins} at the time when the plan was made
+     */
     private void execute(ReadPlan plan, long seen, ObjectStore.ReadDone done) {
         Bytes data;
         try {

@@ -13,17 +13,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The extents of 256 KiB of an object, with their checksums, in ascending order. Blocks without an extent read as
- * zeros. A small write stores only the shard that it changes, which has about 300 bytes. Immutable. Ceph: a shard of
- * BlueStore's ExtentMap.
+ * One shard of an object's extent map: the extents of 256 KiB, with their checksums, in ascending order. Blocks without
+ * an extent read as zeros. A small write stores only the shard that it changes, which has about 300 bytes. Immutable.
+ * Ceph: a shard of BlueStore's ExtentMap.
  */
 record ExtentShard(List<BlockExtent> extents) {
-    /** The number of the object's blocks that a shard covers. */
+    /** The number of object blocks that one shard of the extent map covers. */
     static final int BLOCKS = 64;
 
     static final ExtentShard EMPTY = new ExtentShard(List.of());
 
-    /** The key of a shard in the family {@link Family#EXTENTS}. */
+    /** The key of an extent map shard in the column family {@link Family#EXTENTS}. */
     record Key(long number, int index) {
         // Explicit, because the record's own hash is the same for many shards of objects with adjacent numbers.
         @Override
@@ -64,7 +64,7 @@ record ExtentShard(List<BlockExtent> extents) {
         return null;
     }
 
-    /** Returns the shard without the blocks {@code from} to {@code to}. */
+    /** Returns a copy of this extent map shard with the blocks {@code from} to {@code to} unmapped. */
     ExtentShard without(int from, int to) {
         List<BlockExtent> rest = new ArrayList<>(extents.size() + 1);
         for (BlockExtent extent : extents) {
@@ -78,7 +78,7 @@ record ExtentShard(List<BlockExtent> extents) {
         return new ExtentShard(rest);
     }
 
-    /** Returns the shard with an extent for blocks that have none. */
+    /** Returns a copy of this extent map shard with an extent added. Its blocks must be unmapped. */
     ExtentShard with(BlockExtent added) {
         List<BlockExtent> all = new ArrayList<>(extents);
         int at = 0;
@@ -99,7 +99,7 @@ record ExtentShard(List<BlockExtent> extents) {
         }
     }
 
-    /** Returns the shard with another checksum for a block of a plain extent. */
+    /** Returns a copy of this extent map shard with a new checksum for one block of an uncompressed extent. */
     ExtentShard withSum(int block, int sum) {
         List<BlockExtent> all = new ArrayList<>(extents);
         all.replaceAll(extent -> {
@@ -113,7 +113,7 @@ record ExtentShard(List<BlockExtent> extents) {
         return new ExtentShard(all);
     }
 
-    /** Returns about the memory in bytes, with that of a cache's entry. */
+    /** Returns the approximate heap size in bytes, including the overhead of a cache entry. */
     int weight() {
         return 128 + Integer.BYTES * BLOCKS + 64 * extents.size();
     }

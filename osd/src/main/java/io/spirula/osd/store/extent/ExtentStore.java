@@ -59,9 +59,10 @@ import org.slf4j.LoggerFactory;
  * data. docs/internals/store.md explains the design.
  *
  * <p>The reactor turns each transaction into a batch for the database and writes for the device. The {@link Committer}
- * makes large writes durable in free blocks, and then the batch and the small writes in the journal. Later the database
- * gets the batch, and the {@link WriteBack} puts the small writes into their places. Until then, reads find both in
- * memory. The store has no threads, clock or files of its own, so the simulator runs it as it is.
+ * makes large (direct) writes durable in free blocks, and then the batch and the small (deferred) writes in the
+ * journal. Later the database gets the batch, and the {@link WriteBack} applies the deferred writes to the data device.
+ * Until then, reads find both in memory. The store has no threads, clock or files of its own, so the simulator runs it
+ * as it is.
  */
 public final class ExtentStore implements ObjectStore {
     private static final Logger LOG = LoggerFactory.getLogger(ExtentStore.class);
@@ -114,7 +115,7 @@ public final class ExtentStore implements ObjectStore {
      * Opens a store without writing to its devices. The journal is replayed into memory, as far as it can be read.
      * Transactions are refused.
      *
-     * @param warnings gets a line for each loss or damage that the store goes past
+     * @param warnings gets a line for each loss or damage that the store skips
      */
     public static ExtentStore openReadOnly(
             Devices devices, Workers workers, StoreOptions options, Reactor reactor, Consumer<String> warnings) {
@@ -185,7 +186,7 @@ public final class ExtentStore implements ObjectStore {
         }
     }
 
-    /** Passes the progress of the store's parts on to the others. */
+    /** Routes the callbacks of the committer, the write-back and the space tracker to the store's other components. */
     private final class Events implements Committer.Listener, WriteBack.Listener, Capacity.Listener {
         @Override
         public void applied(long transaction) {
@@ -326,7 +327,7 @@ public final class ExtentStore implements ObjectStore {
         done.accept(result);
     }
 
-    /** Returns an object's record as all submitted transactions have left it, or null if the object does not exist. */
+    /** Returns an object's onode as all submitted transactions have left it, or null if the object does not exist. */
     private @Nullable Onode find(CollectionId collection, ObjectId object) {
         Backlog backlog = submitter.backlog;
         if (!backlog.isEmpty() && backlog.changes(collection, object)) {
@@ -359,7 +360,10 @@ public final class ExtentStore implements ObjectStore {
         return true;
     }
 
-    /** Submits a change that the store makes by itself, once the data that it needs is in memory. */
+    /**
+     * Submits an internal change of the store, such as the deletion of removed objects, once the metadata that it needs
+     * is in memory.
+     */
     private void submitOwn(
             Function<TransactionWriter, TransactionWriter.Built> build, Runnable done, Committer.Visible visible) {
         lookUp(
@@ -628,7 +632,10 @@ public final class ExtentStore implements ObjectStore {
         parts.space().forgetCached();
     }
 
-    /** Small writes may be left in the journal. The next start puts them into their places. */
+    /**
+     * Commits all submitted transactions and closes the store. Deferred writes may stay in the journal; the next start
+     * replays them.
+     */
     @Override
     public void close() {
         if (closed) {

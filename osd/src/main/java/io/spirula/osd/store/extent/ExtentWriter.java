@@ -15,9 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes whole blocks of one object, and decides where they go. A small overwrite keeps its place, so that objects
- * stay contiguous however they age. Other data goes to free blocks: directly if it is large, and otherwise through the
- * journal, next to its neighbors.
+ * Writes whole blocks of one object, and allocates their device space. A small overwrite is done in place, so that
+ * objects do not fragment as they age. Other data goes to free blocks: as a direct write if it is large, and otherwise
+ * as a deferred write next to its neighbors.
  */
 record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression compression) {
     /**
@@ -26,10 +26,13 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
      */
     static final int UNIT = 16;
 
-    /** The number of new blocks from which they are written directly, which costs another sync. */
+    /** The minimum number of new blocks for a direct write, which bypasses the journal but costs another sync. */
     private static final int DIRECT_BLOCKS = 8;
 
-    /** The number of a shard's places next to which a free block is sought. Each try may need a read. */
+    /**
+     * The maximum number of neighboring extents next to which a small write looks for a free block. Each try may need a
+     * read.
+     */
     private static final int MAX_NEIGHBORS = 3;
 
     private static final int BLOCK = BlockFile.BLOCK;
@@ -54,7 +57,10 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
         place(blocks.slice(unplaced, blocks.end()));
     }
 
-    /** Writes a block in its place. Returns false if it has none, or shares it with a clone. */
+    /**
+     * Overwrites one block in place, as a deferred write. Returns false if the block is unallocated, compressed, lost,
+     * or shared with a clone.
+     */
     private boolean overwrite(NewBlocks one) {
         int block = one.first();
         ExtentShard shard = changes.shard(onode, block / SHARD);
@@ -90,7 +96,10 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
         placePlain(blocks.slice(unplaced, blocks.end()));
     }
 
-    /** Returns false if there is no compressed data, or if the device has no run that is long enough. */
+    /**
+     * Allocates and writes a compressed extent. Returns false if {@code packed} is empty, or the device has no
+     * contiguous free range for it.
+     */
     private boolean placeCompressed(NewBlocks unit, Bytes packed) {
         int count = Math.ceilDiv(packed.size(), BLOCK);
         BlockRange place = count == 0 ? null : changes.space.allocateWhole(count);
@@ -125,9 +134,9 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
     }
 
     /**
-     * Allocates up to {@code wanted} blocks for a small write. In a large object, that is the block which continues one
-     * of its neighbors on the device, or else one in a new home, where later neighbors find room. So an image that
-     * small writes fill, or that they overwrite after a snapshot, can still be read with few requests.
+     * Allocates up to {@code wanted} blocks for a small write. Prefers the device block that continues a neighboring
+     * extent, and then, for a large object, one in a new {@linkplain BlockSpace#takeHome free run} that later neighbors
+     * can fill. So an image that is written in small pieces can still be read with few requests.
      */
     private BlockRange allocateNear(int block, int wanted) {
         long[] candidates = changes.shard(onode, block / SHARD).extents().stream()
@@ -147,7 +156,7 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
         return home != null ? home : changes.space.allocate(wanted);
     }
 
-    /** Gives blocks that have no extent the places that have their data. */
+    /** Adds the extents that map unmapped object blocks to the device ranges that hold their data. */
     void mapAll(NewBlocks blocks, List<BlockRange> places) {
         int[] sums = blocks.sums();
         int block = blocks.first();
@@ -167,7 +176,7 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
         changes.account(pool, usageOf(extent, extent.blocks()));
     }
 
-    /** Adds an extent within one shard, for blocks that have none. */
+    /** Adds an extent for unmapped blocks. It must lie within one shard of the extent map. */
     void map(BlockExtent extent) {
         int index = extent.first() / SHARD;
         if (extent.end() > (index + 1) * SHARD) {
@@ -177,7 +186,10 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
         onode.blocks += extent.blocks();
     }
 
-    /** Returns the change of a pool's space if so many of an extent's blocks on the device come, or go if negative. */
+    /**
+     * Returns the change in pool usage when {@code blocks} device blocks of an extent are allocated, or freed if it is
+     * negative.
+     */
     static PoolUsage usageOf(BlockExtent extent, int blocks) {
         long bytes = (long) blocks * BLOCK;
         long sign = extent.isCompressed() ? Integer.signum(blocks) : 0;
@@ -211,7 +223,10 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
         onode.blocks = hasNone ? 0 : Math.max(1, onode.blocks); // The loss of a shard makes the count inexact.
     }
 
-    /** Stores a compressed extent anew as two, if it reaches across the start of a block. */
+    /**
+     * Rewrites the compressed extent that spans the start of {@code block}, if there is one, as two extents split
+     * there.
+     */
     private void splitCompressed(int block) {
         BlockExtent extent = block % UNIT == 0 ? null : at(block);
         if (extent == null || !extent.isCompressed() || extent.first() == block) {
@@ -234,7 +249,7 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
         map(BlockExtent.lost(extent.first(), extent.blocks()));
     }
 
-    /** Adds a reference to each block of the object, for a clone that has a copy of its record. */
+    /** Adds a reference to each block of the object, for a clone that has a copy of its onode. */
     void shareWith(Onode clone) {
         List<Integer> indexes = onode.shardsWithin(0, Integer.MAX_VALUE);
         for (BlockExtent extent : changes.load(onode, indexes)) {
@@ -246,8 +261,9 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
     }
 
     /**
-     * Uses the blocks of another object in the place of its own where they have equal data. Returns whether it did.
-     * Reads these blocks first, because its own may be the repair of a damage that the other object still has.
+     * Replaces this object's blocks by references to those of {@code source} where the data is equal, and returns
+     * whether any were replaced. Verifies the source's blocks first, because they may have damage that was repaired in
+     * this object.
      */
     boolean useBlocksOf(Onode source, IntervalSet equal) {
         List<BlockExtent> intact = new ArrayList<>();
@@ -264,7 +280,7 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
         return !intact.isEmpty();
     }
 
-    /** Returns the parts of another object whose data this object has in other places. */
+    /** Returns the extents of {@code source} whose data this object duplicates in other device blocks. */
     private List<BlockExtent> copiesIn(Onode source, IntervalSet equal) {
         List<BlockExtent> copies = new ArrayList<>();
         long size = Math.max(source.size, onode.size);
@@ -284,7 +300,10 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
         return copies;
     }
 
-    /** Returns whether this object has the data of one block, or of a compressed extent, in another place. */
+    /**
+     * Returns whether this object duplicates another object's block, or compressed extent, at a different device
+     * address.
+     */
     private boolean isCopy(BlockExtent other, IntervalSet equal, long size) {
         BlockExtent found = at(other.first());
         BlockExtent own = found == null || found.isCompressed() ? found : found.clip(other.first(), other.end());

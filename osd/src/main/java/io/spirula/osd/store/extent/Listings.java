@@ -16,10 +16,10 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the keys of a collection's objects, in the records or in the {@link SnapshotIndex}. Between two of them there
- * may be millions of keys that were deleted, or that a removed collection with the same range has left. So the reactor
- * lists only what it finds quickly in memory. Another thread scans the rest, in windows. A window also gets the changes
- * of later transactions, so it stays true until its look-up has ended.
+ * Lists the keys of a collection's onodes or {@link SnapshotIndex} entries. Millions of tombstones, or leftovers of a
+ * removed collection, may lie between two live keys. So the reactor lists only what it finds quickly in memory, and a
+ * worker thread scans the rest in windows. A window also receives the changes of later transactions, so it stays
+ * current until its look-up has ended.
  */
 final class Listings {
     /** The number of removed objects' keys after which the reactor leaves a listing to another thread. */
@@ -44,10 +44,10 @@ final class Listings {
         }
     }
 
-    /** The accepted keys before {@code end}; null if the scan has failed. */
+    /** The result of a scan: the keys of existing objects before {@code end}, or null keys if the scan failed. */
     private record Scan(@Nullable List<Bytes> keys, Bytes end) {}
 
-    /** The keys from {@code first} on that another thread scans, at most up to {@code limit}. */
+    /** A key range, from {@code first} to at most {@code limit}, that a worker thread scans for a listing. */
     private static final class Window {
         final Filter filter;
         final Bytes first;
@@ -117,7 +117,7 @@ final class Listings {
         throw new NotInMemory(window, () -> window.scan = scanDisk(window, newest, max));
     }
 
-    /** Returns a part of a window's keys, with the changes since its scan. */
+    /** Returns up to {@code max} of a window's scanned keys, updated with the changes of later transactions. */
     private static Scan current(Window window, List<Bytes> scanned, Bytes reached, Bytes from, Bytes limit, long max) {
         Bytes end = reached.compareTo(limit) < 0 ? reached : limit;
         TreeMap<Bytes, Boolean> all = new TreeMap<>(window.changes);
@@ -126,7 +126,10 @@ final class Listings {
         return new Scan(all.subMap(from, end).keySet().stream().limit(max).toList(), end);
     }
 
-    /** Returns null if the keys are not found quickly. */
+    /**
+     * Lists keys from the database's memtables and cache. Returns null if that needs the disk, or skips too many
+     * removed objects.
+     */
     private @Nullable Scan scanMemory(Filter filter, Bytes from, Bytes limit, long max) {
         List<Bytes> keys = new ArrayList<>();
         int[] skipped = {0};
@@ -144,7 +147,7 @@ final class Listings {
         }
     }
 
-    /** Runs on another thread. */
+    /** Scans a window's keys on a worker thread, once the database has the given transaction. */
     private Scan scanDisk(Window window, long transaction, long max) {
         List<Bytes> keys = new ArrayList<>();
         int[] scanned = {0};
@@ -167,7 +170,7 @@ final class Listings {
         }
     }
 
-    /** Reads keys on the reactor, also those of damaged records. */
+    /** Lists keys on the reactor, including those of damaged onodes. */
     private List<Bytes> readHere(Filter filter, Bytes from, Bytes limit, long max) {
         List<Bytes> keys = new ArrayList<>();
         BiPredicate<byte[], byte[]> visitor = (key, value) -> {
@@ -184,7 +187,7 @@ final class Listings {
         return keys;
     }
 
-    /** Must be called with the batch of each transaction that is submitted. */
+    /** Applies a transaction's key changes to the scans in progress. Must be called for each submitted batch. */
     void submitted(Batch batch) {
         if (open.isEmpty()) {
             return;
@@ -200,7 +203,7 @@ final class Listings {
         });
     }
 
-    /** Must be called with the last attempt of each look-up. */
+    /** Releases the scan windows of a finished look-up. Must be called with the last attempt of each look-up. */
     void ended(Attempt attempt) {
         if (attempt != Attempt.FIRST) {
             open.removeIf(attempt::hasRead);

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The new data of adjacent blocks of an object. It has several parts, so that a large write is not copied for the sake
- * of its edges.
+ * The data to write to contiguous blocks of an object. It has several parts, so that a large write need not be copied
+ * when its unaligned ends are padded.
  *
  * @param first the index of the first block within the object
  * @param parts whole blocks each

@@ -23,8 +23,8 @@ public final class ObjectKeys {
     public static final byte[] END = {-1, -1};
 
     /**
-     * Stands for the generation of an object without one. Such an object sorts behind those with a generation, as in
-     * Ceph, because the first of a generation's eight bytes is smaller.
+     * The key byte for an object without a generation. As in Ceph, such an object sorts after those with one, whose
+     * first generation byte is smaller.
      */
     private static final byte NO_GENERATION = -1;
 

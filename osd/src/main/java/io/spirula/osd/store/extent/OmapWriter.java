@@ -44,7 +44,7 @@ public final class OmapWriter {
 
     /** The changes of omaps' pages, by the number of the pages. */
     private final Map<Long, PageChanges> pageChanges = new HashMap<>(0);
-    /** The objects whose omaps this transaction may still copy, and how often. */
+    /** For each object, how many clones or renames in this transaction may still copy its omap. */
     private final Map<ObjectId, Integer> cloned;
 
     OmapWriter(StoreParts store, Batch batch, TransactionWriter records, Transaction transaction) {
@@ -54,7 +54,10 @@ public final class OmapWriter {
         cloned = cloned(transaction);
     }
 
-    /** Returns the sources of a transaction's clones, and the objects that may be renamed to them. */
+    /**
+     * Counts how often each object is the source of a clone or a rename in a transaction. Returns an empty map if the
+     * transaction clones nothing.
+     */
     private static Map<ObjectId, Integer> cloned(Transaction transaction) {
         boolean clones = false;
         Map<ObjectId, Integer> sources = new HashMap<>(0);
@@ -68,7 +71,9 @@ public final class OmapWriter {
         return clones ? sources : Map.of();
     }
 
-    /** Returns the numbers of the objects whose omap has changed, and of the pages that have changed. */
+    /**
+     * Returns the key prefixes (numbers of objects and of omap pages) under which this transaction changes omap data.
+     */
     Set<Long> changed() {
         return changedOmaps;
     }
@@ -82,7 +87,7 @@ public final class OmapWriter {
         return changesClients;
     }
 
-    /** Returns the family of an object's omap. */
+    /** Returns the column family of an object's omap. */
     public static Family family(ObjectId object) {
         return Catalog.isPgMeta(object) ? Family.PGLOG : Family.OMAP;
     }

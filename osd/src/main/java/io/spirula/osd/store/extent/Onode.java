@@ -20,17 +20,19 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record of an object: its size and attributes, and its number, which begins the keys of its omap and extents. Its
- * data is in one of three places: the record itself has up to {@link #SMALL_BYTES} of it, or the extents of the first
- * 256 KiB, or it lists the {@linkplain ExtentShard shards} that have keys of their own.
+ * The metadata of an object, like BlueStore's onode: its size, its attributes, and its number, which prefixes the keys
+ * of its omap and extents. For the data, the onode has one of three things: up to {@link #SMALL_BYTES} of inline data,
+ * the extents of the first 256 KiB, or a list of separately stored {@linkplain ExtentShard extent map shards}.
  */
 public final class Onode {
-    /** The length up to which data stays in the record, because a block would be mostly empty. */
+    /**
+     * The maximum object size in bytes whose data is stored inline in the onode, because a block would be mostly empty.
+     */
     static final int SMALL_BYTES = BlockFile.BLOCK / 2;
 
     /**
-     * The low bits of an object's number count the objects in the order of their creation. The others name the pool, so
-     * that the omaps of a pool are a range of keys whose size the database can estimate.
+     * The number of low bits of an object number that count objects in creation order. The high bits hold the pool, so
+     * that a pool's omaps form one key range whose size the database can estimate.
      */
     private static final int SERIAL_BITS = 42;
 
@@ -47,10 +49,13 @@ public final class Onode {
     private static final int SHARDS = 1 << 7;
     private static final int HOLES = 1 << 8;
 
-    /** The largest number of holes in a record, so that scattered small writes do not make it long. */
+    /** The largest number of holes in an onode, so that scattered small writes do not make it long. */
     private static final int MAX_HOLES = 64;
 
-    /** The largest record whose decoded attributes are slices. A slice keeps the whole record in memory. */
+    /**
+     * The maximum size in bytes of an encoded onode whose attributes are decoded as slices, not copies. A slice keeps
+     * the whole encoding in memory.
+     */
     private static final int SLICED_BYTES_MAX = 4096;
 
     private static final BitSet NO_SHARDS = new BitSet(0);
@@ -73,23 +78,29 @@ public final class Onode {
     /** The number of blocks that have an extent. */
     int blocks;
 
-    /** The start of the first block, if the object has no extents. The rest of the block is zeros. */
+    /** The inline data of a small object without extents. The rest of its first block reads as zeros. */
     Bytes small = Bytes.EMPTY;
 
-    /** The first shard, while no shard has a key of its own. */
+    /** The extent map, while it has only its first shard and is stored inline in the onode. */
     ExtentShard inline = ExtentShard.EMPTY;
 
-    /** The shards that have keys of their own. Copies of the record share the set, so it is never modified. */
+    /**
+     * The indexes of the extent map shards that are stored under their own keys. Copies of the onode share the set, so
+     * it is never modified.
+     */
     private BitSet shards = NO_SHARDS;
 
-    /** The bytes of blocks with data that were never written, or were zeroed, also behind the object's end. */
+    /**
+     * The byte ranges within allocated blocks that were never written or were zeroed, including those past the object's
+     * end.
+     */
     private IntervalSet holes = IntervalSet.EMPTY;
 
     public Onode(long number) {
         this.number = number;
     }
 
-    /** Returns the first number of a pool's objects. Temporary objects count for the pool that they will be in. */
+    /** Returns the lowest object number of a pool. Temporary objects count for the pool that they will be moved to. */
     static long firstNumber(long pool) {
         return (pool + 1 & POOL_MASK) << SERIAL_BITS;
     }
@@ -103,12 +114,12 @@ public final class Onode {
         return number & (1L << SERIAL_BITS) - 1;
     }
 
-    /** Returns the numbers that begin the keys of this object's shards and omap pairs. */
+    /** Returns the database key prefixes of this object's extent map shards, omap entries and omap pages. */
     public LongStream numbers() {
         return pages.number() == 0 ? LongStream.of(number) : LongStream.of(number, pages.number());
     }
 
-    /** Returns the numbers that begin the keys of the omap's single pairs and of its pages. */
+    /** Returns the database key prefixes of the omap's individual entries and of its pages; empty without an omap. */
     public long[] omapNumbers() {
         return hasOmap ? numbers().toArray() : new long[0];
     }
@@ -129,7 +140,7 @@ public final class Onode {
     }
 
     /**
-     * Returns the indexes of the shards that have extents within the blocks {@code from} to {@code to}, or may have.
+     * Returns the indexes of the extent map shards that may have extents within the blocks {@code from} to {@code to}.
      */
     List<Integer> shardsWithin(int from, int to) {
         if (!hasShardKeys()) {
@@ -168,7 +179,7 @@ public final class Onode {
         return hasOmap && size == 0 && attributes.isEmpty() && omapHeader.isEmpty();
     }
 
-    /** Returns a copy that can be changed without an effect on this record. */
+    /** Returns a copy that can be changed without an effect on this onode. */
     Onode copy(long newNumber) {
         Onode copy = new Onode(newNumber);
         copy.attributes.putAll(attributes);
@@ -228,7 +239,7 @@ public final class Onode {
         return out.toBytes();
     }
 
-    /** Returns the object's number from an encoded record. */
+    /** Returns the object's number from an encoded onode. */
     static long number(Bytes record) {
         return new Decoder(record).u64();
     }
@@ -271,7 +282,7 @@ public final class Onode {
         return onode;
     }
 
-    /** Returns about the memory of the parts that clients can make large. */
+    /** Returns the approximate heap size in bytes of the onode's variable parts, which clients can make large. */
     long weight() {
         return ObjectStore.weight(attributes)
                 + omapHeader.size()

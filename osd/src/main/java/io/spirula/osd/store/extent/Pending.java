@@ -11,20 +11,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of submitted transactions that the database does not have yet. Reads look here first. Omap pairs are not
- * kept here: a read of an omap with such changes waits until the database has them. Clients' reads seldom wait for
- * that, because they start only when the changes that they would see are durable.
+ * The onodes of submitted transactions that have not been applied to the database yet. Reads look here first. Omap
+ * entries are not kept: a read of a changed omap waits until the database has the change. Clients' reads seldom wait,
+ * because they start only after the changes that they would see are durable.
  */
 public final class Pending {
     /**
-     * The changes of one transaction.
+     * The onodes and omaps that one transaction changes.
      *
-     * @param objects the records; null for removed objects
+     * @param objects the onodes; null for removed objects
      * @param omaps the numbers of the objects whose omap changes, and of the pages that change
      */
     record Changes(Map<Ref, @Nullable Onode> objects, Set<Long> omaps) {}
 
-    /** @param number the number of the transaction that has stored the value */
+    /**
+     * The newest unapplied version of a value.
+     *
+     * @param number the number of the transaction that has stored the value
+     */
     private record Latest<T>(long number, @Nullable T value) {}
 
     // The maps are linked, so that a pass over one takes no longer after it has once been large.
@@ -33,7 +37,11 @@ public final class Pending {
 
     private long newest;
 
-    /** @param number the transaction's number in the {@link Committer} */
+    /**
+     * Adds the changes of a submitted transaction.
+     *
+     * @param number the transaction's number in the {@link Committer}
+     */
     void add(Changes changes, long number) {
         newest = number;
         for (Map.Entry<Ref, @Nullable Onode> record : changes.objects.entrySet()) {
@@ -44,7 +52,9 @@ public final class Pending {
         }
     }
 
-    /** Removes the changes of the transactions up to this number, when the database has them. */
+    /**
+     * Drops the changes of the transactions up to this sequence number, once they have been applied to the database.
+     */
     void removeUpTo(long number) {
         objects.values().removeIf(latest -> latest.number <= number);
         omaps.values().removeIf(latest -> latest <= number);
@@ -59,14 +69,17 @@ public final class Pending {
         return objects.containsKey(ref);
     }
 
-    /** Returns the latest record of an object that {@linkplain #has has changed}, or null if the object was removed. */
+    /** Returns the latest onode of an object that {@linkplain #has has changed}, or null if the object was removed. */
     @Nullable
     Onode object(Ref ref) {
         Latest<Onode> latest = objects.get(ref);
         return latest == null ? null : latest.value;
     }
 
-    /** Returns the number of the last transaction here that changes the object's omap, or 0 if there is none. */
+    /**
+     * Returns the sequence number of the last unapplied transaction that changes an object's omap, or 0 if there is
+     * none.
+     */
     long omapChange(long object) {
         return omaps.getOrDefault(object, 0L);
     }
@@ -84,8 +97,8 @@ public final class Pending {
     }
 
     /**
-     * Applies these changes to a list of the objects from {@code first} (inclusive) to {@code end} (exclusive) that the
-     * database has returned.
+     * Corrects the database's listing of the objects from {@code first} (inclusive) to {@code end} (exclusive) by the
+     * unapplied creations and removals.
      */
     void amend(int shard, ObjectId first, ObjectId end, RemovedRanges removed, NavigableSet<ObjectId> list) {
         objects.forEach((ref, latest) -> {
@@ -107,7 +120,7 @@ public final class Pending {
     }
 
     /**
-     * Returns whether the database still lacks the record of an object in {@code range} with a number below
+     * Returns whether the database still lacks the onode of an object in {@code range} with a number below
      * {@code limit}.
      */
     boolean hasBelow(CollectionRange range, long limit) {

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sources of a range of an object's bytes: data in memory, and pieces of the data device with their checksums.
+ * The sources of a range of an object's bytes: data in memory, and ranges of the data device with their checksums.
  * Bytes without a source are zeros. The reactor builds a plan, and any thread may execute it. Executions throw
  * {@link StoreException} if data is damaged.
  */
@@ -26,28 +26,36 @@ final class ReadPlan {
     private static final Logger LOG = LoggerFactory.getLogger(ReadPlan.class);
     private static final int BLOCK = BlockFile.BLOCK;
 
-    /** The number of further reads after which a piece counts as damaged. Ceph: bluestore_retry_disk_reads. */
+    /**
+     * The number of retries of a disk read after which its blocks count as damaged. Ceph: bluestore_retry_disk_reads.
+     */
     private static final int RETRIES = 3;
 
-    /** The largest read in bytes that a client gets from the operating system's cache, even the first time. */
+    /**
+     * The maximum size in bytes of a client read that always goes through the page cache. Larger reads use it only when
+     * they are repeated.
+     */
     private static final int MAX_CACHED_READ = 32 << 10;
 
-    /** The longest gap in blocks between two pieces that are read together. Another request would cost more. */
+    /**
+     * The longest gap in blocks between two device ranges that are merged into one read. A second request would cost
+     * more.
+     */
     private static final int MAX_GAP = 16;
 
-    /** So many bytes stay in the processor's cache between their copy and the check of their checksums. */
+    /** The number of bytes that are copied and then verified in one step, so that they stay in the CPU cache. */
     private static final int CHECKED_AT_ONCE = 256 << 10;
 
-    /** Finds the data of a range of the device that the device may lack. */
+    /** Looks up the writes to a device range that are still only in memory. */
     interface Unwritten {
         List<BlockWrite> within(long address, int blocks);
     }
 
     /**
-     * Adjacent blocks of the device.
+     * A contiguous range of device blocks that the plan reads.
      *
      * @param first the object's block for which the first one stands
-     * @param compressed the extent if the piece is a compressed one
+     * @param compressed the extent if the range is a compressed one
      */
     private record Piece(
             long address, int blocks, int first, @Nullable BlockExtent compressed) {
@@ -56,7 +64,11 @@ final class ReadPlan {
         }
     }
 
-    /** @param offset the position of the data in the object */
+    /**
+     * A part of the read's result that is already in memory.
+     *
+     * @param offset the position of the data in the object
+     */
     private record InMemory(long offset, Bytes data) {}
 
     private final long offset;
@@ -64,14 +76,18 @@ final class ReadPlan {
     private final boolean mayUseCache;
     private final int firstBlock;
 
-    /** The checksums of the object's blocks from {@link #firstBlock} on, as far as they are plain. */
+    /** The checksums of the object's uncompressed blocks, indexed from {@link #firstBlock}. */
     private final int[] sums;
 
     private int plainBlocks;
     private final List<Piece> pieces = new ArrayList<>(1);
     private final List<InMemory> inMemory = new ArrayList<>(0);
 
-    /** @param mayUseCache whether the operating system's cache may serve the read. Scrubs have to verify the disk */
+    /**
+     * Creates an empty plan for a byte range of an object.
+     *
+     * @param mayUseCache whether the operating system's cache may serve the read. Scrubs have to verify the disk
+     */
     ReadPlan(long offset, int length, boolean mayUseCache) {
         this.offset = offset;
         this.length = length;
@@ -160,7 +176,7 @@ final class ReadPlan {
         return pieces.getLast().end() * BLOCK - 1;
     }
 
-    /** Returns the bytes. Waits for the disk if some of them are not in memory. */
+    /** Returns the data of the planned range. Blocks on the disk for the parts that are not in memory. */
     Bytes execute(BlockIo io) {
         if (isInMemory() && inMemory.size() == 1) {
             InMemory only = inMemory.getFirst();
@@ -175,7 +191,7 @@ final class ReadPlan {
         return complete(out);
     }
 
-    /** Returns the bytes if no wait for the disk is needed, and otherwise null. */
+    /** Returns the data of the planned range if it is all in memory or in the page cache, and otherwise null. */
     @Nullable
     Bytes executeAtOnce(BlockIo io) {
         if (isInMemory()) {
@@ -215,8 +231,8 @@ final class ReadPlan {
     }
 
     /**
-     * Executes a large plan into a buffer that is {@linkplain LentBuffer#wrap lent} to the caller. Returns null,
-     * without any effect, if the plan is too short or too long for that, or if all buffers are lent.
+     * Executes a large read into a {@linkplain LentBuffer#wrap pooled buffer}, to avoid a copy. Returns null, without
+     * any effect, if the read is too short or too long for that, or if no buffer is free.
      */
     @Nullable
     Bytes lend(BlockIo io) {
@@ -260,7 +276,7 @@ final class ReadPlan {
         some.forEach(piece -> verifyOrRetry(io, piece, placeOf(piece, blocks), isRead));
     }
 
-    /** Reads a large piece through the cache. Returns false if that fails or a checksum is wrong. */
+    /** Reads a large device range through the page cache. Returns false if that fails or a checksum is wrong. */
     private boolean readCached(BlockIo io, Piece piece, ByteBuffer target) {
         for (int done = 0; done < piece.blocks; ) {
             int count = Math.min(piece.blocks - done, CHECKED_AT_ONCE / BLOCK);
@@ -281,8 +297,8 @@ final class ReadPlan {
     }
 
     /**
-     * Reads a small plan through the cache. Returns false if that fails, also for a wrong checksum, because only the
-     * disk can tell whether a block is damaged.
+     * Executes a small read through the page cache. Returns false on an error or a wrong checksum, because only a
+     * direct read can tell whether a block is damaged.
      */
     private boolean readCached(BlockIo io, ByteBuffer out, boolean wait) {
         ByteBuffer buffer = io.take(BlockIo.SMALL_BUFFER);
@@ -300,7 +316,7 @@ final class ReadPlan {
         }
     }
 
-    /** Splits pieces into groups that are close to each other on the device, and fit into one buffer. */
+    /** Groups device ranges that are close together and fit into one buffer, so that each group takes one read. */
     private static List<List<Piece>> groups(List<Piece> some) {
         List<Piece> sorted = new ArrayList<>(some);
         sorted.sort(Comparator.comparingLong(Piece::address));
@@ -321,7 +337,10 @@ final class ReadPlan {
         return (int) (group.getLast().end() - group.getFirst().address) * BLOCK;
     }
 
-    /** Reads pieces from the disk into a buffer, as many at a time as fit, and copies them to the result. */
+    /**
+     * Reads device ranges with direct I/O, as many at a time as fit into a buffer, verifies them and copies them to
+     * {@code out}.
+     */
     private void readDirect(BlockIo io, List<Piece> some, ByteBuffer out) {
         List<List<Piece>> groups = groups(some);
         ByteBuffer buffer = io.take(groups.stream().mapToLong(ReadPlan::bytesOf).sum());
@@ -365,8 +384,8 @@ final class ReadPlan {
     }
 
     /**
-     * Reads a piece again, by itself, unless it has been read and its checksums are right. An error may have been in
-     * another piece or in a gap, or on the way from the disk.
+     * Verifies a device range, and retries it on its own if the combined read failed or a checksum is wrong. The error
+     * may have been transient, or in another part of that read.
      */
     private void verifyOrRetry(BlockIo io, Piece piece, ByteBuffer stored, boolean isRead) {
         if (isRead && firstWrong(piece, stored) < 0) {
@@ -412,7 +431,7 @@ final class ReadPlan {
         }
     }
 
-    /** Returns the index of a piece's first block with a wrong checksum, or -1 if there is none. */
+    /** Returns the index of the first block with a wrong checksum in a device range, or -1 if there is none. */
     private int firstWrong(Piece piece, ByteBuffer stored) {
         int[] expected = piece.compressed == null ? sums : piece.compressed.sums();
         int skipped = piece.compressed == null ? piece.first - firstBlock : 0;

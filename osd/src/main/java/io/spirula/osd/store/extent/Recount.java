@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the references to blocks, and the space of pools, anew from all objects of a store that is not open. Only
- * checks and repairs do that. Each pass over the records counts as many regions as fit into its memory.
+ * Recomputes the block reference counts and the pools' usage from all onodes of a store that is not open, for fsck and
+ * repair. Each pass over the onodes covers as many allocator regions as fit into memory.
  */
 public final class Recount {
     private static final int PAGE = CountPage.BLOCKS;
@@ -31,10 +31,10 @@ public final class Recount {
     private final Batch batch = new Batch(64 << 10);
     private final SortedMap<Long, PoolUsage> pools = new TreeMap<>();
 
-    /** The stored summaries that have not been compared yet; null for a damaged one. */
+    /** The stored summaries of the allocator regions, by region index; null for a damaged one. */
     private final TreeMap<Integer, SpaceRecords.@Nullable Region> regions = new TreeMap<>();
 
-    /** The counts of one region, and the space that pools take in it. */
+    /** The recomputed reference counts of one allocator region, and each pool's usage in it. */
     private final class Counted {
         final CountPage[] pages = new CountPage[regionPages];
         final Map<Long, PoolUsage> pools = new HashMap<>();
@@ -44,7 +44,10 @@ public final class Recount {
             Arrays.fill(pages, CountPage.FREE);
         }
 
-        /** Adds a reference to some blocks of a page. Returns the number of those that had none. */
+        /**
+         * Increments the reference counts of a block range within one page. Returns how many of the blocks were free
+         * before.
+         */
         int add(int page, int from, int to) {
             CountPage before = pages[page];
             pages[page] = before.plus(from, to, 1);
@@ -61,7 +64,7 @@ public final class Recount {
     private final TreeMap<Integer, Counted> counted = new TreeMap<>();
     private long passBytes;
 
-    /** The region behind the last one that an object or a summary uses. */
+    /** The index after the last allocator region that has an extent or a stored summary. */
     private int endRegion;
 
     private Recount(
@@ -113,7 +116,10 @@ public final class Recount {
         }
     }
 
-    /** A compressed extent is within one page, so its sizes are added once. */
+    /**
+     * Counts the references of one extent. A compressed extent lies within one reference count page, so its sizes are
+     * added once.
+     */
     private void count(BlockExtent extent, long pool) {
         BlockRange range = extent.onDevice();
         for (long page = range.address() / PAGE; page * PAGE < range.end(); page++) {

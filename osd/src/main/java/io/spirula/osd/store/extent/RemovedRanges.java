@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ranges of removed collections whose objects still have records in the database. Objects are numbered in the order
- * of their creation. So a record in such a range belongs to a removed object if its number is below the range's limit,
+ * The ranges of removed collections whose objects still have onodes in the database. Objects are numbered in the order
+ * of their creation. So an onode in such a range belongs to a removed object if its number is below the range's limit,
  * and otherwise to an object of a newer collection.
  */
 public final class RemovedRanges {
@@ -20,7 +20,11 @@ public final class RemovedRanges {
         return limits.isEmpty();
     }
 
-    /** @param limit the number of the next object to be created */
+    /**
+     * Records the hash range of a collection that has just been removed.
+     *
+     * @param limit the number of the next object to be created
+     */
     public void add(CollectionRange range, long limit) {
         limits.put(range, limit);
     }
@@ -29,12 +33,15 @@ public final class RemovedRanges {
         limits.remove(range);
     }
 
-    /** Returns the range that was removed first, with its limit, or null if there is none. */
+    /**
+     * Returns the oldest removed collection's range with the first object number assigned after its removal, or null if
+     * there is none.
+     */
     public Map.@Nullable Entry<CollectionRange, Long> first() {
         return limits.firstEntry();
     }
 
-    /** Returns a copy with only the ranges that may have left records in a collection's range. */
+    /** Returns a copy with only the removed collections whose ranges overlap {@code range}. */
     RemovedRanges overlapping(CollectionRange range) {
         RemovedRanges some = copy();
         some.limits.keySet().removeIf(other -> !range.overlaps(other));
@@ -52,8 +59,8 @@ public final class RemovedRanges {
     }
 
     /**
-     * Returns whether a stored record belongs to an object that was removed with its collection. Returns false if the
-     * record is damaged, because its object number is unknown.
+     * Returns whether a stored onode belongs to an object that was removed with its collection. Returns false if the
+     * onode is damaged, because its object number is unknown.
      */
     boolean contain(Ref ref, byte[] record) {
         return CheckedValues.hasRightChecksum(record) && contain(ref, Onode.number(Bytes.wrap(record)));

@@ -12,17 +12,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the records of objects that were removed with their collection, a few at a time. The same range of keys may
- * have records of newer objects.
+ * Finds the onodes of objects that were removed with their collection, a few at a time. The same range of keys may have
+ * onodes of newer objects.
  */
 final class RemovedRecords {
-    /** The largest number of records that one call reads for each record that it may return. */
+    /** The maximum number of onodes that one search scans for each onode that it may return. */
     private static final int MAX_READS = 16;
 
     /**
-     * Records to delete.
+     * A batch of leftover onodes of a removed collection, to be deleted.
      *
-     * @param emptied the range that has no other records of removed objects, or null if it may have some
+     * @param emptied the range that has no other onodes of removed objects, or null if it may have some
      * @param next the key at which the next search starts
      */
     @SuppressWarnings("ArrayRecordComponent")
@@ -36,8 +36,8 @@ final class RemovedRecords {
     /** The key at which the next search starts. */
     private byte[] next = ObjectKeys.FIRST;
     /**
-     * Whether the database had all records of the range when the search started at the first key. If not, a record may
-     * have been written to a part that was already searched.
+     * Whether the database had all onodes of the removed collection when the current pass started. If not, an onode may
+     * since have been written to a part that was already searched.
      */
     private boolean complete;
 
@@ -47,7 +47,7 @@ final class RemovedRecords {
         this.pending = pending;
     }
 
-    /** Returns up to {@code most} records to delete. Returns them again until {@link #deleted} is called. */
+    /** Returns up to {@code most} onodes to delete. Returns them again until {@link #deleted} is called. */
     Found find(int most) {
         Map.Entry<CollectionRange, Long> first = catalog.removed().first();
         if (first == null) {
@@ -85,14 +85,14 @@ final class RemovedRecords {
                 : new Found(found, complete ? current : null, ObjectKeys.FIRST);
     }
 
-    /** Notes that the deletion of records has been submitted. */
+    /** Advances the search past a batch of onodes whose deletion has been submitted. */
     void deleted(Found found) {
         next = found.next;
     }
 
     /**
-     * Returns whether to delete a record. A damaged record is deleted if no collection has its key in its range. A
-     * record is kept if the database does not have its latest version yet.
+     * Returns whether to delete an onode. A damaged onode is deleted if no collection has its key in its range. An
+     * onode is kept if the database does not have its latest version yet.
      */
     private boolean isRemoved(Ref ref, byte[] record) {
         return !pending.has(ref)

@@ -60,8 +60,8 @@ public final class SnapshotIndex {
     }
 
     /**
-     * Returns the first objects of a collection from {@code from} on that have a clone for the snapshot. The database
-     * must have all submitted changes.
+     * Returns up to {@code max} objects of a collection, from {@code from} on, that have a clone for the snapshot. The
+     * database must have all submitted changes.
      */
     static List<ObjectId> find(Listings listings, CollectionRange range, long snapshot, ObjectId from, int max) {
         List<ObjectId> found = new ArrayList<>();

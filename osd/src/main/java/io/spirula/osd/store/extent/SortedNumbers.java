@@ -5,11 +5,11 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * A part of the numbers of all objects, for a check or a rebuild of a store. The records are not in the order of their
- * numbers, and the memory may be too small for all. So each pass over the records keeps the smallest numbers that fit.
+ * A sorted, memory-bounded subset of all object numbers, for fsck or a rebuild of the store. Onodes are not stored in
+ * number order, so each pass over them keeps the smallest remaining numbers that fit.
  */
 public final class SortedNumbers {
-    /** The memory for one number. The growth and the sorting of the array both need a second one. */
+    /** The memory in bytes budgeted for one object number. Growing and sorting the array both need a second array. */
     private static final int NUMBER_BYTES = 2 * Long.BYTES;
 
     private final int capacity;
@@ -24,7 +24,8 @@ public final class SortedNumbers {
     }
 
     /**
-     * Passes parts in ascending order to {@code action}. Together they cover all numbers from 0 on.
+     * Sorts the numbers of {@code source} in several passes of at most {@code memoryBytes} each, and passes each sorted
+     * range to {@code action}, in ascending order. Together the ranges cover all numbers from 0 on.
      *
      * @param source is called for each part, and passes the same numbers in any order to its argument
      */
@@ -51,12 +52,12 @@ public final class SortedNumbers {
         }
     }
 
-    /** Returns the smallest number that this part covers. */
+    /** Returns the lower bound (inclusive) of the object numbers that this pass covers. */
     long first() {
         return first;
     }
 
-    /** Returns the largest number that this part covers. */
+    /** Returns the upper bound (inclusive) of the object numbers that this pass covers. */
     long last() {
         return last;
     }

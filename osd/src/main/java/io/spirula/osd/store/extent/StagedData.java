@@ -15,17 +15,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Blocks that are durable on the data device before a transaction refers to them. They belong to the same bytes in
- * memory at the same offset of an object, not to equal ones.
+ * Data that was written to the data device ahead of the transaction that will refer to it. A write matches it by the
+ * identity of its buffer and by its offset, not by equal contents.
  */
 final class StagedData implements ObjectStore.Staged {
-    /** The whole {@linkplain ExtentWriter#UNIT units} of a write, and their places. */
+    /**
+     * The aligned {@linkplain ExtentWriter#UNIT 64 KiB units} of a staged write, and the device ranges allocated for
+     * them.
+     */
     record Part(NewBlocks blocks, List<BlockRange> places) {}
 
     private final BlockSpace space;
     private final List<Part> parts;
 
-    /** The number of holders. When the last one closes this object, the parts that were not used become free. */
+    /**
+     * The reference count of this object. When it drops to 0, the staged blocks that no transaction has used are freed.
+     */
     private int holders = 1;
 
     private StagedData(BlockSpace space, List<Part> parts) {
@@ -33,7 +38,7 @@ final class StagedData implements ObjectStore.Staged {
         this.parts = parts;
     }
 
-    /** Returns the whole units of a write, or null if it has none. */
+    /** Returns the part of a write that consists of aligned 64 KiB units, or null if there is none. */
     private static @Nullable NewBlocks unitsOf(long offset, Bytes data) {
         long unit = (long) ExtentWriter.UNIT * BlockFile.BLOCK;
         long from = Math.ceilDiv(offset, unit) * unit;
@@ -44,7 +49,10 @@ final class StagedData implements ObjectStore.Staged {
                         (int) (from / BlockFile.BLOCK), List.of(data.slice((int) (from - offset), (int) (to - from))));
     }
 
-    /** Allocates blocks for writes. Returns null if none is worth it, or if there is no space. */
+    /**
+     * Allocates device blocks for staging writes. Returns null if no write covers an aligned 64 KiB unit, or if there
+     * is no space.
+     */
     static @Nullable StagedData allocate(BlockSpace space, List<ObjectChange.Write> writes) {
         SpaceChanges changes = space.begin();
         List<Part> parts = new ArrayList<>();
@@ -64,7 +72,7 @@ final class StagedData implements ObjectStore.Staged {
         }
     }
 
-    /** Returns the writes that put the data into its places. */
+    /** Returns the device writes that store the staged data in its allocated blocks. */
     List<BlockWrite> writes() {
         List<BlockWrite> writes = new ArrayList<>();
         parts.forEach(part -> DataChanges.addWrites(part.blocks, part.places, writes));
@@ -86,12 +94,12 @@ final class StagedData implements ObjectStore.Staged {
         return null;
     }
 
-    /** Notes that a submitted transaction refers to a part. */
+    /** Hands staged blocks over to a submitted transaction, so that {@link #close} does not free them. */
     void used(Part part) {
         parts.removeIf(other -> other == part);
     }
 
-    /** Adds a holder, which has to close this object, too. */
+    /** Increments the reference count. Each call needs a matching {@link #close}. */
     void hold() {
         holders++;
     }

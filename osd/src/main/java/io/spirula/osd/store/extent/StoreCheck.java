@@ -18,8 +18,8 @@ import java.util.stream.LongStream;
 
 /**
  * Checks a store that no process uses, like BlueStore's fsck, without writing to it. It verifies the checksums of all
- * records and blocks, the reference counts of the blocks, and that all extents and omap pairs belong to an object. It
- * reports one line for each problem.
+ * onodes, extent maps and blocks, the reference counts of the blocks, and that all extents and omap entries belong to
+ * an object. It reports one line for each problem.
  */
 public final class StoreCheck {
     /** The memory in bytes for the tables of a check or a rebuild. They need more passes over a larger store. */
@@ -60,7 +60,7 @@ public final class StoreCheck {
         return run(devices, MEMORY_BYTES, report);
     }
 
-    /** Checks a store with so much memory for its tables. */
+    /** Checks a store, with at most {@code memoryBytes} of memory for its tables. */
     public static Result run(Devices devices, long memoryBytes, Consumer<String> report) {
         StoreCheck check = new StoreCheck(devices, report);
         new StoredObjects(check.db).forEach(check::object, check::problem);

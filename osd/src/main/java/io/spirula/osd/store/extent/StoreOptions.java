@@ -8,9 +8,9 @@ import io.spirula.osd.store.disk.MemoryTarget;
  * The limits of an {@link ExtentStore}.
  *
  * @param memtableBytes the size of all memtables together, which have recent writes until these are written to files
- * @param blockCacheBytes the size of the database's cache for records, omaps and indexes
+ * @param blockCacheBytes the size of the database's cache for onodes, omaps and indexes
  * @param journalBytes the size of both files of the journal together, which limits the time of a restart
- * @param cachedObjects the number of decoded object records in memory
+ * @param cachedObjects the number of decoded onodes in memory
  * @param blockBytes the capacity of the store; Long.MAX_VALUE for its whole device or file system. Ceph:
  *     bluestore_block_size
  * @param commitDelayNanos the longest time for which a commit waits for more transactions: osd_commit_delay_max
@@ -49,12 +49,12 @@ public record StoreOptions(
         return 256L * cachedObjects;
     }
 
-    /** Returns the memory in bytes for small writes that are not in their places yet. */
+    /** Returns the memory limit in bytes for deferred writes that have not reached the data device yet. */
     long writeBackBytes() {
         return Math.min(journalBytes / 8, 16 << 20);
     }
 
-    /** Returns the size in bytes of the metadata that the database gets at once. */
+    /** Returns how many bytes of journaled metadata accumulate before they are applied to the database in one batch. */
     long unappliedBytes() {
         return Math.min(memtableBytes / 16, 256 << 10);
     }
@@ -67,7 +67,10 @@ public record StoreOptions(
         return new StoreOptions(memtableBytes, blockCacheBytes, journalBytes, cachedObjects, blockBytes, nanos);
     }
 
-    /** Returns the limits for journal and database on a disk of so many bytes. The journal takes a 32nd at most. */
+    /**
+     * Returns these options with journal and memtables scaled down for a disk of {@code diskBytes} bytes. The journal
+     * takes at most 1/32 of it.
+     */
     public StoreOptions fittedTo(long diskBytes) {
         long journal = Math.min(journalBytes, Math.max(2 << 20, diskBytes / 32));
         long memtables = Math.min(memtableBytes, Math.max(4 << 20, journal / 4 * 3));

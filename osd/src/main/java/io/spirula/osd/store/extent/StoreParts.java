@@ -18,8 +18,8 @@ record StoreParts(
         Committer committer,
         WriteBack writeBack) {
     /**
-     * Waits until the database has all submitted changes of the omap keys that begin with a number. Throws NotInMemory
-     * instead if this is called within an attempt.
+     * Waits until the database has all submitted changes of the omap with the key prefix {@code number}. Within an
+     * attempt, throws {@code NotInMemory} instead of blocking.
      */
     void settleOmap(long number) {
         long change = pending.omapChange(number);

@@ -16,14 +16,18 @@ import java.util.stream.LongStream;
 /** Walks over all objects in the database of a store that is not open, with their extents. */
 public record StoredObjects(KeyValueDatabase db) {
     /**
-     * An object with a readable record.
+     * An object whose onode could be decoded, with its extents.
      *
      * @param extents the extents of all shards that are not damaged
      * @param damage a line for each damaged shard
      */
     record Stored(Ref ref, Onode onode, List<BlockExtent> extents, List<String> damage) {}
 
-    /** @param unreadable gets a line for each record that cannot be read */
+    /**
+     * Passes each object with a readable onode to {@code visitor}.
+     *
+     * @param unreadable gets a line for each onode that cannot be read
+     */
     void forEach(Consumer<Stored> visitor, Consumer<String> unreadable) {
         new ReactorReads(db).eachRecord(ObjectKeys.FIRST, ObjectKeys.END, (key, value) -> {
             Ref ref;
@@ -40,7 +44,10 @@ public record StoredObjects(KeyValueDatabase db) {
         });
     }
 
-    /** Passes some numbers of all readable records to {@code action}, {@linkplain SortedNumbers#inParts in parts}. */
+    /**
+     * Collects the key prefixes that {@code which} selects from all readable onodes, and passes them to {@code action}
+     * in {@linkplain SortedNumbers#inParts sorted, memory-bounded ranges}.
+     */
     public void numbers(Function<Onode, LongStream> which, long memoryBytes, Consumer<SortedNumbers> action) {
         SortedNumbers.inParts(
                 sink -> new ReactorReads(db).eachRecord(ObjectKeys.FIRST, ObjectKeys.END, (_, value) -> {

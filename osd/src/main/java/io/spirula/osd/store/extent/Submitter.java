@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * space that earlier ones still take, it goes to the {@link Backlog}, so that the reactor does not wait for the disk.
  */
 final class Submitter {
-    /** The bytes of large writes that may be on their way to the disk. */
+    /** The maximum number of bytes of direct writes in flight. */
     private static final long MAX_LARGE_BYTES = 64L << 20;
 
-    /** The size from which a write counts as large. */
+    /** The number of data bytes from which a transaction is throttled by {@link #MAX_LARGE_BYTES}. */
     private static final int LARGE_BYTES = 32 << 10;
 
     private final StoreParts store;
@@ -37,7 +37,7 @@ final class Submitter {
     private final Executor reactor;
     private final Consumer<StoreException> failed;
 
-    /** The buffer for the batch of one transaction after the other. */
+    /** The database write batch, which is reused for each transaction. */
     private final Batch batch = new Batch(64 << 10);
 
     final Backlog backlog = new Backlog(this::apply);
@@ -70,7 +70,10 @@ final class Submitter {
         ended = true;
     }
 
-    /** No transaction may follow one that has failed, not even while the store closes and finishes its backlog. */
+    /**
+     * Stops applying transactions and reports the failure. No transaction may follow a failed one, not even while a
+     * closing store drains its backlog.
+     */
     private void fail(StoreException why) {
         end();
         failed.accept(why);
@@ -98,7 +101,10 @@ final class Submitter {
         backlog.add(transaction, committed);
     }
 
-    /** Transactions without data wait only for the journal, because peering and deletions depend on them. */
+    /**
+     * Returns whether backpressure allows a transaction to be applied now. Transactions without data are exempt from
+     * the limits on buffered data and free space, because peering and deletions depend on them.
+     */
     private boolean mayProceed(Transaction transaction) {
         WriteBack writeBack = store.writeBack();
         if (store.committer().isOverfull() && writeBack.isBehind() || reads.precedes(transaction)) {
@@ -112,8 +118,8 @@ final class Submitter {
     }
 
     /**
-     * Runs {@code reader} once, after transactions of the backlog were applied, but not within the call that finishes
-     * it.
+     * Runs {@code reader} once, after transactions of the backlog have been applied. During {@link #finishBacklog}, it
+     * is posted to the reactor instead of being called directly.
      */
     void onProgress(Runnable reader) {
         backlog.onProgress(() -> {
@@ -168,11 +174,13 @@ final class Submitter {
     }
 
     /**
-     * Builds a transaction's batch and submits it. Returns false if it has to wait for freed blocks. Throws NotInMemory
-     * within an attempt, and StoreException of kind DAMAGED. All three have no effect.
+     * Builds a transaction's batch and submits it. Returns false if it has to wait for freed blocks. Nothing has
+     * changed if it returns false or throws.
      *
      * @param attempt null for a transaction that waits for the disk
-     * @param skipsDamaged whether to leave out changes of objects with damaged records, instead of throwing
+     * @param skipsDamaged whether to leave out changes of objects with damaged onodes, instead of throwing
+     * @throws NotInMemory on a cache miss within an attempt
+     * @throws StoreException of kind DAMAGED if the transaction needs damaged metadata
      */
     private boolean apply(
             Transaction transaction, Runnable committed, @Nullable Attempt attempt, boolean skipsDamaged) {
@@ -209,8 +217,8 @@ final class Submitter {
     }
 
     /**
-     * Builds and submits a change that the store makes by itself. Throws NotInMemory within an attempt, without any
-     * effect. The store fails if it cannot build the change.
+     * Builds and submits an internal change of the store, such as the deletion of removed objects. Throws
+     * {@code NotInMemory} within an attempt, without any effect. Any other error fails the store.
      */
     void submitOwn(Function<TransactionWriter, TransactionWriter.Built> build, Runnable done, Visible visible) {
         try {

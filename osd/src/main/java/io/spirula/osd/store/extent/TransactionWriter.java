@@ -27,17 +27,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds the write batch of one transaction. Each changed object's record is written once, at the end, however often
- * the transaction has changed it. Reads for later changes of the transaction see the blocks that earlier ones have
- * written.
+ * Builds the write batch of one transaction. Each changed object's onode is written once, at the end, however often the
+ * transaction has changed it. Reads for later changes of the transaction see the blocks that earlier ones have written.
  */
 final class TransactionWriter {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionWriter.class);
 
-    /** Recovery rewrites the records of all clones of an object at once, so large ones keep their own blocks. */
+    /**
+     * The size in bytes of attributes above which an object is not made to share blocks with another, because recovery
+     * would rewrite the large onodes of all its clones together.
+     */
     private static final int SHARING_ATTRIBUTE_BYTES_MAX = 8 << 10;
 
-    /** The number of changes from which a transaction reads all old data at once, and not with one attempt for each. */
+    /**
+     * The number of ops from which a transaction prefetches all data for its read-modify-writes in one batch, instead
+     * of restarting for each.
+     */
     private static final int MANY_CHANGES = 16;
 
     private final StoreParts store;
@@ -51,13 +56,17 @@ final class TransactionWriter {
     private boolean skipsDamaged;
 
     /**
-     * The result of building a transaction besides its batch.
+     * The result of building a transaction, apart from its database batch: the changed onodes and the block writes.
      *
      * @param changesClientsOmap whether an omap changes other than that of a placement group's log
      */
     record Built(Pending.Changes changes, BlockChanges blocks, boolean changesClientsOmap) {}
 
-    /** @param batch is cleared, and then receives the records of the transaction */
+    /**
+     * Creates the builder for one transaction.
+     *
+     * @param batch is cleared, and then receives the records of the transaction
+     */
     TransactionWriter(StoreParts store, LongFunction<Compression> compression, Batch batch, Transaction transaction) {
         this.store = store;
         this.compression = compression;
@@ -70,16 +79,17 @@ final class TransactionWriter {
     }
 
     /**
-     * Leaves out changes of objects with damaged records. For a transaction whose submitter has been told that it can
-     * be applied: the object stays damaged, and is repaired from another copy when it is read, written or scrubbed.
+     * Makes {@link #build} skip changes of objects with damaged onodes, for a queued transaction that can no longer be
+     * rejected. Such an object stays damaged, and is repaired from another replica when it is read, written or
+     * scrubbed.
      */
     void skipDamaged() {
         skipsDamaged = true;
     }
 
     /**
-     * Looks up all records that the transaction needs, before anything is changed. Throws one NotInMemory for all
-     * records that are not in memory.
+     * Looks up all onodes that the transaction needs, before anything is changed. Throws one {@code NotInMemory} for
+     * all onodes that are not in memory.
      */
     void findRecords() {
         List<NotInMemory.Missing> missing = new ArrayList<>(0);
@@ -165,7 +175,7 @@ final class TransactionWriter {
         return new Built(new Pending.Changes(dirty, omaps.changed()), blocks, omaps.changesClients());
     }
 
-    /** Builds a batch that deletes the records of removed objects, instead of a transaction. */
+    /** Builds an internal batch that deletes the leftover onodes of a removed collection. */
     Built reclaim(RemovedRecords.Found found) {
         return build(() -> {
             NotInMemory.readAll(found.records(), ref -> {
@@ -182,7 +192,10 @@ final class TransactionWriter {
         });
     }
 
-    /** Builds a batch that lets an object use the blocks of another one, instead of a transaction. */
+    /**
+     * Builds an internal batch that makes the object {@code to} share the blocks of {@code from} where their data is
+     * equal.
+     */
     Built share(Ref from, Ref to, IntervalSet equal) {
         return build(() -> {
             Onode source = look(from);
@@ -270,7 +283,7 @@ final class TransactionWriter {
      * Updates the index of snapshots.
      *
      * @param before the object's encoded snap set before the change, or null if it had none
-     * @param onode the record after the change, or null if the object was removed
+     * @param onode the onode after the change, or null if the object was removed
      */
     private void index(Ref ref, @Nullable Bytes before, @Nullable Onode onode) {
         Bytes after = onode == null ? null : onode.attributes.get(SnapSet.ATTRIBUTE);
@@ -281,15 +294,15 @@ final class TransactionWriter {
 
     // Objects
 
-    /** Returns an object's record, which must not be changed, or null if the object does not exist. */
+    /** Returns an object's onode, which must not be changed, or null if the object does not exist. */
     @Nullable
     Onode look(Ref ref) {
         return dirty.containsKey(ref) ? dirty.get(ref) : catalog.find(ref);
     }
 
     /**
-     * Returns the transaction's own copy of an object's record, or null if the object does not exist. The catalog's
-     * record stays as it is until the transaction has been built.
+     * Returns the transaction's own copy of an object's onode, or null if the object does not exist. The catalog's
+     * onode stays as it is until the transaction has been built.
      */
     @Nullable
     Onode change(Ref ref) {
@@ -305,7 +318,7 @@ final class TransactionWriter {
         return copy;
     }
 
-    /** Returns a record like {@link #change}, and creates the object if it does not exist. */
+    /** Returns the transaction's mutable copy of an object's onode, and creates the object if it does not exist. */
     Onode make(Ref ref) {
         Onode onode = change(ref);
         return onode == null ? create(ref) : onode;
@@ -315,7 +328,7 @@ final class TransactionWriter {
         return add(ref, new Onode(catalog.newNumber(ref.object(), batch)));
     }
 
-    /** Stores a record under the key of an object that does not exist. */
+    /** Stores an onode under the key of an object that does not exist. */
     private Onode add(Ref ref, Onode onode) {
         if (!dirty.containsKey(ref)) {
             clearLeftover(ref);
@@ -335,7 +348,7 @@ final class TransactionWriter {
     }
 
     /**
-     * Removes an object. If its record is damaged, its blocks and omap pairs stay until the store is repaired, because
+     * Removes an object. If its onode is damaged, its blocks and omap pairs stay until the store is repaired, because
      * nothing tells which they are.
      */
     private void remove(Ref ref) {
@@ -377,7 +390,7 @@ final class TransactionWriter {
         }
     }
 
-    /** Notes that an object shares its blocks, if it has any. Returns its record. */
+    /** Notes that an object shares its blocks, if it has any. Returns its onode. */
     private Onode markCloned(Ref ref, Onode onode) {
         if (onode.isCloned || onode.blocks == 0) {
             return onode;
@@ -388,7 +401,7 @@ final class TransactionWriter {
     }
 
     /**
-     * Stores the object's record under another key. Its blocks and omap pairs stay, because their keys begin with its
+     * Stores the object's onode under another key. Its blocks and omap pairs stay, because their keys begin with its
      * number.
      */
     private void rename(Ref source, Ref target) {

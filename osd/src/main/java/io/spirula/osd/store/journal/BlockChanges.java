@@ -7,8 +7,8 @@ import java.util.List;
 /**
  * The effects of one transaction on the data device.
  *
- * @param direct large writes to free blocks, which are durable before the transaction's record is written
- * @param deferred small writes of one block each, which are part of the record, and reach their places later
+ * @param direct large writes to free blocks, which are durable before the transaction's journal record is written
+ * @param deferred small writes of one block each, which are part of the journal record, and reach the data device later
  * @param freed the blocks that have lost their last reference
  */
 public record BlockChanges(List<BlockWrite> direct, List<BlockWrite> deferred, List<BlockRange> freed) {

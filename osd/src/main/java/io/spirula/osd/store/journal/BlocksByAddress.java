@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes of single blocks, at most one for each address. Every small write is added and removed twice, which costs a
- * sorted map several times as much as a hash table.
+ * The deferred single-block writes, at most one per device address. It is a hash table, because each deferred write is
+ * added and removed twice, which would cost several times as much in a sorted map.
  */
 final class BlocksByAddress {
     static final Comparator<BlockWrite> ORDER = Comparator.comparingLong(BlockWrite::address);

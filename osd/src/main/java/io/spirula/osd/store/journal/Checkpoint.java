@@ -9,10 +9,10 @@ import io.spirula.osd.store.kv.KeyValueDatabase;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database's note of its relation to the journal. Each write to the database includes it, so a crash leaves the one
- * that belongs to the database's contents.
+ * The journal replay position that is stored in the database. Every database write includes it, so after a crash it
+ * matches the database's contents.
  *
- * @param replayFrom the position before the first record whose small writes may not be durable in their places
+ * @param replayFrom the position before the first record whose deferred writes may not be durable on the data device
  * @param applied the sequence number of the last record whose metadata the database has
  */
 record Checkpoint(Journal.Position replayFrom, long applied) {

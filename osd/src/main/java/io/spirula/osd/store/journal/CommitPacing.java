@@ -1,26 +1,26 @@
 package io.spirula.osd.store.journal;
 
 /**
- * Decides how long a commit waits for more transactions. A commit costs as much processor time as several small
+ * Decides how long a group commit waits for more transactions. A commit costs as much CPU time as several small
  * transactions, and the replies to one commit share their packets.
  *
- * <p>The transactions of a commit, together with those that arrive during it, tell how many the clients have under way.
+ * <p>The transactions of a commit, together with those that arrive during it, tell how many the clients have in flight.
  * The next commit waits for most of that number. So a client with one or two writes at a time never waits. Only one
  * thread at a time may use an instance.
  */
 public final class CommitPacing {
-    /** The share of the transactions under way for which a commit waits. Waiting for all would idle the clients. */
+    /** The share of the transactions in flight for which a commit waits. Waiting for all would idle the clients. */
     private static final double SHARE = 0.9;
 
     private static final int FEWEST = 3;
 
-    /** The number of transactions from which a larger commit saves little. */
+    /** The size of a group commit, in transactions, beyond which waiting for more saves little. */
     private static final int ENOUGH = 16;
 
     /** A wait lasts at most as long as this many commits, so that it stays short on a fast disk. */
     private static final int WAIT_FACTOR = 4;
 
-    /** The weight of the latest commit in the averages. */
+    /** The weight of the latest commit in the exponential moving averages. */
     private static final double WEIGHT = 0.25;
 
     private final long maxDelayNanos;
@@ -33,20 +33,23 @@ public final class CommitPacing {
         this.maxDelayNanos = maxDelayNanos;
     }
 
-    /** Notes a commit. {@code transactions} counts its own and those that have arrived meanwhile. */
+    /**
+     * Updates the averages after a commit. {@code transactions} counts the committed ones and those that arrived during
+     * the commit.
+     */
     public void committed(int transactions, long startNanos, long endNanos) {
         underWay += WEIGHT * (Math.min(transactions, ENOUGH / SHARE) - underWay);
         commitNanos += WEIGHT * (endNanos - startNanos - commitNanos);
         lastEndNanos = endNanos;
     }
 
-    /** Returns the number of transactions with which a commit starts at once. */
+    /** Returns the number of queued transactions at which a commit starts without further delay. */
     public int awaited() {
         int count = (int) Math.round(SHARE * underWay);
         return count < FEWEST ? 1 : count;
     }
 
-    /** Returns how much longer a commit with fewer transactions waits, in nanoseconds. */
+    /** Returns how many more nanoseconds a commit waits while fewer than {@link #awaited} transactions are queued. */
     public long remainingNanos(long nowNanos) {
         long delay = Math.min(maxDelayNanos, (long) (WAIT_FACTOR * commitNanos));
         return awaited() <= 1 ? 0 : Math.max(0, lastEndNanos + delay - nowNanos);

@@ -16,22 +16,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The commit thread. It makes all transactions submitted so far durable with one record of the journal, and runs their
- * completions on the reactor, in the order of submission. Large data is made durable first, so a record never refers to
- * data that a crash could lose.
+ * completions on the reactor, in the order of submission. Direct writes are made durable first, so a record never
+ * refers to data that a crash could lose.
  *
- * <p>The database gets many records at once, when enough have gathered or a read needs them. That costs less, and is no
- * part of a write's latency.
+ * <p>The metadata of many journal records is applied to the database in one batch, when enough has accumulated or a
+ * read needs it. That costs less, and does not add to a write's latency.
  */
 public final class Committer {
     /** The size in bytes from which further transactions go to the next record of the journal. */
     private static final int RECORD_BYTES = 1 << 20;
 
-    /** A transaction counts as one more for each so many bytes, because large ones gain nothing from waiting. */
+    /**
+     * For group commit pacing, each this many bytes count as one more transaction, because large transactions gain
+     * nothing from waiting.
+     */
     private static final int WEIGHT_BYTES = 128 << 10;
 
     /**
-     * A transaction with this many bytes of large data is written at once, by another thread. The data of smaller ones
-     * is written together, which joins adjacent blocks.
+     * The size in bytes from which a transaction's direct writes start immediately on a writer thread. The commit
+     * thread writes smaller ones together, which merges adjacent blocks.
      */
     private static final int WRITTEN_ALONE_BYTES = 512 << 10;
 
@@ -40,48 +43,59 @@ public final class Committer {
 
     private static final int AWAKE = Integer.MAX_VALUE;
 
-    /** The weight of a group that takes no more transactions, and so has nothing to wait for. */
+    /** The {@link Group#weight} of a commit group that is full, and so is committed without delay. */
     private static final int FULL = AWAKE - 1;
 
     /**
-     * The number of keys from which completions do not wait for {@link Visible#SOON}. Inserting so many takes longer
-     * than a second hand-over to the reactor.
+     * The number of keys in a commit group from which {@link Visible#SOON} completions run before the database write.
+     * Inserting that many keys takes longer than a second hand-off to the reactor.
      */
     private static final int MANY_KEYS = 512;
 
-    /** The time by which the database has to get a transaction, from the weakest demand to the strongest. */
+    /**
+     * How soon a committed transaction must be applied to the database, from the weakest requirement to the strongest.
+     */
     public enum Visible {
-        /** At any time, because reads find the changes in memory, or are rare. */
+        /** The database may get the transaction at any time, because reads find its changes in memory, or are rare. */
         LATER,
-        /** As soon as it is durable, because a read that waits for it will probably follow. */
+        /**
+         * The database gets the transaction as soon as it is durable, because a read that waits for it will probably
+         * follow.
+         */
         SOON,
-        /** Before its completion, which starts work that reads the database alone. */
+        /**
+         * The database gets the transaction before its commit callback runs, because the callback starts work that
+         * reads only the database.
+         */
         FIRST
     }
 
-    /** Is told about the progress, on the reactor. */
+    /** Receives the commit thread's progress and failures, on the reactor. */
     public interface Listener {
-        /** The database has all transactions up to this number. */
+        /** Called when all transactions up to this sequence number have been applied to the database. */
         void applied(long transaction);
 
-        /** A file of the journal is full. It is needed until the small writes that are durable now are written back. */
+        /**
+         * Called when a journal file is full. The file cannot be reused until its deferred writes have reached the data
+         * device.
+         */
         void journalSwitched();
 
         void failed(StoreException why);
     }
 
-    /** The transactions of one record of the journal. */
+    /** The transactions of one group commit, which share one journal record. */
     private static final class Group {
         final JournalRecord record;
         final List<Runnable> completions = new ArrayList<>();
 
-        /** The large data that the commit thread writes. */
+        /** The direct writes that the commit thread performs itself. */
         final List<BlockWrite> data = new ArrayList<>(0);
 
-        /** The number of transactions whose large data other threads are writing. */
+        /** The number of this group's transactions whose direct writes are in flight on writer threads. */
         final AtomicInteger writing = new AtomicInteger();
 
-        /** The length in bytes of all large data. */
+        /** The total length in bytes of the group's direct writes. */
         long directBytes;
 
         Visible visible = Visible.LATER;
@@ -103,24 +117,24 @@ public final class Committer {
     private final Listener listener;
     private final Workers.Loop loop;
 
-    /** Is also the lock for {@link #spare} and {@link #wakesAt}. */
+    /** The commit groups that wait to be written. Also the lock for {@link #spare} and {@link #wakesAt}. */
     private final ArrayDeque<Group> waiting = new ArrayDeque<>();
 
-    /** The buffers of earlier groups. Two suffice: the reactor fills one while the other is written. */
+    /** Journal record buffers for reuse. Two suffice: the reactor fills one while the other is written. */
     private final ArrayDeque<JournalRecord> spare = new ArrayDeque<>();
 
     /** The {@linkplain Group#weight weight} of the waiting transactions at which the thread has to be woken. */
     private int wakesAt = 1;
 
     // The numbers of the last transaction that was added, is durable, is in the database, that a read waits for, and
-    // whose small writes are in their places.
+    // whose deferred writes are on the data device.
     private long added;
     private long durable;
     private volatile long applied;
     private final AtomicLong wanted = new AtomicLong();
     private volatile long writtenBack;
 
-    /** The large data in bytes that is still to come before the store preallocates its journal. */
+    /** The bytes of direct writes that the store must still receive before it preallocates its journal. */
     private long bytesUntilPreallocation;
 
     private boolean isPreallocated;
@@ -129,7 +143,7 @@ public final class Committer {
     private volatile boolean isOverfull;
     private final AtomicReference<@Nullable StoreException> failure = new AtomicReference<>();
 
-    /** @param maxUnappliedBytes the length of the metadata that the database gets at once */
+    /** @param maxUnappliedBytes the length of the metadata that is applied to the database in one batch */
     public Committer(
             JournalWriter journal,
             BlockIo io,
@@ -206,7 +220,7 @@ public final class Committer {
         });
     }
 
-    /** Notes that the small writes of all transactions up to this number are durable in their places. */
+    /** Notes that the deferred writes of all transactions up to this number are durable on the data device. */
     public void writtenBack(long transaction) {
         writtenBack = transaction;
     }
@@ -222,7 +236,8 @@ public final class Committer {
     }
 
     /**
-     * Has the transaction with this number written to the database, and waits for that. Any thread may call this.
+     * Requests that the transaction with this sequence number be applied to the database, and blocks until it is. Any
+     * thread may call this.
      *
      * @throws StoreException if the store has failed, or the wait takes too long
      */
@@ -300,8 +315,8 @@ public final class Committer {
     }
 
     /**
-     * Uses a rest to give the journal its full size, so that later commits need not write zeros. A store that gets
-     * little data, as in a test, is spared that work. Returns the time until the next step in nanoseconds.
+     * Preallocates the journal files while the store is idle, so that later commits need not write zeros. A store that
+     * gets little data, as in a test, skips that. Returns the time until the next step in nanoseconds.
      */
     private long preallocate(long now) {
         if (isPreallocated || bytesUntilPreallocation > 0) {
@@ -371,7 +386,7 @@ public final class Committer {
         }
     }
 
-    /** Writes all durable transactions to the database, and then has {@code completions} run. */
+    /** Applies all durable transactions to the database, and then runs {@code completions} on the reactor. */
     private void apply(List<Runnable> completions) {
         long last = durable;
         try (var _ = io.operations.begin()) {

@@ -26,16 +26,19 @@ public final class Journal {
     /** The number of bytes that one operation reads or writes at most. */
     private static final int BUFFER = 1 << 20;
 
-    /** The number of bytes behind the end that are searched for later records. Few records are so long. */
+    /**
+     * The number of bytes past the end of the replay that are searched for later records, to detect a damaged journal.
+     * Few records are that long.
+     */
     private static final int SEARCHED = 4 << 20;
 
     private static final byte[] PADDING = new byte[BlockFile.BLOCK];
 
     /**
-     * The place between two records.
+     * A position in the journal, between two records.
      *
-     * @param identifier a random number that the records behind this place have
-     * @param sequence the number of the record before this place
+     * @param identifier a random number that the records after this position have
+     * @param sequence the number of the record before this position
      * @param file the index of the file that has this record, 0 or 1
      * @param offset the end of this record in the file, in bytes
      */
@@ -70,13 +73,13 @@ public final class Journal {
     private final ByteBuffer buffer = BlockFile.buffer(BUFFER);
     private Position end;
 
-    /** Opens the journal in two files. {@code start} is the place behind the last record that is no longer needed. */
+    /** Opens the journal in two files. {@code start} is the position after the last record that is no longer needed. */
     public Journal(List<BlockFile> files, Position start) {
         this.files = files;
         end = start;
     }
 
-    /** Returns the place behind the last record that was replayed or appended. */
+    /** Returns the position after the last record that was replayed or appended. */
     public Position end() {
         return end;
     }
@@ -114,7 +117,7 @@ public final class Journal {
     }
 
     /**
-     * Returns the number of the last record that is known to have been durable. It lies behind the end of the replay if
+     * Returns the number of the last record that is known to have been durable. It lies past the end of the replay if
      * the header of a later record follows there, because a power failure tears only the last record.
      */
     long lastKnownDurable() {
@@ -173,7 +176,8 @@ public final class Journal {
     }
 
     /**
-     * Gives later records another identifier. They are replayed only from the new {@link #end}, or a later position.
+     * Sets the random identifier that later journal records carry. They can be replayed only from the new {@link #end},
+     * or a later position.
      */
     public void identifyAs(long identifier) {
         end = new Position(identifier, end.sequence, end.file, end.offset);
@@ -230,7 +234,10 @@ public final class Journal {
             buffer.position(Math.min(buffer.limit(), BlockFile.aligned(buffer.position())));
         }
 
-        /** Returns whether the file has this many bytes. This keeps a damaged length from costing memory. */
+        /**
+         * Returns whether the file is at least {@code length} bytes long. The check keeps a damaged length field from
+         * causing a huge allocation.
+         */
         boolean reaches(long length) throws IOException {
             long lastBlock = length - 1 & -BlockFile.BLOCK;
             return length <= next || fill(lastBlock, BlockFile.buffer(BlockFile.BLOCK)) > 0;

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The place of a store's journal.
+ * The files of a store's journal, and its sync mark.
  *
  * @param name names the store in errors
  * @param files the two files
@@ -14,13 +14,13 @@ import java.util.List;
  */
 public record JournalFiles(String name, List<BlockFile> files, long fileBytes, Mark mark) {
     /**
-     * Remembers how many records were durable, so that a damaged journal is not taken for a shorter one. After a power
-     * failure, it may have an earlier number.
+     * The sync mark: the sequence number of the last durable journal record, stored separately so that a damaged
+     * journal is not mistaken for a shorter one. After a power failure, the mark may lag.
      *
      * @param sequence the number that the mark had when the store was opened
      */
     public record Mark(long sequence, Writer writer) {
-        /** Stores a new number, which need not become durable. */
+        /** Stores a new sequence number in the sync mark, without syncing it. */
         public interface Writer {
             void note(long sequence) throws IOException;
         }

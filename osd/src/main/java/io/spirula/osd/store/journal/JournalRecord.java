@@ -16,17 +16,17 @@ import java.util.List;
  * messenger. The data is a segment of its own without any address, so it is the same on all replicas.
  *
  * <pre>
- * header    u64 the record up to which all small writes are durable in their places, u32 length of each next segment
+ * header    u64 the record up to which all deferred writes are durable on the device, u32 length of each next segment
  * metadata  the changes of the database, as one {@link Batch}
- * steps     u8 kind, u64 address, u32 blocks: a small write, which takes the next data, or blocks that became free
- * data      the blocks of the small writes
+ * steps     u8 kind, u64 address, u32 blocks: a deferred write, which takes the next data, or blocks that became free
+ * data      the blocks of the deferred writes
  * </pre>
  */
 public final class JournalRecord {
     private static final int WRITE = 1;
     private static final int FREE = 2;
 
-    /** Receives the contents of a record, in the order of the methods. */
+    /** Receives the segments of a journal record during replay, in the order in which the methods are declared. */
     interface Reader {
         void writtenBack(long sequence);
 
@@ -67,7 +67,7 @@ public final class JournalRecord {
         return metadata.size() + steps.size() + dataBytes;
     }
 
-    /** Returns the parts of the record. They are valid until it changes. */
+    /** Returns the encoded segments of the journal record. They are valid until the record changes. */
     List<Bytes> encode(long writtenBack) {
         List<Bytes> parts = new ArrayList<>(3 + data.size());
         parts.add(new Encoder(16)

@@ -14,13 +14,17 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Reads the journal when a store is opened. It gives the database the metadata that it lacks, and collects the small
- * writes that may not be in their places. Writing these again heals the blocks that a power failure has torn.
+ * Replays the journal when a store is opened. Applies the metadata that the database lacks, and collects the deferred
+ * writes that may not have reached the data device. Rewriting them repairs blocks that a power failure has torn.
  *
- * <p>A small write is dropped if its block became free later, because a large write may have used the block since.
+ * <p>A deferred write is dropped if its block became free later, because a direct write may have used the block since.
  */
 public final class JournalReplay implements JournalRecord.Reader {
-    /** @param sequence the number of the record with the write */
+    /**
+     * A deferred write of one block that the replay has found.
+     *
+     * @param sequence the number of the record with the write
+     */
     private record Written(long sequence, Bytes data) {}
 
     private final JournalFiles files;
@@ -38,7 +42,7 @@ public final class JournalReplay implements JournalRecord.Reader {
         journal = new Journal(files.files(), checkpoint.replayFrom());
     }
 
-    /** Gives a new database an empty journal. */
+    /** Writes the checkpoint of an empty journal to a new database. */
     public static void format(KeyValueDatabase db, long identifier) {
         Batch batch = new Batch(128);
         new Checkpoint(new Journal.Position(identifier, 0, 0, 0), 0).addTo(batch);
@@ -54,7 +58,7 @@ public final class JournalReplay implements JournalRecord.Reader {
     public static JournalReplay run(JournalFiles files, KeyValueDatabase db) {
         try {
             // A killed process may have left a record that is not durable yet, and that a power failure could still
-            // take back after its small writes have replaced the old data.
+            // take back after its deferred writes have replaced the old data.
             for (BlockFile file : files.files()) {
                 file.sync();
             }
@@ -69,7 +73,7 @@ public final class JournalReplay implements JournalRecord.Reader {
     /**
      * Replays the journal as far as it can be read.
      *
-     * @param onLoss is told if the journal lacks records that were durable
+     * @param onLoss is called if the journal lacks records that were durable
      */
     public static JournalReplay run(JournalFiles files, KeyValueDatabase db, Consumer<StoreException> onLoss) {
         Checkpoint checkpoint = Checkpoint.flushed(db);
@@ -126,21 +130,22 @@ public final class JournalReplay implements JournalRecord.Reader {
         blocks.subMap(range.address(), range.end()).clear();
     }
 
-    /** Returns the small writes that may not be in their places, one block each, in the order of addresses. */
+    /** Returns the deferred writes that may not be on the data device, one block each, in the order of addresses. */
     public List<BlockWrite> unwritten() {
         return blocks.entrySet().stream()
                 .map(block -> new BlockWrite(block.getKey(), block.getValue().data))
                 .toList();
     }
 
-    /** Leaves the small writes in memory, for a store that is read-only. The result must never be used to write. */
+    /** Leaves the deferred writes in memory, for a store that is read-only. The result must never be used to write. */
     public JournalWriter keepIn(WriteBack writeBack) {
         writeBack.keep(unwritten());
         return new JournalWriter(files, journal, db);
     }
 
     /**
-     * Makes all replayed changes durable in their places, so that no record that exists now is replayed again.
+     * Makes all replayed changes durable on the data device and in the database, so that no existing journal record is
+     * replayed again.
      *
      * @param identifier a random number for the later records
      */

@@ -11,12 +11,15 @@ import java.util.ArrayDeque;
  * Appends records to the journal, passes their metadata on to the database, and reuses the journal's two files. One
  * thread at a time may call the methods, which report errors as {@link StoreException}.
  *
- * <p>A file is overwritten only when no replay needs it any more: the small writes of its records are durable in their
- * places, and after that the database has been flushed with a later {@link Checkpoint}. If the write-back is late, the
- * other file grows instead, so a commit never waits for the reactor.
+ * <p>A file is overwritten only when no replay needs it any more: the deferred writes of its records are durable on the
+ * data device, and after that the database has been flushed with a later {@link Checkpoint}. If the write-back is late,
+ * the other file grows instead, so a commit never waits for the reactor.
  */
 public final class JournalWriter {
-    /** A record with small writes that may not be in their places, and the number of its last transaction. */
+    /**
+     * A journal record whose deferred writes may not be on the data device yet, with the number of its last
+     * transaction.
+     */
     private record Unwritten(Journal.Position start, long transaction) {}
 
     private final JournalFiles files;
@@ -28,10 +31,10 @@ public final class JournalWriter {
 
     private final ArrayDeque<Unwritten> unwritten = new ArrayDeque<>();
 
-    /** The number of the last record in the file that is not being written. */
+    /** The sequence number of the last record in the inactive one of the two journal files. */
     private long lastInOtherFile;
 
-    /** Whether the flush has begun after which the other file is not needed. */
+    /** Whether the database flush has started after which the inactive journal file can be reused. */
     private boolean isOtherFileFlushing = true;
 
     JournalWriter(JournalFiles files, Journal journal, KeyValueDatabase db) {
@@ -40,7 +43,7 @@ public final class JournalWriter {
         this.db = db;
     }
 
-    /** Notes that the small writes of all transactions up to this number are durable in their places. */
+    /** Notes that the deferred writes of all transactions up to this number are durable on the data device. */
     void writtenBack(long transaction) {
         while (!unwritten.isEmpty() && unwritten.peek().transaction <= transaction) {
             unwritten.remove();
@@ -57,8 +60,8 @@ public final class JournalWriter {
     }
 
     /**
-     * Continues in the other file if this one is full and that one is not needed, and returns whether it did. Waits if
-     * the flush that frees the other file has not ended.
+     * Switches to the other journal file if the current one is full and the other can be reused, and returns whether it
+     * did. Blocks if the database flush that frees the other file is still running.
      */
     boolean switchIfFull() {
         if (journal.end().offset() < files.fileBytes() || !isOtherFileFlushing) {
@@ -74,12 +77,15 @@ public final class JournalWriter {
         return true;
     }
 
-    /** Returns the length in bytes from which a file is full. */
+    /** Returns the length in bytes at which a journal file counts as full. */
     long fileBytes() {
         return files.fileBytes();
     }
 
-    /** Adds some zeros to a file that has never been full. Returns false if there is none, or no space for that. */
+    /**
+     * Extends a journal file that is below its full size by one step of zeros. Returns false if both files are
+     * preallocated, or on an I/O error.
+     */
     boolean preallocate() {
         try {
             for (BlockFile file : files.files()) {

@@ -15,26 +15,32 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 
 /**
- * Keeps data in memory until it is in its place on the data device, writes small writes there, and decides when freed
- * blocks may be used again. Only the reactor may call the methods.
+ * Buffers written data until it is on the data device, flushes deferred writes to the device, and decides when freed
+ * blocks may be reused. Only the reactor may call the methods.
  *
- * <p>A transaction may harm the device's old contents, by a write in place or by the reuse of its freed blocks, only
+ * <p>A transaction may destroy the device's old contents, by a write in place or by the reuse of its freed blocks, only
  * once it has <i>settled</i>: it is durable, so no crash returns to the old contents, and all reads that began before
  * it have ended. Transactions settle in their order.
  */
 public final class WriteBack {
-    /** The number of blocks that are worth a write-back. A slow disk gets more at a time, and so shorter seeks. */
+    /**
+     * The number of deferred blocks that triggers a write-back. A slow disk accumulates larger batches, and so gets
+     * shorter seeks.
+     */
     private static final int BATCH_BLOCKS = 256;
 
-    /** Is told about the progress. */
+    /** Receives the progress and failures of the write-back of deferred writes, on the reactor. */
     public interface Listener {
-        /** The blocks may be allocated again. */
+        /** Called when freed blocks may be allocated again. */
         void reusable(BlockRange range);
 
-        /** The small writes of all transactions up to this number are durable in their places. */
+        /**
+         * Called when the deferred writes of all transactions up to this sequence number are durable on the data
+         * device.
+         */
         void writtenBack(long transaction);
 
-        /** Memory or blocks have become free. */
+        /** Called when buffer memory or blocks have become free, so that throttled transactions can be retried. */
         void eased();
 
         void failed(StoreException why);
@@ -48,15 +54,18 @@ public final class WriteBack {
     private final Listener listener;
     private final int maxBlocks;
 
-    /** The latest small write to each block that may lack it. */
+    /** The latest deferred write to each block, until it is on the data device. */
     private final BlocksByAddress small = new BlocksByAddress();
 
-    /** The large writes of the transactions that are not durable yet, by their first address. */
+    /** The direct writes of the transactions that are not durable yet, by their first address. */
     private final TreeMap<Long, Bytes> large = new TreeMap<>();
 
     private final ArrayDeque<Durable> unsettled = new ArrayDeque<>();
 
-    /** The small writes of settled transactions. */
+    /**
+     * The deferred writes that may go to the device now: their transactions are durable, and no older read is in
+     * flight.
+     */
     private final BlocksByAddress ready = new BlocksByAddress();
 
     /** The number of reads in progress, by the number of the last transaction that they see. */
@@ -68,17 +77,24 @@ public final class WriteBack {
     private long settled;
     private long demanded;
 
-    /** The number of the last transaction whose small writes are all in their places. */
+    /** The number of the last transaction whose deferred writes are all on the data device. */
     private long written;
 
-    /** The number of small writes of the transactions that have not settled. */
+    /**
+     * The number of deferred writes that may not go to the device yet, because their transactions are not durable or an
+     * older read is in flight.
+     */
     private int unsettledBlocks;
 
     private long largeBytes;
     private int writingBlocks;
     private boolean stopped;
 
-    /** @param maxBytes the memory for small writes from which the store takes no more of them */
+    /**
+     * Creates the write-back with empty buffers.
+     *
+     * @param maxBytes the memory for deferred writes from which the store takes no more of them
+     */
     public WriteBack(BlockIo io, Workers workers, Executor reactor, long maxBytes, Listener listener) {
         this.io = io;
         this.workers = workers;
@@ -118,27 +134,30 @@ public final class WriteBack {
         proceed();
     }
 
-    /** Returns the bytes of large writes that are not durable yet. */
+    /** Returns the bytes of direct writes that are not durable yet. */
     public long largeBytes() {
         return largeBytes;
     }
 
-    /** Returns whether small writes take all of their memory. */
+    /** Returns whether the buffered deferred writes have reached their memory limit. */
     public boolean isFull() {
         return unsettledBlocks + ready.size() + writingBlocks >= maxBlocks;
     }
 
-    /** Returns whether some transactions have not settled, which may free blocks. */
+    /** Returns whether any transaction still waits for its commit or for older reads. It may free blocks afterwards. */
     public boolean hasUnsettled() {
         return settled < submitted;
     }
 
-    /** Returns whether transactions that {@link #demand} has named are not written back yet. */
+    /** Returns whether a write-back that {@link #demand} has requested is still incomplete. */
     public boolean isBehind() {
         return written < demanded;
     }
 
-    /** Returns the data of a range that the device may lack, in the order of addresses and without overlap. */
+    /**
+     * Returns the buffered writes to a device range that may not be on the device yet, in address order and without
+     * overlap.
+     */
     public List<BlockWrite> unwritten(long address, int blocks) {
         if (small.isEmpty() && large.isEmpty()) {
             return List.of();
@@ -169,7 +188,10 @@ public final class WriteBack {
         });
     }
 
-    /** Keeps later transactions from the device's contents, until the result is passed to {@link #readEnded}. */
+    /**
+     * Registers a read in flight. Later transactions neither overwrite nor reuse device blocks until the result is
+     * passed to {@link #readEnded}.
+     */
     public long readBegins() {
         reads.merge(submitted, 1, Integer::sum);
         return submitted;
@@ -181,7 +203,7 @@ public final class WriteBack {
         }
     }
 
-    /** Starts the write-back of the small writes of all durable transactions, however few they are. */
+    /** Starts the write-back of the deferred writes of all durable transactions, however few they are. */
     public void demand() {
         demanded = durable;
         proceed();
@@ -192,7 +214,10 @@ public final class WriteBack {
         stopped = true;
     }
 
-    /** Nothing settles during a write-back, so no block becomes free while it is being written. */
+    /**
+     * Releases the deferred writes and freed blocks that no crash or read can need any more, and starts a write-back if
+     * one is due. Does nothing during a write-back, so no block is freed while it is being written.
+     */
     private void proceed() {
         if (writingBlocks > 0 || stopped) {
             return;
@@ -210,7 +235,10 @@ public final class WriteBack {
         }
     }
 
-    /** Settles all transactions that may. Returns whether blocks have become free. */
+    /**
+     * Releases the deferred writes and freed blocks of the durable transactions that no older read precedes. Returns
+     * whether blocks were freed.
+     */
     private boolean settle() {
         settled = Math.max(settled, reads.isEmpty() ? durable : Math.min(durable, reads.firstKey()));
         boolean hasFreed = false;

@@ -1,2 +1,2 @@
-/** The way of transactions to the disk: the journal, its replay, and the write-back of small writes. */
+/** The commit path of the object store: the journal, its replay, and the write-back of deferred writes. */
 package io.spirula.osd.store.journal;

@@ -25,7 +25,7 @@ public final class Batch {
     private static final int VALUE = 0x05;
     private static final int RANGE_DELETION = 0x0e;
 
-    /** The size of a buffer that {@link #clear} keeps, in bytes. */
+    /** The maximum size in bytes of a buffer that {@link #clear} keeps for reuse. */
     private static final int KEPT = 4 << 20;
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -49,7 +49,10 @@ public final class Batch {
         }
     }
 
-    /** Makes room for some records at once, so that a large batch is not copied again and again while it grows. */
+    /**
+     * Reserves capacity for {@code records} more records, so that a large batch is not copied repeatedly while it
+     * grows.
+     */
     public void expect(int records, int keyAndValueBytes) {
         room(Math.toIntExact(keyAndValueBytes + records * 20L));
     }
@@ -145,7 +148,11 @@ public final class Batch {
 
     /** Receives the records of a batch. The bytes are valid until the batch changes. */
     public interface Visitor {
-        /** @param value empty for a deletion, and the end for that of a range */
+        /**
+         * Receives one record of the batch.
+         *
+         * @param value empty for a deletion, and the end for that of a range
+         */
         void visit(Kind kind, Family family, Bytes key, Bytes value);
     }
 
@@ -174,9 +181,8 @@ public final class Batch {
     }
 
     /**
-     * Removes the values and deletions that a later one replaces. Each small write stores its object's record anew, and
-     * an insertion costs the database more than this search. Omaps are left as they are, because their keys seldom
-     * repeat.
+     * Removes the puts and deletes that a later one of the same key supersedes. Each small write rewrites its onode,
+     * and an insertion costs the database more than this search. Omap keys are left alone, because they seldom repeat.
      */
     public void dropOverwritten() {
         record Span(int start, int end) {}

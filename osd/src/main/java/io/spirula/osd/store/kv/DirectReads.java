@@ -5,22 +5,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the reactor reads records from the database itself. If the operating system has the database's files
- * in its page cache, such a read takes less time than passing it to another thread and back. RocksDB cannot tell
- * whether it has, so the time that former reads have waited for the disk decides. After a read that other clients may
- * have noticed, other threads read for a while in any case.
+ * Decides whether the reactor reads the database itself instead of using a worker thread. That is faster if the
+ * database's files are in the page cache. RocksDB cannot tell whether they are, so the disk wait of earlier reads
+ * decides. After a read that has stalled the reactor noticeably, worker threads do all reads for a while.
  */
 public final class DirectReads {
     /** The processor time that it takes to pass a read to another thread and its result back. */
     private static final long HAND_OVER_NANOS = 50_000;
 
     private static final long NOTICED_NANOS = 2_000_000;
-    /** A wait that is too long to be one for a processor. */
+    /** The duration from which a read must have waited for the disk, and not merely for a CPU. */
     private static final long STALL_NANOS = 20_000_000;
 
-    /** A pause is this many times as long as the read before it, so such reads take a hundredth of the time at most. */
+    /**
+     * After a slow read, the reactor avoids database reads for this many times its duration, so that slow reads take at
+     * most 1 % of its time.
+     */
     private static final int PAUSE_FACTOR = 100;
-    /** The weight of former reads in the average; the latest read has a weight of 1. */
+    /** The weight of earlier reads in the moving average of disk waits; the latest read has a weight of 1. */
     private static final int MEMORY = 63;
 
     private final LongSupplier clock;
@@ -48,7 +50,7 @@ public final class DirectReads {
         return averageNanos < HAND_OVER_NANOS && clock.getAsLong() - pauseEndsNanos >= 0;
     }
 
-    /** Runs a read on the reactor and takes its time. */
+    /** Runs a database read on the reactor, and measures how long it waits for the disk. */
     public <T extends @Nullable Object> T time(Supplier<T> read) {
         long start = clock.getAsLong();
         try {
@@ -63,8 +65,8 @@ public final class DirectReads {
     }
 
     /**
-     * Starts to take the time of a read on another thread. The result, called on the same thread, returns the time in
-     * nanoseconds that the read has waited for the disk.
+     * Starts timing a read on a worker thread. The result, called on the same thread, returns the nanoseconds that the
+     * read has waited for the disk.
      */
     public LongSupplier startElsewhere() {
         long reads = diskReads.getAsLong();
@@ -73,9 +75,9 @@ public final class DirectReads {
     }
 
     /**
-     * Counts a read of the database that any thread has completed, and returns the part of its wait that is due to the
-     * disk. On a busy machine, a thread also waits for a processor after the disk has answered. So the shortest of the
-     * last waits counts. Called on the reactor.
+     * Adds the wait of a completed database read to the average, and returns the part of it that is attributed to the
+     * disk. That is the minimum of the last four waits, because on a busy machine a thread also waits for a CPU. Called
+     * on the reactor.
      */
     public long waited(long nanos) {
         long forDisk = nanos;

@@ -6,7 +6,7 @@ public enum Family {
     DEFAULT,
     /** Collections, pools' totals, the index of snapshots, and the store's own values. */
     COLLECTIONS,
-    /** The records of objects. */
+    /** The onodes of all objects. */
     OBJECTS,
     /** The extent maps of large objects. */
     EXTENTS,

@@ -8,8 +8,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ordered key-value database without a log of its own. A write is visible at once, and durable after a flush. A
- * crash leaves the state after some write, in all column families alike, but not before the last completed flush.
+ * An ordered key-value database without a write-ahead log of its own. A write is visible immediately, and durable after
+ * a flush. A crash leaves the state after some write, in all column families alike, but not before the last completed
+ * flush.
  *
  * <p>Any thread may read. One thread at a time may write. All methods report errors as {@link StoreException}.
  */
@@ -25,10 +26,13 @@ public interface KeyValueDatabase {
 
     byte @Nullable [] find(Family family, byte[] key);
 
-    /** Returns a value that is in memory, null if there is none, or {@link #ON_DISK} if only the disk can tell. */
+    /**
+     * Looks a key up without disk I/O. Returns its value, null if it does not exist, or {@link #ON_DISK} on a cache
+     * miss.
+     */
     byte @Nullable [] findInMemory(Family family, byte[] key);
 
-    /** Returns the value that a crash would leave at least. */
+    /** Returns a key's value as of the last completed flush, or null if it had none. */
     byte @Nullable [] findFlushed(Family family, byte[] key);
 
     /**
@@ -52,41 +56,42 @@ public interface KeyValueDatabase {
     byte @Nullable [] eachInMemory(Family family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor);
 
     /**
-     * Visits the records of objects in a range where {@link #each} has reported damage, including the damaged ones.
-     * Returns false if it is uncertain which keys exist.
+     * Visits the onodes in a range where {@link #each} has reported damage, including the damaged ones. Returns false
+     * if it is uncertain which keys exist.
      */
     boolean eachDamagedRecord(byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor);
 
-    /** Applies all changes of a batch at once. */
+    /** Applies all changes of a batch atomically. */
     void write(Batch batch);
 
-    /** Makes all writes durable. Without {@code wait}, only starts that. */
+    /** Flushes the memtables, which makes all writes durable. If {@code wait} is false, only starts the flush. */
     void flush(boolean wait);
 
-    /** Returns about the size of a family in bytes, including deleted pairs that still take space. */
+    /** Returns the approximate size of a column family in bytes, including deleted keys that still take space. */
     long bytes(Family family);
 
-    /** Returns about the size of a range of keys in bytes, including deleted pairs that still take space. */
+    /** Returns the approximate size of a range of keys in bytes, including deleted keys that still take space. */
     long bytes(Family family, byte[] first, byte[] end);
 
-    /** Rewrites all files, which drops deleted pairs. May take minutes, in which other threads can read and write. */
+    /** Rewrites all files, which drops deleted keys. May take minutes, in which other threads can read and write. */
     void compact();
 
     /** Compacts the keys from {@code first} to {@code end}, including those that are only in memory yet. */
     void compact(Family family, byte[] first, byte[] end);
 
     /**
-     * Compacts the families in which deleted pairs take much space. The store calls this about once a second.
+     * Compacts the column families in which deleted keys take much space. The store calls this about once a second.
      *
      * @param isTight whether the store is nearly full, so that a little space is worth a compaction
      */
     void collectGarbage(boolean isTight);
 
-    /** Ends the running compactions early. Only reads may follow. */
+    /** Aborts the running compactions. Only reads may follow. */
     void cancelCompactions();
 
     /**
-     * Lets the database compact by itself, after the replay, which a compaction that finds damage would end.
+     * Enables automatic compactions. They start after the journal replay, because a compaction that finds damage would
+     * abort it.
      *
      * @param onError gets the error of a compaction, which ends all writes. It runs on any thread
      */

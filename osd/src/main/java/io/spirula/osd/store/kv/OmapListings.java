@@ -10,11 +10,11 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads ahead for clients that list a large omap by long pages: another thread reads the next page while the client
- * works on the last one. A change of an omap drops its page. Only the reactor may call the methods.
+ * Read-ahead for clients that list a large omap in long pages: a worker thread reads the next page while the client
+ * processes the previous one. A change of the omap drops the prefetched entries. Only the reactor may call the methods.
  */
 public final class OmapListings {
-    /** The number of pairs from which a page counts as part of a long listing. */
+    /** The number of entries from which a page of an omap listing counts as long enough for read-ahead. */
     private static final int LONG_PAGE = 256;
 
     private static final int MAX_LISTINGS = 8;
@@ -31,10 +31,10 @@ public final class OmapListings {
         /** The first key that the next page may have. Some clients begin it with the last key of the page before. */
         private final Bytes next;
 
-        /** The key at which the next page begins at the latest. */
+        /** The greatest start key for which a request counts as the continuation of this listing. */
         private final Bytes latest;
 
-        /** The first pairs from {@link #next} on, as far as they have been read. */
+        /** The omap entries from {@link #next} on that have been read ahead. */
         private volatile List<Pair> pairs = List.of();
 
         Listing(Bytes next, Bytes latest) {
@@ -54,13 +54,14 @@ public final class OmapListings {
         this.readers = readers;
     }
 
-    /** Must be called before the omap of the object with this number changes. */
+    /** Drops the read-ahead of an object's omap. Must be called before that omap changes. */
     public void changes(long object) {
         listings.remove(object);
     }
 
     /**
-     * Visits a page of an omap, whose changes must all be visible to both sources.
+     * Visits one page of an omap listing, from the entries that were read ahead if possible. Both sources must see all
+     * changes of the omap.
      *
      * @param here reads on the reactor
      * @param elsewhere reads on any thread. It ends early instead of throwing an exception.
@@ -103,7 +104,10 @@ public final class OmapListings {
         return pairs;
     }
 
-    /** Watches a visitor. The pair at which it stops is the last of its page, or the first of the next one. */
+    /**
+     * Wraps the visitor of an omap listing, to count its entries and record the key at which it stops. That key is the
+     * last of its page, or the first of the next one.
+     */
     private static final class Page implements BiPredicate<Bytes, Bytes> {
         private final BiPredicate<Bytes, Bytes> visitor;
         private @Nullable Bytes last;

@@ -14,10 +14,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pages of an omap. A page is one value in the database with many consecutive pairs, so that a large batch costs
- * the database a few keys. The other pairs of the omap have a key each. Pages do not overlap each other. If a page and
- * a single pair have the same key, the page has the newer value: {@link PageChanges} dissolves a page before a key in
- * its range changes.
+ * Describes the packed part of an omap. A page is one database value with many consecutive entries, so that a large
+ * batch costs the database few keys. Other entries have one key each. Pages do not overlap. If a page and an individual
+ * entry have the same key, the page is newer: {@link PageChanges} unpacks a page before a key in its range changes.
  *
  * @param number the number that begins the keys of the pages; the last key in a page follows it. 0 if the omap has
  *     never had a page
@@ -27,16 +26,19 @@ import org.jspecify.annotations.Nullable;
 public record OmapPages(long number, int count, Bytes last) {
     public static final OmapPages NONE = new OmapPages(0, 0, Bytes.EMPTY);
 
-    /** The number of pages that a long visit reads with one search. A search costs more than several pages do. */
+    /**
+     * The maximum number of omap pages that a long listing reads with one database seek. A seek costs more than several
+     * pages do.
+     */
     private static final int MOST_AT_ONCE = 12;
 
-    /** The part of a database that has omaps. */
+    /** A range scan over the column family that stores omaps. */
     public interface Database {
         /** Passes the entries from {@code first} up to {@code end} to a visitor, until that returns false. */
         void each(byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor);
     }
 
-    /** Pairs in ascending order, each in Ceph's encoding. */
+    /** One database value with consecutive omap entries in ascending order, each in Ceph's encoding. */
     record Page(Bytes last, Bytes pairs) {
         Bytes first() {
             return new Decoder(pairs).bytes();
@@ -50,7 +52,9 @@ public record OmapPages(long number, int count, Bytes last) {
         }
     }
 
-    /** Returns the key in the database of a pair or a page. */
+    /**
+     * Returns the database key of an omap entry or page: {@code number} in big-endian order, followed by {@code name}.
+     */
     public static byte[] key(long number, Bytes name) {
         byte[] key = new byte[Long.BYTES + name.size()];
         ByteBuffer.wrap(key).putLong(number);
@@ -67,12 +71,15 @@ public record OmapPages(long number, int count, Bytes last) {
         return Bytes.wrap(key, Long.BYTES, key.length - Long.BYTES);
     }
 
-    /** Returns whether a page may have this key, or a greater one. */
+    /** Returns whether any omap page may contain {@code key} or a greater key. */
     public boolean reach(Bytes key) {
         return count > 0 && key.compareTo(last) <= 0;
     }
 
-    /** Returns the first page that ends at or behind a key and whose last key is accepted, or null if there is none. */
+    /**
+     * Returns the first omap page whose last key is at least {@code key} and passes {@code accepts}, or null if there
+     * is none.
+     */
     @Nullable
     Page next(Database db, Bytes key, Predicate<Bytes> accepts) {
         List<Page> found = reach(key) ? read(db, key, 1, accepts) : List.of();
@@ -82,7 +89,7 @@ public record OmapPages(long number, int count, Bytes last) {
     /**
      * Passes all pairs of the omap from a key on to a visitor, until that returns false.
      *
-     * @param singles the number that begins the keys of the single pairs
+     * @param singles the number that begins the keys of the individually stored entries
      */
     public void visit(Database db, long singles, Bytes first, BiPredicate<Bytes, Bytes> visitor) {
         Bytes from = first;
@@ -105,7 +112,7 @@ public record OmapPages(long number, int count, Bytes last) {
         db.each(key(singles, from), start(singles + 1), (key, value) -> visitor.test(name(key), Bytes.wrap(value)));
     }
 
-    /** Returns some pages with accepted last keys, from the first one that ends at or behind a key. */
+    /** Returns up to {@code most} omap pages whose last keys are at least {@code key} and pass {@code accepts}. */
     private List<Page> read(Database db, Bytes key, int most, Predicate<Bytes> accepts) {
         List<Page> run = new ArrayList<>(most);
         db.each(
@@ -116,12 +123,12 @@ public record OmapPages(long number, int count, Bytes last) {
         return run;
     }
 
-    /** A position in consecutive pages. */
+    /** An iterator over the entries of consecutive omap pages. */
     static final class Cursor {
         private final Iterator<Page> pages;
         private Decoder rest;
 
-        /** The key of the next pair; null behind the last one. */
+        /** The key of the next pair; null after the last one. */
         private @Nullable Bytes key;
 
         private Bytes value = Bytes.EMPTY;
@@ -153,7 +160,10 @@ public record OmapPages(long number, int count, Bytes last) {
             return goesOn;
         }
 
-        /** Visits the pairs before a single pair, and that one unless the page replaces it. */
+        /**
+         * Merges an individually stored omap entry into the iteration: visits the pages' entries before it, and then
+         * the entry itself unless a page supersedes it.
+         */
         private boolean merge(Bytes single, Bytes its, BiPredicate<Bytes, Bytes> visitor) {
             goesOn = visitBefore(single, visitor) && (Objects.equals(single, key) || visitor.test(single, its));
             return goesOn;

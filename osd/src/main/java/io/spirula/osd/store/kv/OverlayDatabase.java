@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * replays its journal into it. All writes must come before the first read of another thread.
  */
 public final class OverlayDatabase implements KeyValueDatabase {
-    /** The changes of one family. */
+    /** The in-memory changes of one column family. */
     private static final class Changes {
         /** The values by key; null for a deleted key. */
         final TreeMap<Bytes, @Nullable Bytes> pairs = new TreeMap<>();
@@ -38,7 +38,10 @@ public final class OverlayDatabase implements KeyValueDatabase {
             deleted.put(from, to);
         }
 
-        /** Returns whether the database below has an outdated value for a key. */
+        /**
+         * Returns whether the overlay has overwritten or deleted a key, so that the underlying database's value is
+         * stale.
+         */
         boolean replace(Bytes key) {
             Map.Entry<Bytes, Bytes> range = deleted.floorEntry(key);
             return pairs.containsKey(key) || range != null && key.compareTo(range.getValue()) < 0;
@@ -115,7 +118,7 @@ public final class OverlayDatabase implements KeyValueDatabase {
         return isCertain;
     }
 
-    /** Gets the pairs of the database below, and passes them on together with the changes. */
+    /** Merges the overlay's changes into an iteration over the underlying database. */
     private static final class Merge implements BiPredicate<byte[], byte[]> {
         private final Changes changes;
         private final BiPredicate<byte[], byte[]> visitor;

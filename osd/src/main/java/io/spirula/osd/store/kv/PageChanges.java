@@ -15,27 +15,30 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transaction's changes of an omap's {@linkplain OmapPages pages}. A large batch behind all pages becomes new
- * pages, which needs no read. Any other change first dissolves the pages that it meets into single pairs. So each pair
- * is written twice at most, and pages leave no garbage.
+ * One transaction's changes of an omap's {@linkplain OmapPages pages}. A large batch whose keys follow all existing
+ * pages becomes new pages, which needs no read. Any other change first unpacks the affected pages into individual
+ * entries. So each entry is written at most twice, and pages leave no garbage.
  */
 public final class PageChanges {
-    /** The size in bytes at which a page ends. */
+    /** The target size of an omap page in bytes. */
     private static final int PAGE_BYTES = 8 << 10;
 
     private static final int LARGEST_PAGE_BYTES = 12 << 10;
     private static final int FEWEST_PAIRS = 64;
 
     /**
-     * The number of pages from which an omap gets no more. One request can dissolve them all, which must not need more
-     * memory than the largest write does.
+     * The maximum number of pages of one omap. One request can unpack them all, which must not need more memory than
+     * the largest write does.
      */
     private static final int MOST_PAGES = 8192;
 
-    /** The largest average size of pairs in bytes. Larger pairs cost the database less than their bytes do. */
+    /**
+     * The maximum average size in bytes of omap entries that are packed into pages. For larger entries, the database's
+     * per-key cost is minor.
+     */
     private static final int MOST_PAIR_BYTES = 512;
 
-    /** The length in bytes of the longest key in a page. The object's record has one of these keys. */
+    /** The maximum length in bytes of a key in an omap page, because the onode stores the greatest such key. */
     static final int LONGEST_KEY = 1024;
 
     private record Range(Bytes first, Bytes end) {
@@ -56,12 +59,16 @@ public final class PageChanges {
     private final Set<Bytes> dissolved = new HashSet<>(0);
     private final List<Range> removed = new ArrayList<>(0);
 
-    /** Keys that no page covers. This saves most look-ups for keys in ascending order. */
+    /** A key range that is known to be outside all pages. It saves most look-ups for keys in ascending order. */
     private Range free = new Range(Bytes.EMPTY, Bytes.EMPTY);
 
     private OmapPages pages;
 
-    /** @param singles the number that begins the keys of the omap's single pairs */
+    /**
+     * Begins one transaction's changes of an omap's pages.
+     *
+     * @param singles the number that begins the keys of the omap's individually stored entries
+     */
     public PageChanges(OmapPages.Database db, Batch batch, Family family, long singles, OmapPages pages) {
         this.db = db;
         this.batch = batch;
@@ -76,14 +83,14 @@ public final class PageChanges {
         return pages;
     }
 
-    /** Returns whether a batch has enough pairs for pages, and small ones. */
+    /** Returns whether a batch of omap entries is worth packing into pages: it has many entries, and they are small. */
     public static boolean suits(OmapPairs pairs) {
         return pairs.count() >= FEWEST_PAIRS && pairs.size() / pairs.count() <= MOST_PAIR_BYTES;
     }
 
     /**
-     * Stores pairs as new pages. Does nothing unless their keys ascend and are behind all keys that pages have had, and
-     * the omap has room for the pages.
+     * Stores omap entries as new pages. Does nothing unless their keys ascend and follow all keys that pages have ever
+     * had, and the omap stays within its page limit.
      */
     public void append(OmapPairs pairs) {
         List<Page> cut = cut(pairs.withoutCount());
@@ -100,7 +107,10 @@ public final class PageChanges {
                 pages.number(), pages.count() + cut.size(), cut.getLast().last().compact());
     }
 
-    /** Returns no pages if the keys do not ascend, or if a key or a page would be too long. */
+    /**
+     * Splits encoded omap entries into pages. Returns an empty list if the keys do not ascend, or if a key or a page
+     * would be too long.
+     */
     private static List<Page> cut(Bytes pairs) {
         List<Page> cut = new ArrayList<>();
         Decoder in = new Decoder(pairs);
@@ -123,8 +133,10 @@ public final class PageChanges {
     }
 
     /**
-     * Prepares the change of single pairs: dissolves the pages in whose ranges the keys are. Throws one NotInMemory for
-     * all pages that are not in memory.
+     * Unpacks the omap pages whose ranges contain any of the keys into individual entries, so that these keys can be
+     * changed.
+     *
+     * @throws NotInMemory once for all pages that are not in memory
      */
     public void free(List<Bytes> keys) {
         NotInMemory.readAll(keys, this::free);
@@ -144,7 +156,10 @@ public final class PageChanges {
         }
     }
 
-    /** Prepares the removal of single pairs from {@code first} up to {@code end}: leaves no page in that range. */
+    /**
+     * Prepares the removal of the omap keys from {@code first} up to {@code end}: unpacks the pages at both ends, and
+     * deletes those in between.
+     */
     public void free(Bytes first, Bytes end) {
         if (!pages.reach(first)) {
             return;

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up keys in the {@linkplain OmapPages pages} of omaps, and remembers the gaps between pages that it finds. A key
- * in a known gap costs no search of the database. A gap stays one, because new pages come only behind all keys that
- * pages have had. Only the reactor may call the methods.
+ * in a known gap costs no search of the database. A gap stays valid, because new pages only get keys greater than those
+ * of all earlier pages. Only the reactor may call the methods.
  */
 public final class PageLookups {
     private static final int MAX_OMAPS = 256;
@@ -20,7 +20,7 @@ public final class PageLookups {
 
     private final OmapPages.Database db;
 
-    /** The first key of each known gap and the key behind it, by the number of the omap's pages. */
+    /** The known key ranges between omap pages, as start and exclusive end, by the key prefix of the omap's pages. */
     private final LinkedHashMap<Long, NavigableMap<Bytes, Bytes>> gaps = new LinkedHashMap<>(16, 0.75f, true);
 
     public PageLookups(OmapPages.Database db) {

@@ -12,14 +12,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reads of a database on the reactor. Within an {@link Attempt}, they throw {@link NotInMemory} instead of waiting
- * for the disk. Outside of one, they wait.
+ * Reads the database on the reactor. Within an {@link Attempt}, a cache miss throws {@link NotInMemory} instead of
+ * blocking on the disk. Outside of one, reads block.
  */
 public final class ReactorReads {
-    /** The key of a record, or the first key of a range of records. */
+    /** Identifies a database read by its column family and its key, or the first key of its range. */
     private record Where(Family family, Bytes key) {}
 
-    /** The number of bytes that are read at a time for a range. */
+    /** The number of bytes that a worker thread prefetches into the block cache for a range scan. */
     private static final long READ_AHEAD = 256 << 10;
 
     private final KeyValueDatabase db;
@@ -32,7 +32,7 @@ public final class ReactorReads {
         this.direct = direct;
     }
 
-    /** Creates the reads for a tool, which makes no attempts. */
+    /** Creates a reader for offline tools, whose reads always block. */
     public ReactorReads(KeyValueDatabase db) {
         this(db, new DirectReads(() -> 0, () -> 0));
     }
@@ -43,8 +43,8 @@ public final class ReactorReads {
     }
 
     /**
-     * Starts an attempt, or work that may wait for the disk if {@code now} is null. Returns the attempt that was
-     * running, which the caller enters again afterwards.
+     * Sets the current attempt, or allows blocking reads if {@code now} is null. Returns the previous attempt, which
+     * the caller restores afterwards.
      */
     public @Nullable Attempt enter(@Nullable Attempt now) {
         Attempt before = attempt;
@@ -74,9 +74,10 @@ public final class ReactorReads {
     }
 
     /**
-     * Returns an object's record, or null if there is none. Throws StoreException if the record is damaged. If the
-     * database reports a damaged block of a file, records in that block whose own checksum is right can still be read,
-     * unless the block's keys are damaged.
+     * Returns an object's encoded onode, or null if there is none. An onode in a damaged SST block is still returned if
+     * its own checksum is correct and the block's keys are intact.
+     *
+     * @throws StoreException if the onode is damaged
      */
     public @Nullable Bytes findRecord(byte[] key, Object what) {
         try {
@@ -95,10 +96,10 @@ public final class ReactorReads {
     }
 
     /**
-     * Passes objects' records from the key {@code first} (inclusive) to {@code last} (exclusive) to {@code visitor},
-     * without verifying their checksums. Includes damaged ones, because a store must know which objects exist even if
-     * some records cannot be read. The database decides whether the keys in a damaged block can be trusted. Throws
-     * StoreException of kind DAMAGED if it is uncertain which objects exist.
+     * Passes the encoded onodes from the key {@code first} (inclusive) to {@code last} (exclusive) to {@code visitor},
+     * without verifying their checksums. Includes damaged ones, because the store must know which objects exist.
+     *
+     * @throws StoreException of kind DAMAGED if the keys in a damaged block cannot be trusted
      */
     public void eachRecord(byte[] first, byte[] last, BiPredicate<byte[], byte[]> visitor) {
         byte[][] shown = {null};
@@ -144,7 +145,7 @@ public final class ReactorReads {
         db.each(family, rest, last, visitor);
     }
 
-    /** Throws NotInMemory unless another thread has run {@code load}, which fills the database's cache. */
+    /** Throws {@code NotInMemory} unless another thread has run {@code load}, which fills the database's cache. */
     private void requireLoaded(Attempt now, Family family, byte[] key, Runnable load) {
         Where where = new Where(family, Bytes.wrap(key));
         if (!now.hasRead(where)) {
@@ -159,12 +160,12 @@ public final class ReactorReads {
         }
     }
 
-    /** Returns a column family with omaps, which is read by {@link #each}. */
+    /** Returns a range scanner with read-ahead over a column family that stores omaps. */
     public OmapPages.Database omaps(Family family) {
         return (first, end, visitor) -> each(family, first, end, visitor);
     }
 
-    /** Returns the omaps for the look-up of single pages, which reads nothing ahead. */
+    /** Returns a range scanner without read-ahead, for the look-up of single omap pages. */
     public OmapPages.Database pages() {
         return (first, end, visitor) -> each(Family.OMAP, first, end, 1, visitor);
     }

@@ -6,12 +6,15 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decoded values of one kind of key. A changed value stays until the database has it, so a key that is not here can
- * be read from the database. Of the other values, the least recently used ones are dropped. Only one thread may use the
- * cache.
+ * An LRU cache of decoded database values. A dirty value is pinned until its transaction has been applied to the
+ * database, so a miss can always be read from there. Only one thread may use the cache.
  */
 public final class RecordCache<K, V> {
-    /** @param number the number of the transaction that has stored the value */
+    /**
+     * A dirty value, which the database does not have yet.
+     *
+     * @param number the number of the transaction that has stored the value
+     */
     private record Changed<V>(long number, V value) {}
 
     private final long capacity;
@@ -21,8 +24,10 @@ public final class RecordCache<K, V> {
     private long bytes;
 
     /**
+     * Creates an empty cache.
+     *
      * @param capacity the memory in bytes for values that the database has
-     * @param weight returns about the memory of an entry in bytes
+     * @param weight returns the approximate heap size of an entry in bytes
      */
     public RecordCache(long capacity, ToIntFunction<V> weight) {
         this.capacity = capacity;
@@ -59,7 +64,7 @@ public final class RecordCache<K, V> {
         }
     }
 
-    /** Drops the values that the database has. */
+    /** Evicts all clean values. Dirty ones stay pinned. */
     public void forget() {
         stored.clear();
         bytes = 0;

@@ -93,8 +93,9 @@ public final class BlockData {
     }
 
     /**
-     * Reads up to {@code length} bytes; 0 or less reads up to the end. Throws StoreException if the range has a damaged
-     * block.
+     * Reads up to {@code length} bytes; 0 or less reads up to the end.
+     *
+     * @throws StoreException if the range has a damaged block
      */
     public Bytes read(long offset, long length) {
         long end = length <= 0 || length > size - offset ? size : offset + length;

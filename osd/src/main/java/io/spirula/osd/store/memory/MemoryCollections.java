@@ -85,8 +85,9 @@ public final class MemoryCollections {
     }
 
     /**
-     * Returns the collection's objects from {@code from} (inclusive) to {@code to} (exclusive), in their order. Throws
-     * IllegalStateException if the collection does not exist.
+     * Returns the collection's objects from {@code from} (inclusive) to {@code to} (exclusive), in object order.
+     *
+     * @throws IllegalStateException if the collection does not exist
      */
     public Stream<Map.Entry<ObjectId, MemoryObject>> objects(CollectionId id, ObjectId from, ObjectId to) {
         CollectionRange range = ranges.range(id);
@@ -94,7 +95,11 @@ public final class MemoryCollections {
                 .flatMap(part -> all(range.shard()).subMap(part.first(), part.end()).entrySet().stream());
     }
 
-    /** Returns all objects of a collection. Throws IllegalStateException if the collection does not exist. */
+    /**
+     * Returns all objects of a collection.
+     *
+     * @throws IllegalStateException if the collection does not exist
+     */
     public TreeMap<ObjectId, MemoryObject> objects(CollectionId id) {
         TreeMap<ObjectId, MemoryObject> all = new TreeMap<>();
         objects(id, ObjectId.MIN, ObjectId.MAX).forEach(e -> all.put(e.getKey(), e.getValue()));
@@ -123,7 +128,11 @@ public final class MemoryCollections {
         transaction.ops().forEach(this::apply);
     }
 
-    /** Throws StoreException if the transaction changes an object whose record is damaged, without replacing it. */
+    /**
+     * Checks that a transaction changes no object with a damaged onode, unless it replaces the object first.
+     *
+     * @throws StoreException if it does
+     */
     public void requireRecords(Transaction transaction) {
         Set<ObjectId> replaced = new HashSet<>();
         for (Transaction.Op op : transaction.ops()) {

@@ -14,19 +14,25 @@ public final class MemoryObject {
     public final TreeMap<Bytes, Bytes> attributes = new TreeMap<>();
     public final TreeMap<Bytes, Bytes> omap = new TreeMap<>();
     public Bytes omapHeader = Bytes.EMPTY;
-    /** Whether the object's record (size, attributes and omap header) is damaged. */
+    /** Whether the object's onode (size, attributes and omap header) is damaged. */
     public boolean damaged;
     /** The keys of the damaged omap pairs. */
     public final TreeSet<Bytes> damagedPairs = new TreeSet<>();
-    /** The size of the data since bytes were lost or added at its end; -1 if it is right. No checksum tells. */
+    /**
+     * The data size after an injected fault has removed or added bytes at the end, or -1 without such a fault. No
+     * checksum detects it.
+     */
     private long wrongSize = -1;
-    /** True if this is another object's record, or an old one. No checksum tells. */
+    /**
+     * Whether an injected fault has put another object's onode, or a stale one, in this object's place. No checksum
+     * detects it.
+     */
     private boolean misplaced;
 
     /** The bytes of the omap's keys and values. */
     private long omapBytes;
 
-    /** The space with which the sums of the collections contain this object. */
+    /** The usage of this object that is currently included in the pool's and the store's totals. */
     PoolUsage counted = PoolUsage.NONE;
 
     MemoryObject(BlockData data) {
@@ -42,7 +48,7 @@ public final class MemoryObject {
         return copy;
     }
 
-    /** Returns a copy for the place of another object. */
+    /** Returns a copy that is marked as misplaced, to inject it in place of another object or version. */
     public MemoryObject misplaced() {
         MemoryObject copy = copy();
         copy.misplaced = true;
@@ -59,7 +65,10 @@ public final class MemoryObject {
         return copy;
     }
 
-    /** Returns a copy with earlier data, which has another size, or else does not match the record's checksum. */
+    /**
+     * Simulates lost data writes: returns a copy with this object's metadata and the data of {@code earlier}. The data
+     * has the wrong size or, if it fits into one block, a wrong checksum.
+     */
     MemoryObject withLostData(MemoryObject earlier) {
         MemoryObject copy = withDataOf(earlier);
         if (copy.data.size() != data.size()) {
@@ -132,7 +141,11 @@ public final class MemoryObject {
         return damaged || misplaced || !damagedPairs.isEmpty() || data.isDamaged() || data.size() == wrongSize;
     }
 
-    /** Throws StoreException if the omap pair of one of the keys is damaged. */
+    /**
+     * Verifies the omap entries of the given keys.
+     *
+     * @throws StoreException if one of them is damaged
+     */
     public void requirePairs(Iterable<Bytes> keys) {
         for (Bytes key : keys) {
             if (damagedPairs.contains(key)) {

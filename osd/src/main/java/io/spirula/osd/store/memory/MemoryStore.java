@@ -67,7 +67,7 @@ public final class MemoryStore implements ObjectStore {
             afterWrite = task;
         }
 
-        /** Sets the source of {@link MemoryStore#oldestOperationAge}. Without one, the disk answers at once. */
+        /** Sets the source of {@link MemoryStore#oldestOperationAge}. Without one, the disk answers immediately. */
         public void operationAge(Supplier<Duration> age) {
             operationAge = age;
         }
@@ -82,7 +82,7 @@ public final class MemoryStore implements ObjectStore {
             durable = image.collections.copy();
         }
 
-        /** Makes a transaction durable that a crash has interrupted. No store may be open on the disk. */
+        /** Makes a transaction durable that was in flight during a crash. No store may be open on the disk. */
         public void apply(Transaction transaction) {
             durable.apply(transaction);
         }
@@ -93,10 +93,9 @@ public final class MemoryStore implements ObjectStore {
         }
 
         /**
-         * Puts the record and the data of another store's object in the place of an object, as a wrong copy of files
-         * does. All checksums are right. Returns false, without any effect, if one of the objects does not exist or is
-         * damaged, if they do not have the same value of an attribute, or if they are equal. No store may be open on
-         * this disk.
+         * Injects a misplaced object: replaces an object's onode and data by those from another store, with valid
+         * checksums. Returns false, without any effect, if either object is absent or damaged, if they differ in
+         * {@code attribute}, or if they are equal. No store may be open on this disk.
          */
         public boolean misplace(
                 CollectionId collection, ObjectId object, MemoryStore source, CollectionId from, Bytes attribute) {
@@ -115,9 +114,9 @@ public final class MemoryStore implements ObjectStore {
         }
 
         /**
-         * Puts an object, or a part of it, back into the state that it has in an image. Returns false, without any
-         * effect, if the object does not exist or is damaged here or there, or if no checksum and no size would tell
-         * that its data is old. No store may be open on this disk.
+         * Injects lost writes: reverts an object, or a part of it, to its state in an earlier image. Returns false,
+         * without any effect, if either version is absent or damaged, or if neither checksum nor size would reveal the
+         * stale data. No store may be open on this disk.
          */
         public boolean loseWrites(CollectionId collection, ObjectId object, Image earlier, Loss loss) {
             MemoryObject now = durable.find(collection, object);
@@ -162,7 +161,7 @@ public final class MemoryStore implements ObjectStore {
         }
     }
 
-    /** The part of an object that loses its latest writes. */
+    /** Selects what {@link Disk#loseWrites} reverts: the whole object, its onode or its data. */
     public enum Loss {
         ALL,
         RECORD,
@@ -209,8 +208,8 @@ public final class MemoryStore implements ObjectStore {
     }
 
     /**
-     * @param reads runs the completions of reads and of staged writes on the reactor, at once or after the time that a
-     *     disk would take
+     * @param reads runs the completions of reads and of staged writes on the reactor, immediately or after the time
+     *     that a disk would take
      */
     public MemoryStore(Disk disk, Syncer syncer, Executor reads) {
         this(disk, syncer, reads, () -> false);
@@ -253,7 +252,7 @@ public final class MemoryStore implements ObjectStore {
         syncer.accept(this::commitOne);
     }
 
-    /** Applies a transaction after it has waited for the disk once. */
+    /** Applies a queued transaction after one simulated cache miss. Returns false while it still waits. */
     private boolean apply(Backlog.Waiting one) {
         if (finishing || one.attempt != Attempt.FIRST) {
             sync(one.transaction, one.committed);
@@ -285,7 +284,11 @@ public final class MemoryStore implements ObjectStore {
         lookUp(reading, done, 0);
     }
 
-    /** @param inMemory the number of reads whose data is in memory, because an earlier attempt has waited for it */
+    /**
+     * Runs one attempt of a look-up, and schedules a retry after a simulated cache miss.
+     *
+     * @param inMemory the number of reads whose data is in memory, because an earlier attempt has waited for it
+     */
     private <T> void lookUp(Supplier<T> reading, Consumer<? super T> done, int inMemory) {
         LookUp now = new LookUp(inMemory);
         lookUp = now;
@@ -306,7 +309,7 @@ public final class MemoryStore implements ObjectStore {
         done.accept(found);
     }
 
-    /** One attempt of a look-up. */
+    /** One attempt of a look-up, which counts its reads to simulate cache misses. */
     private final class LookUp {
         private final int inMemory;
         private int reads;
@@ -315,7 +318,7 @@ public final class MemoryStore implements ObjectStore {
             this.inMemory = inMemory;
         }
 
-        /** Throws NotInMemory if the next read has to wait. */
+        /** Throws {@code NotInMemory} if the next read has to wait. */
         void read(boolean isBehindBacklog) {
             if (isBehindBacklog) {
                 throw behindBacklog;
@@ -328,7 +331,7 @@ public final class MemoryStore implements ObjectStore {
 
     /**
      * Returns an object as all submitted transactions have left it, or null if it does not exist. Throws StoreException
-     * if its record is damaged.
+     * if its onode is damaged.
      */
     private @Nullable MemoryObject find(CollectionId collection, ObjectId object) {
         if (lookUp != null) {
@@ -341,7 +344,7 @@ public final class MemoryStore implements ObjectStore {
         return found;
     }
 
-    /** Throws NotInMemory if a look-up has to wait before it lists the collection. */
+    /** Throws {@code NotInMemory} if a look-up has to wait before it lists the collection. */
     private void awaitListing(CollectionId collection) {
         if (lookUp != null) {
             lookUp.read(backlog.changes(collection));
@@ -427,17 +430,17 @@ public final class MemoryStore implements ObjectStore {
         BLOCK,
         /** The first pair of the object's omap. */
         PAIR,
-        /** The object's record: size, attributes and omap header. */
+        /** The object's onode: size, attributes and omap header. */
         RECORD,
-        /** The last byte of the object's data, which is lost. Reads do not fail. */
+        /** Drops the last byte of the object's data. Reads do not fail. */
         LAST_BYTE,
-        /** The end of the object's data, which gets one more byte. Reads do not fail. */
+        /** Appends one byte to the object's data. Reads do not fail. */
         END
     }
 
     /**
      * Damages a part of an object, on the disk and for reads of this store. Returns false if there is no such part, if
-     * it is damaged already, or if a change of the object is not durable yet, because that would replace the record.
+     * it is damaged already, or if a change of the object is not durable yet, because that would replace the onode.
      */
     public boolean damage(CollectionId collection, ObjectId object, Part part) {
         MemoryObject durable = disk.durable.find(collection, object);
@@ -552,7 +555,7 @@ public final class MemoryStore implements ObjectStore {
         return all;
     }
 
-    /** Makes each pool's usage report so much compressed data. This store compresses nothing. */
+    /** Makes each pool's usage report {@code bytes} of compressed data, for tests. This store compresses nothing. */
     public void reportCompressed(long bytes) {
         compressedBytes = bytes;
     }

@@ -11,7 +11,7 @@ import org.rocksdb.Status;
 
 /**
  * Listens for compactions that fail. After such an error, the database accepts writes for a while and then none, so the
- * store has to report it at once. A flush that fails makes the next write fail, and the journal keeps its data.
+ * store has to report it immediately. A flush that fails makes the next write fail, and the journal keeps its data.
  *
  * <p>RocksDB's callback for all background errors is of no use: for a failed flush, the Java binding throws instead of
  * calling it.
@@ -24,7 +24,7 @@ final class BackgroundErrors extends AbstractEventListener {
         super(EnabledEventCallback.ON_COMPACTION_COMPLETED);
     }
 
-    /** Sets the handler that gets the first error. If there has been one already, the handler is called at once. */
+    /** Sets the handler that gets the first error. If there has been one already, the handler is called immediately. */
     synchronized void handle(Consumer<StoreException> errorHandler) {
         handler = errorHandler;
         if (first != null) {

@@ -28,12 +28,12 @@ import org.rocksdb.SstFileReader;
 import org.rocksdb.SstFileReaderIterator;
 
 /**
- * Reads objects' records in a range where RocksDB reports a damaged block. A block has one checksum for all its keys
- * and values, but each record also has a checksum of its own. The keys of a damaged block count as correct if one of
- * its records has a wrong checksum, which explains the damage, and if the file's bloom filter contains them.
+ * Salvages the onodes in a key range where RocksDB reports a corrupt block. A block has one checksum for all its keys
+ * and values, but each onode also has its own. The block's keys are trusted if one of its onodes has a wrong checksum,
+ * which explains the corruption, and if the file's bloom filter contains them.
  */
 final class DamagedRecords implements AutoCloseable {
-    /** A table file, and its block that was read last. */
+    /** An SST file, and its block that was read last. */
     private static final class Table implements AutoCloseable {
         final Bytes first;
         final Bytes last;
@@ -56,7 +56,7 @@ final class DamagedRecords implements AutoCloseable {
             }
         }
 
-        /** Moves to the block with a key. Throws MalformedInput if the block has damage that no record explains. */
+        /** Moves to the block with a key. Throws MalformedInput if the block has damage that no onode explains. */
         void seek(Bytes key) throws IOException {
             if (!block.isEmpty() && block.getLast().key().compareTo(key) >= 0) {
                 return;
@@ -96,9 +96,9 @@ final class DamagedRecords implements AutoCloseable {
     private final ReadOptions all = new ReadOptions();
     private final ReadOptions memtables = new ReadOptions().setReadTier(ReadTier.MEMTABLE_TIER);
     private final ReadOptions files = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
-    /** Created before the files are listed, so that a flush hides no key. */
+    /** The iterator over the memtables. It is created before the SST files are listed, so that a flush hides no key. */
     private final RocksIterator recent;
-    /** The newest first. */
+    /** The SST files that overlap the key range, newest first. */
     private final List<Table> tables = new ArrayList<>();
 
     private DamagedRecords(RocksDatabase db) {
@@ -107,7 +107,7 @@ final class DamagedRecords implements AutoCloseable {
     }
 
     /**
-     * Passes the records from the key {@code first} (inclusive) to {@code end} (exclusive) to {@code visitor}, without
+     * Passes the onodes from the key {@code first} (inclusive) to {@code end} (exclusive) to {@code visitor}, without
      * verifying their checksums. Returns false if it is uncertain which objects exist. Waits for the disk.
      */
     static boolean each(RocksDatabase db, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
@@ -151,7 +151,10 @@ final class DamagedRecords implements AutoCloseable {
         }
     }
 
-    /** Goes through the range in steps, each of which ends where one of the files continues with another block. */
+    /**
+     * Merges the SST files and memtables over a key range, one block boundary at a time, and passes each onode to
+     * {@code visitor}. Returns false if the keys cannot be trusted.
+     */
     private boolean each(Bytes first, Bytes end, BiPredicate<byte[], byte[]> visitor) throws IOException {
         recent.seek(first.toArray());
         for (Bytes from = first; from.compareTo(end) < 0; ) {

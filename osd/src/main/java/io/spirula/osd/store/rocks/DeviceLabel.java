@@ -12,23 +12,23 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The first bytes of a raw data device, which name its store. They keep a store from another one's device, because the
- * names of devices can change at each boot.
+ * The label at the start of a raw data device, which holds its store's id. It keeps a store from opening another
+ * store's device, because device names can change at each boot.
  */
 final class DeviceLabel {
-    /** The space at the start of the device that has no data, in bytes. */
+    /** The number of bytes at the start of the device that are reserved for the label. */
     static final int BYTES = 1 << 20;
 
     /** The size in bytes of the smallest device. */
     private static final long LEAST = 16 << 20;
 
     /**
-     * The first bytes, which are those of BlueStore's devices. By them, blkid knows that an OSD has the device, and
-     * mkfs does not take it for an empty one. wipefs erases them up to the line break.
+     * The signature of BlueStore's devices, with which the label begins, so that blkid recognizes an OSD's device and
+     * mkfs does not take it for empty. wipefs erases it up to the line break.
      */
     private static final Bytes SIGNATURE = Bytes.of("bluestore block device");
 
-    /** The line that follows the one with the store's id, where BlueStore's label has binary data. */
+    /** The label's third line, which marks the device as Spirula's. BlueStore's label has binary data there. */
     private static final String KIND = "spirula data device";
 
     private DeviceLabel() {}
@@ -55,7 +55,7 @@ final class DeviceLabel {
 
     /**
      * Refuses a device whose start is not all zeros. File systems, partition tables, volume managers and encryption all
-     * have their marks there.
+     * have their signatures there.
      */
     static void requireBlank(Path device, String id) throws IOException {
         Bytes start = read(device);
@@ -72,7 +72,7 @@ final class DeviceLabel {
         claim(device).close(); // The members of some RAIDs have their marks at the end.
     }
 
-    /** Keeps other programs from a block device until the result is closed. Refuses one that is in use. */
+    /** Claims a block device exclusively until the result is closed. Throws StoreException if it is in use. */
     static Closeable claim(Path device) {
         Closeable claim = LinuxFile.claim(device);
         if (claim == null) {
@@ -88,7 +88,7 @@ final class DeviceLabel {
         }
     }
 
-    /** Refuses a device without the label of a store. */
+    /** Throws StoreException unless the device has the label of the store with this id. */
     static void require(Path link, String id) throws IOException {
         if (!read(link).startsWith(of(id))) {
             throw new StoreException(

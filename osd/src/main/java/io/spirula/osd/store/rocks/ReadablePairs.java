@@ -20,8 +20,8 @@ import org.rocksdb.SstFileReader;
 import org.rocksdb.SstFileReaderIterator;
 
 /**
- * Finds the pairs of a column family whose newest value can be read although files are damaged. It never returns an
- * older value in the place of an unreadable one. The database must have all data in its files, and must not change.
+ * Salvages the key-value pairs of a column family whose newest value is readable although SST files are damaged. It
+ * never returns an older value in place of an unreadable one. The database must be flushed, and must not change.
  */
 final class ReadablePairs {
     /** The keys from {@code first} to {@code last} (both inclusive), some of which may be lost. */
@@ -36,7 +36,10 @@ final class ReadablePairs {
         }
     }
 
-    /** The number of leading bytes that the search for the end of damage varies, at least. */
+    /**
+     * The minimum length in bytes of the probe keys with which {@link #behindDamage} searches for the end of a damaged
+     * range.
+     */
     private static final int SEARCHED_BYTES = 16;
 
     private final RocksDatabase db;
@@ -91,7 +94,10 @@ final class ReadablePairs {
         }
     }
 
-    /** Returns a key after {@code from} at which an iterator works again. The distances that it tries double. */
+    /**
+     * Returns a key past the damage that follows {@code from}, at which an iterator works again. Probes at
+     * exponentially growing distances.
+     */
     private byte[] behindDamage(byte[] from) {
         byte[] start = Arrays.copyOf(from, Math.max(from.length, SEARCHED_BYTES));
         for (int position = start.length - 1; position >= 0; position--) {
@@ -131,7 +137,10 @@ final class ReadablePairs {
         }
     }
 
-    /** Returns whether the damage is within objects' records, so that all their keys are known. */
+    /**
+     * Salvages the onodes of a damaged key range. Returns whether the damage is confined to values, so that all keys
+     * are known.
+     */
     private boolean rescueRecords(byte[] first, byte[] end) {
         return DamagedRecords.each(db, first, end, (key, value) -> {
             receiver.accept(key, value);
@@ -139,7 +148,10 @@ final class ReadablePairs {
         });
     }
 
-    /** Tries the keys of a table file from {@code first} to {@code last} (both inclusive), from both sides. */
+    /**
+     * Salvages the keys of one SST file from {@code first} to {@code last} (both inclusive), by iterating towards the
+     * damage from both ends. Records the unreadable middle as a gap.
+     */
     private void rescue(Path file, byte[] first, byte[] last) {
         byte[] low = first;
         byte[] high = last;

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file that keeps space for the start of a store. If another program fills the file system, the store deletes the
- * file, and can still start and delete objects. The store's own writes stop long before.
+ * A file that reserves the disk space that a store needs to start. If another program fills the file system, the store
+ * deletes the file, and can still start and delete objects. The store's own writes stop long before.
  */
 final class ReserveFile {
     private static final Logger LOG = LoggerFactory.getLogger(ReserveFile.class);
@@ -23,7 +23,7 @@ final class ReserveFile {
         bytes = path.toFile().length();
     }
 
-    /** Returns the space in bytes that the file keeps. */
+    /** Returns the number of bytes that the file reserves. */
     long bytes() {
         return bytes;
     }

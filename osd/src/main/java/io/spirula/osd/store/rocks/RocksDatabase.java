@@ -52,10 +52,10 @@ import org.slf4j.LoggerFactory;
 final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RocksDatabase.class);
 
-    /** Far more bytes than any database has. */
+    /** A size in bytes that stands for "unlimited" in RocksDB's space limits. */
     private static final long ENDLESS = 1L << 59;
 
-    /** The number of deleted and old keys in a row at which a listing of objects in memory stops. */
+    /** The number of consecutive tombstones and overwritten keys at which a cache-only listing of objects stops. */
     private static final int MAX_SKIPPED_KEYS = 256;
 
     private static final String TOO_LITTLE_SPACE = "the disk has too little space for it";
@@ -64,9 +64,9 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     enum Mode {
         CREATE,
         WRITE,
-        /** Even if RocksDB cannot open some of the files. They are not compacted. */
+        /** Opens the database even if RocksDB cannot open some SST files. These are not compacted. */
         DAMAGED,
-        /** Like {@link #DAMAGED}, and without any write. */
+        /** Opens the database read-only, and tolerates damage like {@link #DAMAGED}. */
         READ
     }
 
@@ -80,18 +80,22 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     private final ReadOptions flushed;
     private final WriteOptions unlogged;
 
-    /** Whether compactions may be waiting for space, so that writes do not wait for them. */
+    /** Whether compactions may be blocked by a lack of disk space. RocksDB's write stalls are disabled then. */
     private volatile boolean lacksRoom;
 
     /** RocksDB's native objects, in the order of their creation. */
     private final List<AbstractNativeReference> owned;
 
-    /** Opens a database on a disk that is large. */
+    /** Opens a database with the tuning for a large disk. */
     static RocksDatabase open(Path folder, StoreOptions options, Mode mode) {
         return open(folder, options, Long.MAX_VALUE, mode);
     }
 
-    /** @param diskBytes the size of the database's disk */
+    /**
+     * Opens a database, with file sizes tuned to its disk.
+     *
+     * @param diskBytes the size of the database's disk
+     */
     static RocksDatabase open(Path folder, StoreOptions options, long diskBytes, Mode mode) {
         String failing = "the store in " + folder.getParent() + " cannot be opened: ";
         List<AbstractNativeReference> owned = new ArrayList<>();
@@ -280,11 +284,12 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     }
 
     /**
-     * Makes compactions wait that may need more than so many bytes, because one that runs out of space ends all writes.
-     * Flushes have no limit: RocksDB compares only compactions with the difference of the two values.
+     * Holds back compactions that may need more than {@code bytes} of disk space, because one that runs out of space
+     * stops all writes. Flushes have no limit: RocksDB checks only compactions against the difference of its two space
+     * settings.
      *
-     * <p>While a compaction may not fit, writes do not wait for it, because only deletions can make room. They do so
-     * again when the compactions have caught up. One thread at a time may call this.
+     * <p>While a compaction may not fit, writes do not wait for it, because only deletions can free space. Write stalls
+     * are enabled again when the compactions have caught up. One thread at a time may call this.
      *
      * @param largestBytes the space that the largest compaction may need
      */
@@ -338,7 +343,7 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
         List.of(Family.values()).forEach(family -> compact(family, null, null));
     }
 
-    /** Compacts the whole family if the keys are null. */
+    /** Compacts a key range, or the whole column family if the keys are null. */
     @Override
     public void compact(Family family, byte @Nullable [] first, byte @Nullable [] end) {
         if (lacksRoom && isFarBehind(family)) { // RocksDB is already trying, and each try here would flush more files.
@@ -387,8 +392,8 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     }
 
     /**
-     * Returns the most bytes that one family has above its last level. The next compaction may take them all, and
-     * RocksDB runs no smaller one before it.
+     * Returns the largest number of bytes that any column family has above its last level. The next compaction may
+     * rewrite them all, and RocksDB runs no smaller one before it.
      */
     long uncompactedBytes() {
         Map<Bytes, Long> byFamily = new HashMap<>();

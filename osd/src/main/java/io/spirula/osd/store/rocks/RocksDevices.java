@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The open files of a store on real disks: data, journal and RocksDB.
  *
- * <p>A part of the database's file system is a reserve, which counts neither as used nor as free. It has room for the
- * rest of the journal, a flush, the largest compaction, and the {@link ReserveFile}. So a store that its clients have
- * filled can always delete, compact and start.
+ * <p>A part of the database's file system is a reserve, which counts neither as used nor as free. It covers the rest of
+ * the journal, a flush, the largest compaction, and the {@link ReserveFile}. So a store that its clients have filled
+ * can always delete, compact and start.
  */
 final class RocksDevices implements Devices {
-    /** A region of the free space has 256 MiB. */
+    /** The number of reference count pages in an allocator region, which makes a region 256 MiB. */
     static final int REGION_PAGES = 64;
 
-    /** The space in bytes that a start needs beside the flush of the journal's contents. */
+    /** The disk space in bytes that opening the store needs, in addition to the flush of the replayed journal. */
     private static final long START_BYTES = 4 << 20;
 
     private final StoreDirectory directory;
@@ -42,7 +42,10 @@ final class RocksDevices implements Devices {
     private final long metadataDiskBytes;
     private final ReserveFile reserve;
 
-    /** Keeps space for the small writes of a replay, if the data files have a file system of their own. */
+    /**
+     * Reserves space for the deferred writes of a journal replay; null unless the data files have their own file
+     * system.
+     */
     private final @Nullable ReserveFile dataReserve;
 
     private final BlockFile data;
@@ -55,7 +58,7 @@ final class RocksDevices implements Devices {
     private final RocksDatabase db;
     private final JournalFiles journal;
 
-    /** All that has to be closed, the last one first. */
+    /** The open resources, in the order in which they must be closed: the last opened first. */
     private final ArrayDeque<AutoCloseable> opened;
 
     static RocksDevices open(Path path, StoreOptions options, RocksDatabase.Mode mode) {
@@ -144,7 +147,7 @@ final class RocksDevices implements Devices {
         return new JournalFiles.Mark(sequence, mark::note);
     }
 
-    /** Returns the limits that suit these disks. */
+    /** Returns the store's options, scaled to the size of the database's disk. */
     StoreOptions options() {
         return options;
     }
@@ -194,12 +197,19 @@ final class RocksDevices implements Devices {
         return START_BYTES + Math.min(options.journalBytes(), journalBytes() + START_BYTES - 1 & -START_BYTES);
     }
 
-    /** Returns twice the space that the small writes of a replay may need, unless the data's disk is too small. */
+    /**
+     * Returns the bytes to reserve for a journal replay: twice what its deferred writes may need, but at most 1/16 of
+     * the data disk.
+     */
     private long replayBytes() {
         return Math.min(options.journalBytes() / 4, dataBytes / 16);
     }
 
-    /** @param neededBytes the space that the database may need before the next call */
+    /**
+     * Grows the reserve files, or deletes them if their space is needed.
+     *
+     * @param neededBytes the space that the database may need before the next call
+     */
     private void adjustReserves(long neededBytes) throws IOException {
         if (isWritable) {
             reserve.adjust(startBytes(), neededBytes, metadataDisk.getUsableSpace());

@@ -8,21 +8,22 @@ import java.util.List;
 import org.rocksdb.LiveFileMetaData;
 
 /**
- * Estimates the space of deleted pairs in each column family, and decides which families are worth a compaction.
- * RocksDB's files tell how many deletions they have, but not how much a deleted range had. So the ranges are noted and
- * measured here.
+ * Estimates the space that deleted keys take in each column family, and decides which families are worth compacting.
+ * SST files count their tombstones, but not the size of deleted ranges, so this class records and measures those.
  */
 final class RocksGarbage {
-    /** The share of a family that has to be garbage, in a store with room and in a tight one. */
+    /** The fraction of a column family that must be garbage for a compaction, in a store that is not nearly full. */
     private static final double WORTH = 0.25;
 
     private static final double WORTH_IF_TIGHT = 0.02;
     private static final long LEAST_BYTES = 256 << 10;
 
-    /** A store with room is compacted only after so many looks without a new deletion. */
+    /**
+     * The number of consecutive checks without new deletions after which a store that is not nearly full is compacted.
+     */
     private static final int QUIET_LOOKS = 10;
 
-    /** The number of ranges that are measured at each look. They stand for the others. */
+    /** The maximum number of deleted key ranges that one check measures. The size of the rest is extrapolated. */
     private static final int MAX_RANGES = 1024;
 
     private record Range(Bytes first, Bytes end) {}
@@ -32,7 +33,7 @@ final class RocksGarbage {
     private long rangeCount;
     private long deletions;
 
-    // The other fields are used only by the thread that looks.
+    // The other fields are used only by the thread that checks for garbage.
     private long seenDeletions = -1;
     private int quietLooks;
     private boolean wasTight;
@@ -55,7 +56,7 @@ final class RocksGarbage {
         });
     }
 
-    /** Returns the families to compact now, and assumes that they will be. */
+    /** Returns the column families to compact now, and resets their garbage estimates. */
     List<Family> look(boolean isTight) {
         List<Range> some;
         long count;

@@ -50,7 +50,7 @@ public final class RocksStore {
     /**
      * Opens a store without writing to it, even if it is damaged or its disk is full.
      *
-     * @param warnings gets a line for each loss or damage that the store goes past
+     * @param warnings gets a line for each loss or damage that the store skips
      */
     public static ExtentStore openReadOnly(
             Path directory, StoreOptions options, Reactor reactor, Consumer<String> warnings) {
@@ -67,7 +67,7 @@ public final class RocksStore {
 
     /**
      * {@linkplain StoreRebuild Rebuilds} the database, which frees the blocks, extents and omaps that belong to no
-     * object. Then checks the store, and reports the problems that only other copies can repair.
+     * object. Then checks the store, and reports the problems that only other replicas can repair.
      */
     public static StoreCheck.Result repair(Path directory, Consumer<String> report) {
         StoreRebuild.run(directory, StoreOptions.DEFAULT);

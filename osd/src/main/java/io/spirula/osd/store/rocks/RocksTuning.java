@@ -18,12 +18,15 @@ import org.rocksdb.MutableColumnFamilyOptions;
 
 /** Creates the RocksDB options of a {@link RocksDatabase}. */
 final class RocksTuning {
-    /** The bytes that await their compaction from which writes are delayed, and stopped. RocksDB's defaults. */
+    /**
+     * The pending compaction bytes at which RocksDB slows down writes; it stops them at {@link #STOP_BYTES}. Both are
+     * RocksDB's defaults.
+     */
     private static final long SLOWDOWN_BYTES = 64L << 30;
 
     private static final long STOP_BYTES = 256L << 30;
 
-    /** More files than any database has. */
+    /** A number of level 0 files that is never reached, to disable write stalls. */
     private static final int ENDLESS_FILES = 1 << 24;
 
     private RocksTuning() {}
@@ -61,15 +64,15 @@ final class RocksTuning {
         return Math.clamp(diskBytes / 256, 1 << 20, 64 << 20);
     }
 
-    /** Returns about the space in bytes that compactions need for the files of the last level. */
+    /** Returns the approximate space in bytes that compactions need for the files of the last level. */
     static long lastLevelCompaction(long diskBytes) {
         return 16 * fileBytes(diskBytes);
     }
 
     /**
-     * Returns the number of files at level 0 from which they are compacted. In three families, new files overlap all
-     * old ones, so each compaction rewrites a whole level. Filters and the rarity of reads of logs make more files
-     * cheap.
+     * Returns the number of level 0 files that triggers a compaction. It is higher for onodes, extents and PG logs,
+     * whose new files overlap all old ones, so that each compaction rewrites a whole level. More files cost little
+     * there: bloom filters skip them, and PG logs are seldom read.
      */
     private static int compactionFiles(Family family) {
         return family == Family.OBJECTS || family == Family.EXTENTS || family == Family.PGLOG ? 16 : 4;
@@ -84,7 +87,7 @@ final class RocksTuning {
         return compactionFiles(family) + 32;
     }
 
-    /** Returns the options with which writes wait for compactions that are late, or do not. */
+    /** Returns the column family options that enable or disable RocksDB's write stalls. */
     static MutableColumnFamilyOptions stalls(Family family, boolean writesWait) {
         return MutableColumnFamilyOptions.builder()
                 .setLevel0SlowdownWritesTrigger(writesWait ? slowdownFiles(family) : ENDLESS_FILES)

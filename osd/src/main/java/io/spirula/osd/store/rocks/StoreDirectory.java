@@ -107,7 +107,7 @@ final class StoreDirectory implements AutoCloseable {
                 DeviceLabel.write(device, id);
             }
             createMetadata(metadata);
-            DurableFolder.sync(metadata); // The folders above it may be new, too.
+            DurableFolder.sync(metadata); // Its parent directories may be new, too.
             write(path.resolve(FORMAT_FILE), PREFIX + FORMAT);
         } catch (IOException e) {
             throw StoreException.failed("create an object store in " + path, e);
@@ -131,7 +131,10 @@ final class StoreDirectory implements AutoCloseable {
         }
     }
 
-    /** The directory may be an operator's, which others can read. So the files with objects' data are private. */
+    /**
+     * Creates the empty database and journal files. Only the owner can read them, because an operator's directory may
+     * be readable by others.
+     */
     private static void createMetadata(Path metadata) throws IOException {
         Path folder = metadata.resolve("db");
         deleteFolder(folder); // An interrupted creation has left it.
@@ -159,7 +162,10 @@ final class StoreDirectory implements AutoCloseable {
                 : "";
     }
 
-    /** Replaces a file durably by one with a line, or an empty one. Also makes the other names beside it durable. */
+    /**
+     * Replaces a file atomically and durably by one that contains {@code line}, or nothing if that is empty. Also syncs
+     * its directory.
+     */
     private static void write(Path file, String line) throws IOException {
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
         Files.writeString(fresh, line.isEmpty() ? "" : line + "\n");
@@ -169,7 +175,7 @@ final class StoreDirectory implements AutoCloseable {
         move(fresh, file);
     }
 
-    /** Renames a file or folder atomically, and makes the new name durable. */
+    /** Renames a file or directory atomically, and makes the new name durable. */
     static void move(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         try (FileChannel parent = FileChannel.open(to.toAbsolutePath().getParent())) {
@@ -177,7 +183,7 @@ final class StoreDirectory implements AutoCloseable {
         }
     }
 
-    /** Deletes a folder that has only files, if it exists. */
+    /** Deletes a directory that has only files, if it exists. */
     static void deleteFolder(Path folder) throws IOException {
         if (Files.exists(folder)) {
             try (Stream<Path> files = Files.list(folder)) {
@@ -206,7 +212,7 @@ final class StoreDirectory implements AutoCloseable {
         return new StoreDirectory(path, id, metadata, locked(lock, isWritable, "the store in " + path));
     }
 
-    /** Returns a file once it is locked. Closes it if that fails. */
+    /** Locks a file and returns it. Closes it and throws StoreException if it is locked already. */
     static FileChannel locked(FileChannel file, boolean isExclusive, String name) throws IOException {
         boolean isLocked = false;
         try {

@@ -41,8 +41,8 @@ import org.slf4j.LoggerFactory;
  * from its files, and accepts no more writes once a compaction has met one.
  *
  * <p>Nothing disappears unnoticed. An object that lacks a block or a part of its omap is damaged for its readers, as it
- * was before. A collection that may lack objects, and an object of the OSD's own that may lack pairs, get the key
- * {@link ObjectStore#INCOMPLETE}. The references to blocks are counted anew.
+ * was before. A collection that may lack objects, and an internal object of the OSD that may lack omap entries, get the
+ * key {@link ObjectStore#INCOMPLETE}. The references to blocks are counted anew.
  */
 public final class StoreRebuild {
     private static final Logger LOG = LoggerFactory.getLogger(StoreRebuild.class);
@@ -75,9 +75,10 @@ public final class StoreRebuild {
     }
 
     /**
-     * Rebuilds the database of a store that is not open. Needs as much free space as the database takes. Throws
-     * StoreException, and changes no data, if that fails or if the damage is in the list of collections. After a crash,
+     * Rebuilds the database of a store that is not open. Needs as much free space as the database takes. After a crash,
      * the store has either the old database or the new one.
+     *
+     * @throws StoreException without a change of data, if the rebuild fails or the list of collections is damaged
      */
     public static void run(Path directory, StoreOptions options) {
         run(directory, options, StoreCheck.MEMORY_BYTES);
@@ -105,8 +106,8 @@ public final class StoreRebuild {
     }
 
     /**
-     * Returns the folder of a store's database. If the store may be written, first puts the result of a rebuild in its
-     * place, and deletes what a rebuild has left.
+     * Returns the directory of a store's database. If the store is writable, first completes an interrupted switch to a
+     * rebuilt database, and deletes a rebuild's leftovers.
      */
     static Path currentDatabase(StoreDirectory directory, boolean isWritable) throws IOException {
         Path current = directory.database();
@@ -153,7 +154,10 @@ public final class StoreRebuild {
         LOG.warn("rebuilt the store's database: {} omaps are damaged, and these are incomplete: {}", omaps, incomplete);
     }
 
-    /** Writes the records of the OSD's own objects anew, because their numbers are all that they have. */
+    /**
+     * Rewrites the onodes of the OSD's internal objects (meta and pgmeta) from their object numbers, which is all that
+     * they contain.
+     */
     private void rewriteOwnRecords() {
         catalog.own().forEach((ref, number) -> {
             Onode onode = new Onode(number);
@@ -162,7 +166,10 @@ public final class StoreRebuild {
         });
     }
 
-    /** Copies the pairs of a family whose keys begin with a number that an object uses, and adds the family's gaps. */
+    /**
+     * Copies the entries of a column family whose key prefix belongs to an existing object, and adds the unreadable key
+     * ranges to {@code gaps}.
+     */
     private void copyUsed(Family family, SortedNumbers used, List<Gap> gaps) {
         gaps.addAll(ReadablePairs.each(old, family, (key, value) -> {
             if (used.contains(ByteBuffer.wrap(key).getLong())) {
@@ -186,7 +193,10 @@ public final class StoreRebuild {
         return count[0];
     }
 
-    /** Marks the incomplete ones among the OSD's own objects, and returns their names. */
+    /**
+     * Sets {@link ObjectStore#INCOMPLETE} in the meta and pgmeta objects that may have lost omap entries, or objects of
+     * their PG. Returns their names.
+     */
     private List<String> markOwnObjects(List<Gap> lostObjects, List<Gap> lostPairs, List<Gap> lostLogs) {
         List<String> incomplete = new ArrayList<>();
         catalog.own().forEach((ref, number) -> {
@@ -224,7 +234,10 @@ public final class StoreRebuild {
         return false;
     }
 
-    /** Returns whether an omap is in a gap and cannot be read as a whole. Copies it if it can. */
+    /**
+     * Returns whether an object's omap overlaps a damaged key range and cannot be read completely. Copies the omap if
+     * it can be read after all.
+     */
     private boolean lacksPairs(Family family, Onode onode, List<Gap> gaps) {
         return LongStream.of(onode.omapNumbers()).anyMatch(number -> lacksPairs(family, number, gaps));
     }

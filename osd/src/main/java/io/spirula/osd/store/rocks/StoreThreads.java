@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The threads of a store on real disks. */
 final class StoreThreads implements Workers {
-    /** Two for large writes, and one for the write-back. */
+    /** The number of writer threads: two for direct writes, and one for the write-back of deferred writes. */
     private static final int WRITERS = 3;
 
     /** The number of reads that can run at the same time. Idle threads end. */
@@ -132,7 +132,10 @@ final class StoreThreads implements Workers {
         return PageWaits.open(reactor);
     }
 
-    /** Goes on waiting if the caller is interrupted, because the tasks use native memory that is freed next. */
+    /**
+     * Stops the threads and waits for their tasks, even if the caller is interrupted, because the tasks use native
+     * memory that is freed next.
+     */
     @Override
     public void close() {
         isClosed = true;

@@ -19,13 +19,13 @@ import java.util.TreeMap;
  * table/block_based/block_builder.cc, format version 5 with a partitioned index and without compression.
  */
 final class TableFile implements AutoCloseable {
-    /** A pair, or the deletion of a key if {@code value} is empty. The file must not have empty values. */
+    /** A key and its value, or a tombstone if {@code value} is empty. The SST file must not have empty values. */
     record Entry(Bytes key, Bytes value) {}
 
     private record Handle(long offset, int size) {}
 
     private static final int FOOTER_BYTES = 53;
-    /** The sequence number and the type at the end of each key. The type comes first. */
+    /** The size of the trailer of each RocksDB internal key: the type, followed by the sequence number. */
     private static final int KEY_TRAILER_BYTES = 8;
 
     private static final int TYPE_DELETION = 0;

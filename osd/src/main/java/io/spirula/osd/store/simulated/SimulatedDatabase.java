@@ -18,15 +18,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key-value database in memory that keeps only the promises of its interface. It flushes at random times, finishes a
- * flush that it need not wait for later, forgets the other writes in a crash, and pretends that pairs are not in
- * memory. Only one thread may use it.
+ * An in-memory key-value database that guarantees no more than its interface does. It flushes at random times, delays
+ * asynchronous flushes, loses unflushed writes in a crash, and simulates cache misses. Only one thread may use it.
  */
 public final class SimulatedDatabase implements KeyValueDatabase {
-    /** One in so many writes is followed by a flush that nobody has asked for. */
+    /** The average number of writes between spontaneous flushes. */
     private static final int WRITES_PER_FLUSH = 200;
 
-    /** The pairs of all families. */
+    /** The key-value pairs of all column families. */
     private static final class Contents {
         final List<TreeMap<Bytes, Bytes>> families =
                 Stream.of(Family.values()).map(_ -> new TreeMap<Bytes, Bytes>()).toList();
@@ -69,7 +68,10 @@ public final class SimulatedDatabase implements KeyValueDatabase {
         this.hasFailed = hasFailed;
     }
 
-    /** Forgets the writes that were not flushed. The running flush, or a later one, may just have ended. */
+    /**
+     * Simulates a crash, which loses the unflushed writes. The running flush, or a later one, may have completed just
+     * before.
+     */
     public void crash() {
         finishFlush(random.nextBoolean() ? 0 : random.nextBoolean() ? flushing : random.nextInt(unflushed.size() + 1));
         unflushed.clear();
@@ -187,7 +189,7 @@ public final class SimulatedDatabase implements KeyValueDatabase {
         return bytes(current.of(family).subMap(Bytes.wrap(first), Bytes.wrap(end)));
     }
 
-    /** Each pair counts the same, which takes no time for a whole family. */
+    /** Estimates the size of key-value pairs at 64 bytes each, which is fast even for a whole column family. */
     private static long bytes(Map<Bytes, Bytes> pairs) {
         return 64L * pairs.size();
     }

@@ -49,12 +49,18 @@ public final class SimulatedDevices implements Devices {
         ExtentStore.format(db, random.nextLong());
     }
 
-    /** Each file of the journal may end with a record of some megabytes. */
+    /**
+     * Returns the disk space in bytes that is reserved for the two journal files. Each may exceed its size by a record
+     * of some megabytes.
+     */
     private long reserveBytes() {
         return 2 * (journalFileBytes + (4 << 20));
     }
 
-    /** Changes the size of the disk without the reserve, up to the first one. Only data in a file notices that. */
+    /**
+     * Sets the disk's capacity, excluding the journal's reserve, to at most its initial value. It has no effect on a
+     * raw data device.
+     */
     public void resize(long bytes) {
         disk.resize(bytes + reserveBytes());
     }
@@ -64,8 +70,8 @@ public final class SimulatedDevices implements Devices {
     }
 
     /**
-     * Ends the store that is open, as a power failure does. Its threads may be in the middle of any operation. The
-     * caller drops the store, and the tasks and timers that it has on its reactor.
+     * Simulates a power failure of the open store, whose threads may be in the middle of any operation. The caller
+     * discards the store, and its tasks and timers on the reactor.
      */
     public void powerFailure(SimulatedWorkers workers) {
         disk.failAfter(
@@ -80,7 +86,7 @@ public final class SimulatedDevices implements Devices {
         durableMark = mark;
     }
 
-    /** Ends the store like {@link #powerFailure}, but the disk keeps what the process has written, without a sync. */
+    /** Simulates a killed process: like {@link #powerFailure}, but the disk keeps the unsynced writes. */
     public void kill(SimulatedWorkers workers) {
         disk.failAfter(random.nextInt(6), SimulatedDisk.Fault.POWER_FAILURE_BEFORE);
         workers.kill(random.nextInt(4));
@@ -136,7 +142,7 @@ public final class SimulatedDevices implements Devices {
         return new Space(usable + files.allocated() - metadata, files, metadata, -1);
     }
 
-    /** The database forgets its memtables, as RocksDB does. */
+    /** Closes the devices. The database loses its unflushed writes, as RocksDB does without its WAL. */
     @Override
     public void close() {
         db.crash();

@@ -30,11 +30,14 @@ public final class SimulatedDisk {
     private static final int SECTOR = 512;
     private static final byte[] NEVER_WRITTEN = "U".repeat(BLOCK).getBytes(StandardCharsets.US_ASCII);
 
-    /** The effect of the first operation that fails, and the error of all. */
+    /**
+     * The kind of injected disk failure. It decides how much of the first failing operation takes effect, and which
+     * error all operations report.
+     */
     public enum Fault {
-        /** Half of a write has happened, and nothing of a sync. */
+        /** The power fails during the operation: a write is half done, and a sync has no effect. */
         POWER_FAILURE_BEFORE("no power"),
-        /** The operation has happened, but does not return. */
+        /** The power fails just after the operation: it takes effect, but reports an error. */
         POWER_FAILURE_AFTER("no power"),
         EIO("Input/output error"),
         ENOSPC("No space left on device");
@@ -68,7 +71,7 @@ public final class SimulatedDisk {
         return capacityBytes - files.stream().mapToLong(File::allocatedBytes).sum();
     }
 
-    /** Makes all writes and syncs fail after so many more have succeeded. */
+    /** Makes all writes and syncs fail after {@code operations} more have succeeded. */
     public synchronized void failAfter(long operations, Fault how) {
         operationsLeft = Math.min(operationsLeft, operations);
         fault = how;

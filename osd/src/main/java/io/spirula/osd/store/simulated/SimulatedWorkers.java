@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the tasks of a store's threads on its reactor, each after a delay, so that a seed decides their order. Where the
- * reactor waits for a thread, the thread's work is done at once.
+ * reactor waits for a thread, the thread's work is done synchronously.
  */
 public final class SimulatedWorkers implements Workers {
     /** A task that has not run yet. */
@@ -87,7 +87,7 @@ public final class SimulatedWorkers implements Workers {
         nextStep = isEnded ? null : reactor.schedule(time, this::step);
     }
 
-    /** Runs a step, and returns whether it had work. */
+    /** Runs one step of the commit thread, and returns whether it had work. */
     private boolean step() {
         if (isEnded || isInStep) {
             return false;
@@ -104,7 +104,7 @@ public final class SimulatedWorkers implements Workers {
         return nanos == 0;
     }
 
-    /** Runs the oldest write, or else a step. Returns whether there was any work. */
+    /** Runs the oldest queued write task, or else one step of the commit thread. Returns whether there was any work. */
     private boolean proceed() {
         Optional<Task> write = tasks.stream().filter(task -> task.writes).findFirst();
         write.ifPresent(this::run);
@@ -128,7 +128,10 @@ public final class SimulatedWorkers implements Workers {
         return reactor.clock().nanoTime();
     }
 
-    /** Each read counts as one of the disk, and takes no time. So the store sooner or later reads on its reactor. */
+    /**
+     * Reports a disk read on every call. Simulated reads take no time, so the store sooner or later reads on its
+     * reactor.
+     */
     @Override
     public long diskReads() {
         return diskReads++;
@@ -140,8 +143,8 @@ public final class SimulatedWorkers implements Workers {
     }
 
     /**
-     * Ends the threads as the end of their process does. Before that, they go on with up to so many writes and steps,
-     * in the middle of which a {@link SimulatedDisk} may fail. The caller drops the tasks that these give the reactor.
+     * Simulates the death of the store's threads, after up to {@code steps} more write tasks and commit steps, during
+     * which a {@link SimulatedDisk} may fail. The caller discards the tasks that these post to the reactor.
      */
     public void kill(int steps) {
         for (int left = steps; left > 0 && proceed(); left--) {

@@ -22,18 +22,21 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The free space of the data device, and the number of references to each used block, because clones share blocks. Only
- * the reactor may call the methods. Within an {@link Attempt}, they throw {@link NotInMemory} instead of waiting.
+ * The block allocator of the data device. It keeps a reference count for each used block, because clones share blocks.
+ * Only the reactor may call the methods. Within an {@link Attempt}, they throw {@link NotInMemory} instead of blocking.
  *
  * <p>The counts are in the database, in {@linkplain CountPage pages}, and change in the same batch as the objects that
  * refer to the blocks. So no crash can leak a block, and no start has to count. A {@linkplain Regions region} is a run
- * of pages. A search finds a region by its summary, and reads only the pages of that one.
+ * of pages. An allocation finds a region by its summary, and reads only the pages of that one.
  *
  * <p>A block without references may still be <i>withheld</i> from allocations: a transaction that is being built or
  * staged has taken it, the transaction that freed it has not settled, or its space is being discarded.
  */
 public final class BlockSpace {
-    /** The number of blocks in a {@linkplain #takeHome home}. */
+    /**
+     * The number of blocks in a home: an aligned free run that is set aside for the small writes to one part of an
+     * object. See {@link #takeHome}.
+     */
     public static final int HOME_BLOCKS = 64;
 
     private static final int PAGE = CountPage.BLOCKS;
@@ -46,17 +49,20 @@ public final class BlockSpace {
     private final Map<Long, BitSet> withheld = new HashMap<>();
     private long withheldBlocks;
 
-    /** The regions whose summary has been corrected since it was stored. */
+    /** The allocator regions whose summary has changed since it was last stored. */
     private final SortedSet<Integer> corrected = new TreeSet<>();
 
-    /** The pages whose free blocks may take space in a file system. */
+    /**
+     * The reference count pages whose free blocks have not been discarded, and so may still take space in the file
+     * system.
+     */
     private final BitSet undiscarded = new BitSet();
 
     // Regions without homes have no run of so many blocks below this page. The search for the next one starts there.
     private int lastSought = Integer.MAX_VALUE;
     private long lastPage;
 
-    /** The page at which the search for the next home starts, or -1. */
+    /** The reference count page at which {@link #takeHome} continues its search for an aligned free run, or -1. */
     private long homePage = -1;
 
     private BlockSpace(ReactorReads reads, long blocks, int regionPages, long cacheBytes, Regions regions) {
@@ -68,7 +74,7 @@ public final class BlockSpace {
     }
 
     /**
-     * Reads the summaries of the regions.
+     * Opens the allocator by loading the summaries of its regions from the database.
      *
      * @param blocks the number of blocks that may be allocated
      * @param cacheBytes the memory for pages
@@ -86,7 +92,7 @@ public final class BlockSpace {
         return new BlockSpace(reads, blocks, regionPages, cacheBytes, regions);
     }
 
-    /** Returns a space without blocks, for a store that is read-only, and whose counts may be damaged. */
+    /** Returns an allocator without blocks, for a read-only store, whose reference counts may be damaged. */
     public static BlockSpace none(ReactorReads reads) {
         return new BlockSpace(reads, 0, 1, 0, new Regions(0));
     }
@@ -105,12 +111,18 @@ public final class BlockSpace {
         return regions.usedBlocks();
     }
 
-    /** Returns the number of blocks that have no references and are not available. */
+    /**
+     * Returns the number of unreferenced blocks that cannot be allocated now, because they are reserved, recently freed
+     * or being discarded.
+     */
     public long withheldBlocks() {
         return withheldBlocks;
     }
 
-    /** Notes that the first blocks may have space in a file system, from an earlier start. */
+    /**
+     * Marks the first {@code count} blocks as candidates for discard, because an earlier run may have left them
+     * allocated in the file system.
+     */
     public void assumeUndiscarded(long count) {
         undiscarded.set(0, (int) Math.min(Math.ceilDiv(count, PAGE), firstPage(regions.count())));
     }
@@ -155,7 +167,10 @@ public final class BlockSpace {
         }
     }
 
-    /** Returns the pages from {@code first} to the end of its region. Reads those that are missing with one scan. */
+    /**
+     * Returns the reference count pages from {@code first} to the end of its region. Reads the uncached ones with one
+     * scan.
+     */
     private CountPage[] restOfRegion(long first) {
         int region = regionOf(first);
         CountPage[] rest = new CountPage[(int) (firstPage(region + 1) - first)];
@@ -180,7 +195,7 @@ public final class BlockSpace {
     }
 
     /**
-     * Takes up to so many adjacent blocks, and withholds them. It prefers a run that is long enough to one at a lower
+     * Reserves up to {@code wanted} contiguous free blocks. Prefers a run that is long enough to one at a lower
      * address. Returns null if no block is available.
      */
     @Nullable
@@ -219,7 +234,7 @@ public final class BlockSpace {
         return null;
     }
 
-    /** Makes the summary of a region exact, after it has promised too long a run. */
+    /** Recomputes a region's summary, after a search has found that it overstates the longest free run. */
     private void correct(int region) {
         SpaceRecords.Region old = regions.get(region);
         SpaceRecords.Region exact = SpaceRecords.summarize(List.of(restOfRegion(firstPage(region))), old.hasHomes());
@@ -251,7 +266,7 @@ public final class BlockSpace {
         return null;
     }
 
-    /** Takes one certain block, and withholds it. Returns null if it is not available. */
+    /** Reserves the block at {@code address}. Returns null if it is not available. */
     @Nullable
     BlockRange takeAt(long address) {
         if (address < 0 || address >= blocks) {
@@ -265,9 +280,9 @@ public final class BlockSpace {
     }
 
     /**
-     * Takes one block of a new home: an aligned run of {@link #HOME_BLOCKS} free blocks, whose other blocks stay free
-     * for the neighbors of this one. Homes have regions of their own, which other allocations use last. Returns null if
-     * there is no room for one.
+     * Reserves one block of a new home: an aligned run of {@link #HOME_BLOCKS} free blocks, whose other blocks stay
+     * free for neighboring writes to the same object. Homes have their own regions, which other allocations use last.
+     * Returns null if there is no such run.
      *
      * @param offset the index of the block within the home
      */
@@ -305,7 +320,10 @@ public final class BlockSpace {
         return null;
     }
 
-    /** Returns the next region with homes that may have room, or else turns an unused one into such a region. */
+    /**
+     * Returns the next region that is set aside for {@linkplain #takeHome small writes} and may have a free run, or
+     * else sets an unused region aside. Returns -1 if there is none.
+     */
     private int nextHomeRegion() {
         int later = regions.next(homePage < 0 ? 0 : regionOf(homePage) + 1, 2 * HOME_BLOCKS, true);
         int spare = later >= 0 ? -1 : regions.spare();
@@ -315,7 +333,11 @@ public final class BlockSpace {
         return Math.max(later, spare);
     }
 
-    /** @param range blocks within one page */
+    /**
+     * Reserves free blocks, so that no allocation returns them.
+     *
+     * @param range blocks within one page
+     */
     BlockRange withhold(BlockRange range) {
         int from = (int) (range.address() % PAGE);
         withheld.computeIfAbsent(range.address() / PAGE, _ -> new BitSet()).set(from, from + range.blocks());
@@ -323,7 +345,7 @@ public final class BlockSpace {
         return range;
     }
 
-    /** Stops withholding blocks within one page, which have got references. */
+    /** Ends the reservation of blocks, which must lie within one reference count page. */
     void settle(BlockRange range) {
         int from = (int) (range.address() % PAGE);
         withheld.compute(range.address() / PAGE, (_, held) -> {
@@ -333,16 +355,19 @@ public final class BlockSpace {
         withheldBlocks -= range.blocks();
     }
 
-    /** Makes withheld blocks within one page available again. */
+    /**
+     * Returns reserved blocks to the allocator, and marks them for discard. They must lie within one reference count
+     * page.
+     */
     public void release(BlockRange range) {
         discarded(range);
         undiscarded.set((int) (range.address() / PAGE));
     }
 
     /**
-     * Withholds the available blocks of some pages, so that their space can be returned to the file system. The caller
-     * passes them to {@link #discarded} then. It begins with the highest addresses, which are used again last. Returns
-     * an empty list if these pages have none, and null if all pages have been discarded.
+     * Reserves the free blocks of one region for discard; the caller passes them to {@link #discarded} afterwards.
+     * Begins with the highest addresses, which are reused last. Returns an empty list if that region has none, and null
+     * if nothing is left to discard.
      */
     public @Nullable List<BlockRange> takeToDiscard() {
         if (undiscarded.isEmpty()) {
@@ -367,7 +392,7 @@ public final class BlockSpace {
     }
 
     /**
-     * Makes a transaction's pages the current ones, and adds them to its batch with their regions' summaries.
+     * Installs a transaction's changed reference count pages, and adds them and their regions' summaries to its batch.
      *
      * @param growth the change of the number of used blocks in each changed page
      */

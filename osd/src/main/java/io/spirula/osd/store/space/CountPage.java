@@ -21,7 +21,10 @@ public final class CountPage {
 
     private final int used;
 
-    /** Is computed at its first use, because a transaction may replace a page for each of thousands of extents. */
+    /**
+     * The length in blocks of the longest free run, or -1 until it is first needed. A transaction may replace a page
+     * for each of thousands of extents, so it is computed lazily.
+     */
     private int longestFree = -1;
 
     private CountPage(int[] runs, int used) {
@@ -45,7 +48,7 @@ public final class CountPage {
         return runs[2 * run + 1];
     }
 
-    /** Returns the index of the run that has a block. */
+    /** Returns the index of the run of equal reference counts that contains {@code block}. */
     int runOf(int block) {
         int low = 0;
         for (int high = runs() - 1; low < high; ) {
@@ -75,12 +78,15 @@ public final class CountPage {
         return longestFree;
     }
 
-    /** Returns about the memory in bytes, with that of a cache's entry. */
+    /** Returns the approximate heap size in bytes, including the overhead of a cache entry. */
     public int weight() {
         return 128 + Integer.BYTES * runs.length;
     }
 
-    /** Returns the page with {@code delta} added to the counts of the blocks {@code from} to {@code to}. */
+    /**
+     * Returns a copy of this page with {@code delta} added to the reference counts of the blocks {@code from} to
+     * {@code to}.
+     */
     public CountPage plus(int from, int to, int delta) {
         int first = runOf(from);
         int behind = Math.min(runs(), runOf(to) + 2); // The next run may join the last changed one.

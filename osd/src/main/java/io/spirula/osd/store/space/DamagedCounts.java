@@ -4,7 +4,7 @@ import io.spirula.osd.store.StoreException;
 
 /**
  * Thrown if the stored reference counts cannot be read, or contradict an object. Unlike the damage of an object, this
- * ends the store, because it could otherwise give one block to two objects. A rebuild counts the references anew.
+ * fails the store, because it could otherwise give one block to two objects. A rebuild counts the references anew.
  */
 public final class DamagedCounts extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -13,7 +13,7 @@ public final class DamagedCounts extends RuntimeException {
         super("the reference counts of the store's blocks are damaged: " + cause.getMessage(), cause);
     }
 
-    /** Returns the failure of the store. */
+    /** Converts this error to the StoreException with which the store fails. */
     public StoreException toFailure() {
         return StoreException.damaged(String.valueOf(getMessage()), this);
     }

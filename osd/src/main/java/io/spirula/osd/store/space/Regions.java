@@ -8,12 +8,15 @@ import java.util.BitSet;
  * that a store keeps in memory, and reads at its start, for its free space: about 30 bytes for each GiB.
  */
 final class Regions {
-    /** The longest run in blocks that a search asks for. */
+    /** The maximum length in blocks of a free run that an allocation searches for. */
     static final int LONGEST_SOUGHT = 256;
 
     private static final int CLASSES = Integer.numberOfTrailingZeros(LONGEST_SOUGHT) + 1;
 
-    /** The number of regions with too short runs of the right class after which a search takes the next class. */
+    /**
+     * The number of regions whose free runs are too short that a search skips before it moves to the next larger size
+     * class.
+     */
     private static final int MAX_PASSED = 32;
 
     private int[] used = {};
@@ -21,7 +24,10 @@ final class Regions {
     private final BitSet homes = new BitSet();
     private final BitSet empty = new BitSet();
 
-    /** For each n, the regions with a free run of 2^n blocks: first those without homes, and then those with them. */
+    /**
+     * The size classes: for each n, the regions with a free run of at least 2^n blocks. The second half of the array
+     * has the regions that are set aside for {@linkplain BlockSpace#takeHome small writes}.
+     */
     private final BitSet[] classes = new BitSet[2 * CLASSES];
 
     private long usedBlocks;
@@ -31,7 +37,7 @@ final class Regions {
         growTo(count);
     }
 
-    /** Adds unused regions until there are so many. */
+    /** Appends empty regions until there are {@code count}. */
     void growTo(int count) {
         int before = count();
         if (count > before) {
@@ -74,7 +80,10 @@ final class Regions {
         }
     }
 
-    /** Returns a region from {@code from} on that may have so many adjacent free blocks, or -1 if there is none. */
+    /**
+     * Returns a region from {@code from} on that may have {@code blocks} contiguous free blocks, or -1 if there is
+     * none.
+     */
     int next(int from, int blocks, boolean withHomes) {
         int n = 31 - Integer.numberOfLeadingZeros(blocks) + (withHomes ? CLASSES : 0);
         int region = classes[n].nextSetBit(from);

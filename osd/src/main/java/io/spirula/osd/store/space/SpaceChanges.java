@@ -39,7 +39,11 @@ public final class SpaceChanges {
         return own != null ? own : space.page(page);
     }
 
-    /** Reads the counts of ranges. Throws one NotInMemory for all that are not in memory. */
+    /**
+     * Loads the reference counts of block ranges.
+     *
+     * @throws NotInMemory once for all counts that are not in memory
+     */
     public void load(List<BlockRange> ranges) {
         SortedSet<Long> needed = new TreeSet<>();
         for (BlockRange range : ranges) {
@@ -57,7 +61,7 @@ public final class SpaceChanges {
     }
 
     /**
-     * Allocates at least one and up to so many adjacent blocks, with one reference each.
+     * Allocates between one and {@code wanted} contiguous blocks, with one reference each.
      *
      * @throws StoreException of kind NO_SPACE if no block is available
      */
@@ -69,7 +73,11 @@ public final class SpaceChanges {
         return range;
     }
 
-    /** Allocates so many blocks, in as few ranges as the device allows. Throws like {@link #allocate}. */
+    /**
+     * Allocates {@code count} blocks, in as few ranges as the device allows.
+     *
+     * @throws StoreException of kind NO_SPACE if too few blocks are available
+     */
     public List<BlockRange> allocateAll(int count) {
         List<BlockRange> ranges = new ArrayList<>(1);
         for (int left = count; left > 0; left -= ranges.getLast().blocks()) {
@@ -78,7 +86,7 @@ public final class SpaceChanges {
         return ranges;
     }
 
-    /** Allocates so many adjacent blocks. Returns null if there is no such run. */
+    /** Allocates exactly {@code count} contiguous blocks. Returns null if there is no such run. */
     public @Nullable BlockRange allocateWhole(int count) {
         BlockRange range = space.take(count);
         if (range != null && range.blocks() < count) {
@@ -88,12 +96,15 @@ public final class SpaceChanges {
         return allocated(range);
     }
 
-    /** Allocates one certain block. Returns null if it is not available. */
+    /** Allocates the block at {@code address}. Returns null if it is not available. */
     public @Nullable BlockRange allocateAt(long address) {
         return allocated(space.takeAt(address));
     }
 
-    /** Allocates one block in a new {@linkplain BlockSpace#takeHome home}. Returns null if there is no room. */
+    /**
+     * Allocates the block at {@code offset} of a new {@linkplain BlockSpace#takeHome aligned free run}, whose other
+     * blocks stay free for neighboring writes. Returns null if there is no such run.
+     */
     public @Nullable BlockRange allocateHome(int offset) {
         return allocated(space.takeHome(offset));
     }
@@ -106,7 +117,7 @@ public final class SpaceChanges {
         return range;
     }
 
-    /** Gives blocks their first reference that other changes have {@linkplain #keepTaken kept}. */
+    /** Adds the first reference to blocks that were {@linkplain #keepTaken reserved} for staged data. */
     public void adopt(BlockRange range) {
         add(range, 1);
         adopted.add(range);
@@ -121,7 +132,7 @@ public final class SpaceChanges {
         return -add(range, -1);
     }
 
-    /** Returns the change of the number of used blocks. */
+    /** Adds {@code delta} to the reference counts of a range, and returns the change in the number of used blocks. */
     private int add(BlockRange range, int delta) {
         int more = 0;
         for (long page = range.address() / PAGE; page * PAGE < range.end(); page++) {
@@ -144,7 +155,7 @@ public final class SpaceChanges {
 
     /**
      * Adds the changes to a batch, and makes them visible. Returns the blocks that have lost their last reference. They
-     * are withheld until they are passed to {@link BlockSpace#release}.
+     * cannot be allocated until they are passed to {@link BlockSpace#release}.
      *
      * @param number the number of the transaction
      */
@@ -158,7 +169,7 @@ public final class SpaceChanges {
         return freed;
     }
 
-    /** Drops the changes, but goes on withholding the allocated blocks, for a later {@link #adopt} or release. */
+    /** Keeps the allocated blocks reserved after {@link #abort}, for a later {@link #adopt} or release. */
     public void keepTaken() {
         taken.clear();
     }

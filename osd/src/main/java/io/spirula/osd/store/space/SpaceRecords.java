@@ -25,7 +25,10 @@ public final class SpaceRecords {
     private static final byte PAGE = 'p';
     private static final byte REGION = 'r';
 
-    /** The summary of a region, which stays in memory. */
+    /**
+     * The in-memory summary of an allocator region: its used blocks, an upper bound of its longest free run, and
+     * whether it is set aside for {@linkplain BlockSpace#takeHome small writes}.
+     */
     public record Region(int used, int longestFree, boolean hasHomes) {
         public static final Region FREE = new Region(0, CountPage.BLOCKS, false);
     }
@@ -45,7 +48,11 @@ public final class SpaceRecords {
         return ByteBuffer.wrap(key).getLong(1);
     }
 
-    /** @throws StoreException of kind DAMAGED if the checksum is wrong */
+    /**
+     * Decodes a stored reference count page. A null value stands for a page whose blocks are all free.
+     *
+     * @throws StoreException of kind DAMAGED if the checksum is wrong
+     */
     static CountPage page(long page, byte @Nullable [] value) {
         return value == null ? CountPage.FREE : CountPage.decode(CheckedValues.checked(value, "page " + page));
     }

@@ -8,7 +8,7 @@ import io.spirula.osd.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads the data of objects in stores that complete reads at once. */
+/** Reads the data of objects in stores that complete reads synchronously. */
 public final class Contents {
     private Contents() {}
 

@@ -183,12 +183,12 @@ class SlowDiskTest {
         awaitCommitted("make");
         answers = new CountDownLatch(1);
         submit("map", new Transaction().add(CollectionId.META, new ObjectChange.Write(maps, 100, A)));
-        submit("group", touch(PG));
+        submit("pg", touch(PG));
         reactor.runReady();
         assertThat(committed).containsExactly("make");
         answers.countDown();
-        awaitCommitted("map", "group");
-        assertThat(committed).containsExactly("make", "map", "group");
+        awaitCommitted("map", "pg");
+        assertThat(committed).containsExactly("make", "map", "pg");
     }
 
     @Test
