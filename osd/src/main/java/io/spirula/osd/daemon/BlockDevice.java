@@ -9,7 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The block device under an OSD's folder, as the kernel describes it. Ceph: BlkDev, KernelDevice::open.
+ * The block device under an OSD's directory, as the kernel describes it. Ceph: BlkDev, KernelDevice::open.
  *
  * @param disks the physical disks: a partition's whole disk, the disks below a logical volume; empty if the file system
  *     has no block device
@@ -20,7 +20,7 @@ record BlockDevice(SortedSet<String> disks, boolean rotational) {
     private static final Path DEVICES = Path.of("/sys/dev/block");
     private static final int MOST_LAYERS = 16;
 
-    /** Returns the device that holds the data of the OSD in a folder. */
+    /** Returns the device that holds the data of the OSD in a directory. */
     static BlockDevice under(Path folder) {
         try {
             Path data = folder.resolve("store/block"); // may be a link to a device, or to a file elsewhere
@@ -43,7 +43,11 @@ record BlockDevice(SortedSet<String> disks, boolean rotational) {
         return device & 0xff | device >>> 12 & 0xffff_ff00L;
     }
 
-    /** @param entry the device's directory below /sys, or a link to it */
+    /**
+     * Reads a block device's disks and rotational flag from sysfs.
+     *
+     * @param entry the device's directory below /sys, or a link to it
+     */
     static BlockDevice of(Path entry) throws IOException {
         if (!Files.exists(entry)) {
             return UNKNOWN;

@@ -29,7 +29,7 @@ final class Boot {
     /** Every feature bit of pacific. Ceph: CEPH_FEATURES_ALL. */
     private static final long FEATURES = 0x3f01cfbffffdffffL;
 
-    /** Handles the results of booting. */
+    /** Receives the state changes of an OSD's boot process, and supplies the health check before a reboot. */
     interface Owner {
         /** Called when this OSD is up. */
         void active();
@@ -40,7 +40,7 @@ final class Boot {
          */
         void markedDown();
 
-        /** Returns whether enough peers answer this OSD. */
+        /** Returns whether the disk works and enough heartbeat peers answer, so that the OSD may boot again. */
         boolean isHealthy();
     }
 
@@ -90,7 +90,10 @@ final class Boot {
         return phase == Phase.STOPPING;
     }
 
-    /** Starts booting, at the start of the daemon or after the OSD was marked down. */
+    /**
+     * Starts booting: fetches the newest OSD map, then asks to be marked up. Called at daemon start and after the OSD
+     * was marked down.
+     */
     void start() {
         if (phase == Phase.STOPPING) {
             return;
@@ -119,7 +122,7 @@ final class Boot {
         }
     }
 
-    /** Handles a newer map. */
+    /** Advances the boot process with a new OSD map: notices that this OSD was marked up or down. */
     void mapChanged(OsdMap now) {
         boolean up = now.exists(core.whoami) && now.isUp(core.whoami) && core.network.isAt(now.osd(core.whoami));
         switch (phase) {

@@ -21,7 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The connections to other OSDs, each at its address in the current map. */
 final class ClusterConnections {
-    /** @param replies the replies to replicated writes that wait for the end of the commit's completions */
+    /**
+     * The connection to one other OSD.
+     *
+     * @param replies the replies to replicated writes, held back so that those of one commit go in one message
+     */
     private record Peer(EntityAddrs addrs, Connection connection, List<OsdRepOpReply> replies) {
         void sendReplies() {
             if (!replies.isEmpty()) {
@@ -37,7 +41,7 @@ final class ClusterConnections {
     private final Messenger messenger;
     private final Supplier<OsdMap> map;
     private final TreeMap<Integer, Peer> peers = new TreeMap<>();
-    /** The newest epoch that each OSD was sent. The session makes sure that it arrives. */
+    /** The newest OSD map epoch that was sent to each OSD. The lossless session guarantees its delivery. */
     private final TreeMap<Integer, Integer> shared = new TreeMap<>();
     /** The addresses of the OSDs that have lost their session with this one. */
     private final Set<EntityAddrs> lost = new HashSet<>();
@@ -51,8 +55,8 @@ final class ClusterConnections {
     }
 
     /**
-     * Sends a message to an OSD that is up. Does nothing if it is down: the next map tells the sender, who must not
-     * wait for a reply then. The replies to the writes of one commit go in one message. No message overtakes another.
+     * Sends a message to an OSD, or drops it if the OSD is down; the next OSD map then starts a new interval for the
+     * sender. The replies to the writes of one commit go in one message. Messages keep their order.
      */
     void send(int osd, Message message) {
         Peer peer = peers.get(osd);
@@ -87,7 +91,7 @@ final class ClusterConnections {
         return peers.size();
     }
 
-    /** Tells these OSDs the free space, and each further OSD before any other message. */
+    /** Sends this OSD's free space to all connected OSDs. Later connections get it before any other message. */
     void announce(OsdSpace now) {
         space = now;
         for (Peer peer : peers.values()) {
@@ -120,9 +124,9 @@ final class ClusterConnections {
     }
 
     /**
-     * Becomes a new instance under another address. An address is up only once. So when the map has an OSD down, both
-     * sides can drop their sessions, and no message of a later interval uses a session that the other side is about to
-     * drop.
+     * Rebinds the cluster messenger with a new nonce, and drops all connections. An address is marked up only once, so
+     * both sides can drop their sessions when the OSD map shows an OSD down, and no message of a later interval uses a
+     * session that the other side is about to drop.
      */
     void rebind(int nonce) {
         lost.clear();

@@ -41,7 +41,7 @@ final class CrushPlacement {
         config = core.settings.config();
     }
 
-    /** Enters an OSD that is not in the OSD map. */
+    /** Adds this OSD to the OSD map with {@code osd new}, then runs {@code done}. */
     void enter(String osdFsid, Runnable done) {
         command(CrushStep.of("osd new", json -> json.put("uuid", osdFsid).put("id", core.whoami)), outcome -> {
             warnIfRefused("osd new", outcome);

@@ -110,7 +110,10 @@ final class GroupHost implements PgHost {
         history = new OpHistory(config, OpHistory.Options.OSD, core.reactor.clock());
     }
 
-    /** Repeats the requests that the monitors have not granted yet, because they may not have received them. */
+    /**
+     * Resends the pending up_thru, pg_temp and ready-to-merge requests, because the monitors may not have received
+     * them.
+     */
     void askAgain() {
         if (boot.isActive()) {
             requests.ask();
@@ -264,10 +267,10 @@ final class GroupHost implements PgHost {
     @Override
     public void sendToOsd(int peer, Message message) {
         if (peer == whoami()) {
-            // An OSD may have several shards of an erasure-coded group while data moves.
+            // An OSD may have several shards of an erasure-coded PG while data moves.
             core.reactor.execute(() -> groups.dispatch(peer, message));
         } else {
-            capacity.measure(); // A reply must not overtake the news of the space that its write has taken.
+            capacity.measure(); // A reply must not overtake the announcement of the space that its write has taken.
             core.peers.send(peer, message);
         }
     }

@@ -41,7 +41,7 @@ final class HeartbeatPeers {
     private final TreeMap<Integer, Map<Side, Link>> links = new TreeMap<>();
     private final TreeMap<Integer, Long> refusedAt = new TreeMap<>();
 
-    /** One of the two connections to a peer. */
+    /** A heartbeat connection to one peer, on either the front or the back network. */
     private static final class Link {
         private final int osd;
         private final Side side;
@@ -69,7 +69,9 @@ final class HeartbeatPeers {
         return core.tuning.get().heartbeat();
     }
 
-    /** Returns whether peers are watched: while this OSD is up, or has to prove that it can reach others. */
+    /**
+     * Returns whether this OSD sends heartbeats: while it is up, or waits to become healthy after being marked down.
+     */
     private boolean isOn() {
         return boot.isActive() || boot.phase() == Boot.Phase.WAITING_FOR_HEALTHY;
     }
@@ -87,7 +89,7 @@ final class HeartbeatPeers {
         core.reactor.schedule(Duration.ofMillis(millis), this::start);
     }
 
-    /** Updates the watched peers after a change of the map or the groups. */
+    /** Updates the heartbeat peers after a change of the OSD map or the PGs. */
     void choose(Collection<PlacementGroup> groups) {
         if (!isOn()) {
             return;
@@ -123,8 +125,8 @@ final class HeartbeatPeers {
     }
 
     /**
-     * Forgets the peers' answers and asks them again, because this OSD was marked down while running and has to find
-     * out whether it can reach others.
+     * Forgets the peers' heartbeat replies and pings them again, because this OSD was marked down while running and has
+     * to find out whether it can reach others.
      */
     void doubt() {
         heartbeats.forgetAnswers(core.map());
@@ -184,14 +186,14 @@ final class HeartbeatPeers {
                 OsdPing.DEFAULT_PADDING);
     }
 
-    /** Sends the monitors new reports and withdrawals. */
+    /** Sends the monitors new failure reports and withdrawals. */
     void report() {
         if (isOn()) {
             heartbeats.check(clock.nanoTime()).forEach(this::tell);
         }
     }
 
-    /** Sends all standing reports to a monitor that may not have them. */
+    /** Resends all failure reports that were not withdrawn, after a new monitor session has opened. */
     void reportAgain() {
         heartbeats.standing().forEach(this::tell);
     }
@@ -254,7 +256,7 @@ final class HeartbeatPeers {
         }
     }
 
-    /** Handles a peer's statement of its map's epoch, which may be older than ours. */
+    /** Shares newer OSD maps with a peer whose heartbeat shows an older epoch. */
     private void peerHasMap(int osd, int epoch) {
         if (boot.isActive()) {
             core.peers.shareMap(osd, epoch, core.maps::since);
@@ -262,8 +264,8 @@ final class HeartbeatPeers {
     }
 
     /**
-     * Handles the loss of one of our connections. If it had worked, it is opened again at once: the address of a
-     * process that is gone refuses the next one.
+     * Handles the reset of an outgoing heartbeat connection. If it had worked, it is reopened immediately, so that a
+     * dead peer is detected by the refused connection.
      */
     void reset(Connection connection) {
         if (connection.attachment() instanceof Link link

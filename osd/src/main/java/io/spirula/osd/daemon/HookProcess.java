@@ -14,13 +14,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a hook as a process of this host, within its deadline; at most {@link #OUTPUT_MAX} bytes of its output are read.
+ * Runs crush_location_hook as a child process, with a timeout; at most {@link #OUTPUT_MAX} bytes of its output are
+ * read.
  *
  * <p>The output goes to temporary files and not through pipes: a process that the hook leaves behind would keep a pipe
  * open, and Java closes the pipes of a process that has ended, even if they are being read.
  */
 public final class HookProcess implements LocationHook {
-    /** Ceph: CrushLocation::update_from_hook. */
+    /** The maximum size of the hook's output in bytes, as in Ceph's CrushLocation::update_from_hook. */
     private static final int OUTPUT_MAX = 100 * 1024;
 
     private static final String TOO_MUCH = " printed more than " + OUTPUT_MAX / 1024 + " KiB";

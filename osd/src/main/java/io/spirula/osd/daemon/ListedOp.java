@@ -6,7 +6,7 @@ import io.spirula.common.optracker.TrackedOp;
 import io.spirula.osd.client.ClientOp;
 import java.util.List;
 
-/** A client's request in the form that lists of operations show. */
+/** Adapts a client's request for {@code dump_ops_in_flight} and the op history. */
 record ListedOp(ClientOp op) implements TrackedOp {
     private record Said(String description, String client, String address, long tid, ClientOp.Stage stage)
             implements About {

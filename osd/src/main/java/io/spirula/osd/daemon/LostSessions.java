@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Handles the loss of a session between this OSD and another one while both keep running. Peering queries, their
  * replies and replicated writes that were in flight are lost, and only a new interval makes the OSDs send them again.
- * Usually the next map begins one, because the peer restarted or was marked down. If no such map comes, this OSD asks
- * the monitors to mark it down, and boots again. Ceph's OSD::ms_handle_remote_reset does nothing, so its PGs stay
+ * Usually the next OSD map begins one, because the peer restarted or was marked down. If no such map comes, this OSD
+ * asks the monitors to mark it down, and boots again. Ceph's OSD::ms_handle_remote_reset does nothing, so its PGs stay
  * stuck.
  */
 record LostSessions(OsdCore core, Boot boot) {

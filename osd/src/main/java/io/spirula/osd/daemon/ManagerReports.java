@@ -88,7 +88,7 @@ final class ManagerReports {
         changed();
     }
 
-    /** Takes the manager's choice of the images to count. */
+    /** Applies the manager's configuration message, which selects the RBD images whose I/O is counted. */
     void configure(Connection from, MgrConfigure message) {
         if (from == connection) {
             images.watch(ImageLoad.queried(message));
@@ -111,7 +111,7 @@ final class ManagerReports {
         }
     }
 
-    /** Schedules a report after a change. */
+    /** Schedules an early stats report to the manager, after a change of a PG or the OSD map. */
     void changed() {
         if (!soon && !stopped) {
             soon = true;
@@ -133,7 +133,7 @@ final class ManagerReports {
         }
     }
 
-    /** Reports at once. Returns the report's number. */
+    /** Sends a stats report to the manager immediately, and returns its sequence number. */
     long reportNow() {
         report();
         return numbered();
@@ -198,7 +198,10 @@ final class ManagerReports {
         return new DaemonHealthMetric(DaemonHealthMetric.SLOW_OPS, slow.count() | seconds << 32);
     }
 
-    /** Returns the number of the last report, which is unique among this OSD's instances. */
+    /**
+     * Returns the sequence number of the last stats report, with up_from in the upper 32 bits so that it is unique
+     * across restarts.
+     */
     private long numbered() {
         return (long) core.upFrom() << 32 | sequence;
     }

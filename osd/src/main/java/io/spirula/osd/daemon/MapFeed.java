@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /** Receives the OSD maps, epoch by epoch, and stores each before it is used. Ceph: OSD::handle_osd_map. */
 final class MapFeed {
-    /** The least number of maps to keep: twice the number after which a group persists its position. */
+    /** The minimum number of OSD maps to keep: twice the number of epochs after which a PG persists its epoch. */
     private static final int LEAST_KEPT = 100;
 
     private static final int MAX_SHARED = 40;
@@ -28,7 +28,7 @@ final class MapFeed {
 
     /** Receives each new OSD map in order, and requests missing maps from the monitors. */
     interface Follower {
-        /** Called with the next map. {@code newest} is set for the last one of a series. */
+        /** Called with each new OSD map, in order. {@code newest} is set for the last map of a batch. */
         void advance(OsdMap map, boolean newest);
 
         /** Requests the maps from an epoch on from the monitors. */
@@ -44,7 +44,11 @@ final class MapFeed {
     private final Follower follower;
     private OsdMap current;
 
-    /** @param kept the number of newest maps to keep, whether the monitors have them or not: osd_map_cache_size */
+    /**
+     * Loads the newest stored OSD map, or starts with {@code none}.
+     *
+     * @param kept the number of newest maps to keep, whether the monitors have them or not: osd_map_cache_size
+     */
     MapFeed(MetaStore meta, ObjectStore store, OsdMap none, IntSupplier kept, Follower follower) {
         this.kept = kept;
         this.meta = meta;
@@ -75,7 +79,10 @@ final class MapFeed {
         }
     }
 
-    /** Takes the maps in a message that follow the current one. */
+    /**
+     * Stores and applies the OSD maps in a message that follow the current one, and requests those that are still
+     * missing.
+     */
     void handle(OsdMapMessage message) {
         if (!message.fsid().equals(meta.superblock().clusterFsid())) {
             LOG.warn("ignoring maps of another cluster, {}", message.fsid());
@@ -95,7 +102,10 @@ final class MapFeed {
                 last = next;
             }
         } catch (MalformedInput e) {
-            LOG.warn("an OSD map after epoch {} can't be used, asking for it whole: {}", last.epoch(), e.getMessage());
+            LOG.warn(
+                    "an OSD map after epoch {} can't be used, requesting the full map: {}",
+                    last.epoch(),
+                    e.getMessage());
             damaged = true;
         }
         if (!fresh.isEmpty()) {
@@ -116,7 +126,7 @@ final class MapFeed {
         meta.trim(keepFrom, transaction);
         meta.save(keepFrom, newest.epoch(), needed, transaction);
         // A peer that hears of these epochs may rely on this OSD having them after a crash only once they are durable.
-        // The groups' own writes follow in the store's order, so nothing has to wait here.
+        // The PGs' own writes follow in the store's order, so nothing has to wait here.
         store.submit(transaction, () -> {});
         for (OsdMap map : fresh) {
             current = map;
@@ -133,7 +143,7 @@ final class MapFeed {
             OsdMap next = last.apply(change);
             Bytes encoded = next.encoded();
             if (!change.leadsTo(next)) {
-                throw new MalformedInput("the increment leads to a map with CRC " + Integer.toHexString(next.crc())
+                throw new MalformedInput("the incremental map yields a map with CRC " + Integer.toHexString(next.crc())
                         + ", the monitors' has " + Integer.toHexString(change.fullCrc()));
             }
             meta.add(next, encoded, incremental, transaction);
@@ -159,7 +169,7 @@ final class MapFeed {
         return current.epoch() == 0 ? 0 : current.epoch() + 1;
     }
 
-    /** Returns the maps after {@code known}, or null if there are none. */
+    /** Returns a message with the OSD maps after epoch {@code known}, for a client or peer; null if there are none. */
     @Nullable
     OsdMapMessage since(int known) {
         if (known >= current.epoch()) {

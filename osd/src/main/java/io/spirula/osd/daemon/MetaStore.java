@@ -25,9 +25,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An OSD's data outside of placement groups: its identity, and the OSD maps, as full maps and increments, with a cache
- * of decoded ones. Ceph: the meta collection with osd_superblock, osdmap.N, inc_osdmap.N. Used on the store's reactor
- * only.
+ * An OSD's data outside of placement groups: its identity, and the OSD maps, as full maps and incremental maps, with a
+ * cache of decoded ones. Ceph: the meta collection with osd_superblock, osdmap.N, inc_osdmap.N. Used on the store's
+ * reactor only.
  */
 public final class MetaStore {
     private static final CompatSet FEATURES =
@@ -41,7 +41,10 @@ public final class MetaStore {
 
     private final ObjectStore store;
     private final Map<Integer, OsdMap> decoded = new LinkedHashMap<>(64, 0.75f, true);
-    /** The newest increments: others that ask for maps are a few epochs behind, and the reactor need not read those. */
+    /**
+     * The newest incremental OSD maps. Peers that need maps are usually a few epochs behind, so the reactor need not
+     * read the store for them.
+     */
     private final TreeMap<Integer, Bytes> increments = new TreeMap<>();
 
     private final int found;
@@ -77,10 +80,15 @@ public final class MetaStore {
         store.submit(transaction, durable);
     }
 
-    /** Opens an OSD's store. Throws OsdException if it is not one. */
+    /**
+     * Opens the meta collection of an OSD's store.
+     *
+     * @throws OsdException if the store has none
+     * @throws StoreException if the superblock is lost
+     */
     public static MetaStore open(ObjectStore store) {
         if (!store.exists(CollectionId.META)) {
-            throw new OsdException("the store has no OSD's superblock: make it with --mkfs");
+            throw new OsdException("the store has no OSD superblock: create it with --mkfs");
         }
         Bytes encoded = value(store, SUPERBLOCK, SUPERBLOCK_KEY);
         if (encoded == null) {
@@ -105,8 +113,8 @@ public final class MetaStore {
     }
 
     /**
-     * Restores the maps that the store {@linkplain ObjectStore#INCOMPLETE has lost} from their increments, and trims
-     * the maps up to one that cannot be restored. Throws StoreException if a placement group may need that one.
+     * Restores the maps that the store {@linkplain ObjectStore#INCOMPLETE has lost} from their incremental maps, and
+     * trims the maps up to one that cannot be restored. Throws StoreException if a placement group may need that one.
      */
     void restoreLostMaps() {
         List<Bytes> mark = List.of(ObjectStore.INCOMPLETE);
@@ -138,7 +146,7 @@ public final class MetaStore {
         store.submit(transaction, () -> {});
     }
 
-    /** Returns the oldest epoch at which a placement group was stored, or the newest epoch if there is no group. */
+    /** Returns the oldest epoch at which a placement group was stored, or the newest epoch if there is no PG. */
     private int oldestNeeded() {
         return store.collections().stream()
                 .map(CollectionId::pg)
@@ -147,12 +155,12 @@ public final class MetaStore {
                 .reduce(newest(), Math::min);
     }
 
-    /** Returns the newest map's epoch; 0 before the first one. */
+    /** Returns the newest OSD map's epoch; 0 before the first one. */
     public int newest() {
         return superblock.newestMap();
     }
 
-    /** Returns the newest map's epoch at the time when the store was opened; 0 for a new store. */
+    /** Returns the newest OSD map's epoch at the time when the store was opened; 0 for a new store. */
     int found() {
         return found;
     }
@@ -161,7 +169,7 @@ public final class MetaStore {
         return superblock.oldestMap();
     }
 
-    /** Adds the next map to {@code transaction}, with the increment that led to it if there was one. */
+    /** Adds the next OSD map to {@code transaction}, with the incremental map that led to it if there was one. */
     void add(OsdMap map, Bytes full, @Nullable Bytes incremental, Transaction transaction) {
         decoded.put(map.epoch(), map);
         while (decoded.size() > CACHED_MAPS) {
@@ -178,7 +186,9 @@ public final class MetaStore {
         }
     }
 
-    /** Returns the step that stores a single map outside the range of maps, at which an imported PG continues. */
+    /**
+     * Returns the transaction op that stores a single OSD map older than the stored range, which an imported PG needs.
+     */
     public static Transaction.Op olderMap(int epoch, Bytes full) {
         return put(FULL, key(epoch), full);
     }
@@ -203,7 +213,7 @@ public final class MetaStore {
     }
 
     /**
-     * Stores the range of maps.
+     * Writes the epochs of the oldest and newest stored OSD maps to the superblock.
      *
      * @param trimLowerBound the oldest map that is needed in the cluster, as far as is known
      */
@@ -212,8 +222,8 @@ public final class MetaStore {
     }
 
     /**
-     * Stores that this OSD was part of the cluster from {@code mounted} on and was shut down cleanly, with everything
-     * of epochs before {@code cleanThru} done. Source: OSD::shutdown.
+     * Records a clean shutdown in the superblock: the epoch in which this OSD booted ({@code mounted}), and the last
+     * epoch that it completed ({@code cleanThru}). Source: OSD::shutdown.
      */
     void saveCleanStop(int mounted, int cleanThru) {
         Transaction transaction = new Transaction();
@@ -240,7 +250,7 @@ public final class MetaStore {
         transaction.add(put(SUPERBLOCK, SUPERBLOCK_KEY, OsdSuperblock.CODEC.toBytes(superblock)));
     }
 
-    /** Returns the map of an epoch, or null if it is not kept. */
+    /** Returns the OSD map of an epoch, or null if it is not kept. */
     @Nullable
     OsdMap map(int epoch) {
         OsdMap cached = decoded.get(epoch);
@@ -260,13 +270,15 @@ public final class MetaStore {
         return value(store, FULL, key(epoch));
     }
 
-    /** Returns the increment that led to an epoch's map, without a read of the store; null if it is not in memory. */
+    /**
+     * Returns the incremental map that led to an epoch's map, without a read of the store; null if it is not in memory.
+     */
     @Nullable
     Bytes recentIncremental(int epoch) {
         return increments.get(epoch);
     }
 
-    /** Returns the increment that led to an epoch's map; null if it is not kept, or cannot be read. */
+    /** Returns the incremental map that led to an epoch's map; null if it is not kept, or cannot be read. */
     public @Nullable Bytes incremental(int epoch) {
         try {
             return value(store, INCREMENTAL, key(epoch));
@@ -280,7 +292,7 @@ public final class MetaStore {
         return store.omapValues(CollectionId.META, object, List.of(key)).get(key);
     }
 
-    /** Reads the newest increments into memory. */
+    /** Reads the newest incremental maps into memory. */
     void loadIncrements() {
         for (int epoch = Math.max(1, newest() - CACHED_MAPS + 1); epoch <= newest(); epoch++) {
             Bytes incremental = incremental(epoch);

@@ -25,7 +25,9 @@ final class MonitorRequests {
         this.core = core;
     }
 
-    /** Requests an up_thru. Returns whether the request has to be sent now. */
+    /**
+     * Records that a PG needs this OSD's up_thru raised to {@code epoch}. Returns whether a request has to be sent now.
+     */
     boolean upThru(int epoch) {
         wantedUpThru = Math.max(wantedUpThru, epoch);
         return askedUpThru < wantedUpThru;
@@ -35,7 +37,7 @@ final class MonitorRequests {
         wantedActing.put(pg, acting);
     }
 
-    /** Removes the request of a group whose members have changed. */
+    /** Drops a PG's pending pg_temp request, because a new interval has begun. */
     void settled(PlacementGroup pg) {
         wantedActing.remove(pg);
     }
@@ -46,7 +48,7 @@ final class MonitorRequests {
         }
     }
 
-    /** Sends all requests that have not been granted. */
+    /** Sends the monitors all up_thru and pg_temp requests that no OSD map has granted yet. */
     void ask() {
         if (wantedUpThru > 0) {
             askedUpThru = wantedUpThru;
@@ -62,8 +64,8 @@ final class MonitorRequests {
     }
 
     /**
-     * Sends a message that raises this OSD's up_thru, once the store has the maps up to that epoch. So a store with
-     * fewer maps than the monitors know of was restored from a backup.
+     * Sends a message that raises this OSD's up_thru, once the maps up to that epoch are committed locally. So a store
+     * whose newest map is older than its up_thru must have been restored from a backup.
      */
     private void sendOnceMapsAreKept(Message message) {
         core.store.submit(new Transaction(), () -> core.monitors.send(message));

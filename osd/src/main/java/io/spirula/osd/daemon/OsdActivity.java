@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The commands that show the activity of an OSD's groups: reservations for recovery and scrubs, watchers, and the
- * history of their states. Source of the output: osd/OSD.cc, OSD::asok_command; common/AsyncReserver.h.
+ * The commands that show the activity of an OSD's PGs: reservations for recovery and scrubs, watchers, and the history
+ * of their states. Source of the output: osd/OSD.cc, OSD::asok_command; common/AsyncReserver.h.
  */
 record OsdActivity(PgHost host, PlacementGroups groups, ScrubScheduler scrubs, StoreBench bench) {
     void register(OsdTable table) {

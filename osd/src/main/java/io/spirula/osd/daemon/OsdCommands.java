@@ -103,7 +103,7 @@ final class OsdCommands {
         return table;
     }
 
-    /** Runs a command from the network, and replies at once or later. */
+    /** Runs a {@code ceph tell} command, and passes its reply to {@code answer}, immediately or later. */
     void answer(Command command, CommandCall.Caller caller, Consumer<CommandReply> answer) {
         Consumer<Outcome> done = outcome ->
                 answer.accept(new CommandReply(command.tid(), outcome.result(), outcome.text(), outcome.output()));

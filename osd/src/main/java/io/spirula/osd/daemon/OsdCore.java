@@ -29,13 +29,18 @@ import java.util.random.RandomGenerator;
 final class OsdCore {
     private static final List<EntityType> SERVICES = List.of(EntityType.MON, EntityType.OSD, EntityType.MGR);
 
-    /** The part of the heap for clients at a port that is meant for OSDs. */
+    /**
+     * The heap budget in bytes for received messages on the cluster and heartbeat ports, which are meant for OSDs only.
+     */
     private static final long INTERNAL_PORT_BYTES = 16 << 20;
 
     final int whoami;
     final OsdSettings settings;
 
-    /** The most data of one request. Longer messages are still received, so that their senders get an error. */
+    /**
+     * The maximum data size of one client request in bytes. Longer messages are still received, so that their senders
+     * get an error.
+     */
     final long requestBytesMax;
 
     final Live<OsdTuning> tuning;
@@ -49,13 +54,14 @@ final class OsdCore {
     final MapFeed maps;
     final ClusterConnections peers;
 
-    /** Stops the OSD, because it cannot continue. */
+    /** The callback that stops the OSD after a fatal error. */
     final Consumer<OsdException> failed;
 
     /**
-     * Throws OsdException if the store does not belong to this OSD.
+     * Creates the messengers and the monitor client, and loads the superblock and the maps. Throws OsdException if the
+     * store does not belong to this OSD.
      *
-     * @param session is notified of the session with the monitors
+     * @param session receives the events of the monitor session
      */
     OsdCore(OsdDaemon.Env env, MonClientListener session, MapFeed.Follower follower) {
         settings = env.settings();
@@ -107,7 +113,11 @@ final class OsdCore {
         monitors.subscribe("osdmap", maps.wanted());
     }
 
-    /** @param stopping whether this OSD ends, and waits for the monitors' reply; otherwise it boots again */
+    /**
+     * Asks the monitors to mark this OSD down.
+     *
+     * @param stopping whether this OSD is shutting down, and waits for the monitors' reply; otherwise it boots again
+     */
     void askToBeMarkedDown(boolean stopping) {
         int epoch = map().epoch();
         EntityAddrs addrs = network.clients().addrs();

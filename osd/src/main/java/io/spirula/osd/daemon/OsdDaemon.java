@@ -79,7 +79,11 @@ public final class OsdDaemon {
     private boolean stopping;
     private DoubleSupplier loadAverage = () -> 0;
 
-    /** Throws OsdException if the store does not belong to this OSD. */
+    /**
+     * Creates an OSD on an existing store, without starting it.
+     *
+     * @throws OsdException if the store does not belong to this OSD
+     */
     public OsdDaemon(Env env) {
         core = new OsdCore(env, new Session(), new Follow());
         boot = new Boot(core, env.locationHook(), new BootOwner());
@@ -113,8 +117,10 @@ public final class OsdDaemon {
     }
 
     /**
-     * Starts the OSD: binds its addresses, loads the groups, and connects to the monitors and joins the cluster in the
-     * background. Throws OsdException if an address cannot be bound.
+     * Starts the OSD: binds its addresses, loads the PGs, and connects to the monitors and joins the cluster in the
+     * background.
+     *
+     * @throws OsdException if an address cannot be bound
      */
     public void start() {
         try {
@@ -287,7 +293,7 @@ public final class OsdDaemon {
         return boot.isActive();
     }
 
-    /** Returns the newest map, which the placement groups follow. */
+    /** Returns the newest OSD map, which the placement groups follow. */
     public OsdMap map() {
         return core.map();
     }

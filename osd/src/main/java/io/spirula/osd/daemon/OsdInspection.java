@@ -31,7 +31,11 @@ record OsdInspection(OsdCore core, GroupHost host, HeartbeatPeers heartbeats, Be
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'+0000'").withZone(ZoneOffset.UTC);
 
-    /** @param microseconds the slowest average of the last minutes */
+    /**
+     * The heartbeat times to one peer on one network, for {@code dump_osd_network}.
+     *
+     * @param microseconds the highest of the 1, 5 and 15 minute averages
+     */
     private record Ping(int peer, String network, long microseconds, int lastUpdate, OsdStat.Network times) {}
 
     void register(OsdTable table) {

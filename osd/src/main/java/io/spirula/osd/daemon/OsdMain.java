@@ -198,7 +198,10 @@ public final class OsdMain {
         return 0;
     }
 
-    /** Returns the place for a part of a new store that a link or an option names, or null if neither does. */
+    /**
+     * Returns the path that a symlink in the OSD's directory or an option gives for a new store's block or block.db, or
+     * null if neither does.
+     */
     private @Nullable Path placeOf(String name, Setting<String> option) {
         Path link = folder.resolve(name);
         Path named = config.get(option).isEmpty() ? null : Path.of(config.get(option));
@@ -219,7 +222,10 @@ public final class OsdMain {
         }
     }
 
-    /** Returns a line about links and options that name other places than an existing store has, or null. */
+    /**
+     * Returns a message about the symlinks and options that name device paths which the existing store does not use, or
+     * null if there are none.
+     */
     private @Nullable String unusedPlaces() {
         List<String> unused = StoreFacts.unusedPlaces(folder, disk, config);
         return unused.isEmpty() || !RocksStore.exists(disk)
@@ -262,7 +268,9 @@ public final class OsdMain {
         System.out.println("fsck " + (result.problems() == 0 ? "success" : "found " + result.problems() + " problems")
                 + ": " + result.objects() + " objects, " + result.blocks() + " blocks of " + result.bytes()
                 + " bytes"
-                + (result.problems() == 0 ? "" : "; start the OSD and run 'ceph osd repair ID', see docs/operate/repair.md"));
+                + (result.problems() == 0
+                        ? ""
+                        : "; start the OSD and run 'ceph osd repair ID', see docs/operate/repair.md"));
         return result.problems() == 0 ? 0 : 1;
     }
 
@@ -435,7 +443,7 @@ public final class OsdMain {
     /** Returns the failure of a store with a message that tells an operator what to do. */
     private RuntimeException forPeople(StoreException why) {
         String line = switch (why.kind()) {
-            case NO_SPACE -> "there is no room left for the store in " + disk + ": make some and start again";
+            case NO_SPACE -> "there is no space left for the store in " + disk + ": free some and start again";
             case DAMAGED ->
                 "the store in " + disk
                         + " is damaged: replace it with 'ceph osd destroy' and --mkfs, see docs/operate/repair.md";

@@ -37,7 +37,7 @@ final class OsdMetrics {
     private final Counter mapEpochs;
     private final Counter mapEpochsKnown;
 
-    /** The counters of one kind of operation. */
+    /** The performance counters of one kind of client operation, such as reads or writes. */
     private record Kind(Counter count, Counter in, Counter out, Latency latency) {
         void add(long bytesIn, long bytesOut, long nanos) {
             count.increment();
@@ -154,7 +154,11 @@ final class OsdMetrics {
         subopWriteLatency.add(nanos);
     }
 
-    /** @param known the last epoch that was known before */
+    /**
+     * Counts an OSD map message, and its new and duplicate epochs.
+     *
+     * @param known the newest epoch that this OSD had before
+     */
     void maps(OsdMapMessage message, int known) {
         mapMessages.increment();
         message.incrementals().keySet().forEach(epoch -> (epoch > known ? mapEpochs : mapEpochsKnown).increment());

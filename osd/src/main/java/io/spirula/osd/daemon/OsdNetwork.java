@@ -20,7 +20,11 @@ public record OsdNetwork(
         Messenger heartbeatBack,
         Messenger heartbeatClient) {
 
-    /** @param nonce distinguishes this instance from earlier ones at the same ports */
+    /**
+     * Binds the public, cluster and heartbeat messengers to their addresses.
+     *
+     * @param nonce distinguishes this instance from earlier ones at the same ports
+     */
     void bind(OsdSettings settings, int nonce) {
         clients.bind(settings.publicAddr().withNonce(nonce));
         cluster.bind(settings.clusterAddr().withNonce(nonce));
@@ -39,7 +43,7 @@ public record OsdNetwork(
         cluster.requireFeatures(features);
     }
 
-    /** Returns whether an OSD's entry in the map has the addresses of this instance. */
+    /** Returns whether an OSD's entry in the OSD map has the addresses of this instance. */
     boolean isAt(io.spirula.common.maps.Osd row) {
         return row.client().equals(clients.addrs()) && row.cluster().equals(cluster.addrs());
     }

@@ -36,7 +36,11 @@ public record OsdSettings(
         SortedMap<String, String> metadata,
         Config config) {
 
-    /** Reads the settings from the configuration. Both device classes are {@code osd_class}. Throws ConfigException. */
+    /**
+     * Reads an OSD's settings from the configuration. Both device classes are {@code osd_class}.
+     *
+     * @throws ConfigException if the OSD id, an address or the CRUSH location is invalid
+     */
     public static OsdSettings of(Config config, String host, Map<String, String> metadata) {
         int whoami;
         try {
@@ -46,7 +50,7 @@ public record OsdSettings(
         }
         String bindTo = config.ifSet(PUBLIC_ADDR).orElse("0.0.0.0");
         String backAddr = config.ifSet(CLUSTER_ADDR).orElse(bindTo);
-        CrushLocation.configured(config, host); // fails at once if the option is invalid
+        CrushLocation.configured(config, host); // fails immediately if the option is invalid
         return new OsdSettings(
                 whoami,
                 address("public_addr", bindTo),

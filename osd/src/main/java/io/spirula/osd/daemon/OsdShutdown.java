@@ -25,7 +25,11 @@ final class OsdShutdown {
         this.boot = boot;
     }
 
-    /** @param whenDone runs when everything is closed */
+    /**
+     * Stops serving, and asks the monitors to mark this OSD down.
+     *
+     * @param whenDone runs when everything is closed
+     */
     void begin(Runnable whenDone) {
         done = whenDone;
         boolean wasActive = boot.isActive();

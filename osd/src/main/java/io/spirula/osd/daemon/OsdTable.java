@@ -8,7 +8,10 @@ import io.spirula.common.command.Outcome;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Adds the usual kinds of an OSD's commands to its table. */
+/**
+ * Registers an OSD's admin socket and {@code ceph tell} commands in a {@link CommandTable}, with shortcuts for the
+ * common kinds.
+ */
 record OsdTable(CommandTable commands) {
     /** Adds a command that changes nothing and replies with a JSON value. */
     void show(String signature, String help, Function<CommandCall, Object> view) {

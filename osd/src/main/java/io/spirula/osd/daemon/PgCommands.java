@@ -71,19 +71,19 @@ final class PgCommands {
         return call.prefix().equals("pg") || actions.containsKey(call.prefix());
     }
 
-    /** Runs a command for the admin socket, which needs the reply at once. */
+    /** Runs a command for the admin socket, which needs the reply immediately. */
     private Outcome now(CommandCall call) {
         if (group(call) == null) {
             return Outcome.refused(Errno.EAGAIN, "not primary for pgid " + call.find("pgid"));
         }
-        Outcome[] outcome = {Outcome.text("under way")};
+        Outcome[] outcome = {Outcome.text("in progress")};
         run(call, o -> outcome[0] = o);
         return outcome[0];
     }
 
     /**
-     * Runs a command. There is no reply if another OSD is the group's primary: the client learns that from a newer map
-     * and sends the command there.
+     * Runs a command. There is no reply if another OSD is the PG's primary: the client learns that from a newer map and
+     * sends the command there.
      */
     void run(CommandCall call, Consumer<Outcome> done) {
         try {
@@ -100,7 +100,7 @@ final class PgCommands {
         }
     }
 
-    /** Returns the command's group, or null if another OSD is the primary. */
+    /** Returns the command's PG, or null if another OSD is the primary. */
     private @Nullable PlacementGroup group(CommandCall call) {
         String text = call.find("pgid");
         if (text == null) {

@@ -39,8 +39,8 @@ final class StoreBench {
     private boolean running;
 
     /**
-     * The writes to make, in blocks of the requested size unless objects are smaller: {@code objects} objects of a size
-     * or, if that is 0, one object for each block.
+     * The workload of one {@code bench} run. Writes have the requested block size, unless objects are smaller. They go
+     * to {@code objects} objects of {@code objectBytes} or, if that is 0, to one object per block.
      */
     private record Load(long bytes, long askedBytes, int blockBytes, long objectBytes, long objects) {
         long blocks() {
@@ -111,7 +111,7 @@ final class StoreBench {
         return ObjectId.head(-1, Bytes.EMPTY, Bytes.EMPTY, Bytes.of(PREFIX + number), 0);
     }
 
-    /** Removes the written objects from a position on, a few at a time. */
+    /** Removes the benchmark's objects in batches, starting at {@code from}, then runs {@code done}. */
     private void remove(ObjectId from, Runnable done) {
         List<ObjectId> listed = host.store().list(CollectionId.META, from, ObjectId.MAX, LISTED);
         Transaction transaction = new Transaction();

@@ -8,14 +8,14 @@ import io.spirula.osd.pgcore.SpaceLedger;
 import io.spirula.osd.store.ObjectStore;
 
 /**
- * The fullness of this OSD's store, which it tells the monitors and its peers. Source: OSDService::recalc_full_state,
- * OSD::send_full_update (osd/OSD.cc).
+ * Measures the free space of this OSD's store, and reports its fullness to the monitors and its free space to the
+ * peers. Source: OSDService::recalc_full_state, OSD::send_full_update (osd/OSD.cc).
  */
 final class StoreCapacity {
-    /** The smallest change of the free space that peers are told. */
+    /** The smallest change of the free space, in bytes, that is announced to peers. */
     private static final long STEP_BYTES_MIN = 64 << 10;
 
-    /** Peers are told when the space up to the next limit has changed by one of so many parts. */
+    /** Free space is announced to peers when it has changed by 1/STEPS of the distance to the next limit. */
     private static final int STEPS = 8;
 
     final SpaceLedger ledger;
@@ -34,7 +34,10 @@ final class StoreCapacity {
         return fullness;
     }
 
-    /** Returns the present space. Tells peers of a large change, and the monitors of a worse state. */
+    /**
+     * Returns the store's current free space. Announces a large change to the peers, and reports a worse fullness state
+     * to the monitors.
+     */
     OsdSpace measure() {
         ObjectStore.Usage usage = core.store.usage();
         OsdMap map = core.map();
@@ -72,7 +75,10 @@ final class StoreCapacity {
         core.peers.announce(now);
     }
 
-    /** Runs once a second. Only here the state improves, so that it does not flap with each write. */
+    /**
+     * Updates the fullness state and the announced free space, once a second. The state improves only here, so that it
+     * does not flap with each write.
+     */
     void check() {
         OsdSpace now = measure();
         boolean isTight = now.availableBytes() < 2 * now.fullBytes() || announced.isFull();
@@ -93,7 +99,7 @@ final class StoreCapacity {
         return Fullness.of(core.map(), usedRatio(usage), core.tuning.get().failsafeFullRatio());
     }
 
-    /** Updates the state, and reports it to the monitors if the map has another one. */
+    /** Updates the fullness state, and reports it to the monitors if the OSD map shows another one. */
     private void report(ObjectStore.Usage usage) {
         OsdMap map = core.map();
         Fullness before = fullness;

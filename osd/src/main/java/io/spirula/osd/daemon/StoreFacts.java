@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entries of {@code ceph osd metadata} that describe an OSD's folder: its path, its devices, and its creation.
+ * The entries of {@code ceph osd metadata} that describe an OSD's directory: its path, its devices, and its creation.
  * Ceph: BlueStore::collect_metadata, and the files next to its block device.
  */
 final class StoreFacts {
@@ -58,7 +58,9 @@ final class StoreFacts {
         return facts;
     }
 
-    /** Returns the links in an OSD's folder and the options that name a place which its store does not use. */
+    /**
+     * Returns the symlinks in an OSD's directory and the options that name a device path which its store does not use.
+     */
     static List<String> unusedPlaces(Path folder, Path store, Config config) {
         List<String> unused = new ArrayList<>();
         for (String name : List.of("block", "block.db", "block.wal")) {

@@ -30,7 +30,9 @@ public final class DiskHealth {
     private boolean stopped;
 
     /**
-     * @param oldestOperationAge the time since the oldest operation in progress began, or zero if there is none
+     * Creates the health check for an OSD's disk.
+     *
+     * @param oldestOperationAge the age of the oldest disk operation in flight, or zero if there is none
      * @param failed called once, with a message for the operator, if the OSD has to stop
      */
     public DiskHealth(
@@ -47,8 +49,8 @@ public final class DiskHealth {
     }
 
     /**
-     * Checks the operations in progress. Called every second. An operation counts only if the check before has seen it
-     * as late, too: if the whole process was stopped for a while, the disk may have answered meanwhile.
+     * Checks the disk operations in flight against the timeouts. Called every second. An operation counts as late only
+     * in the second check that finds it so: if the whole process was suspended, the disk may have answered meanwhile.
      */
     public void check() {
         Duration age = oldestOperationAge.get();

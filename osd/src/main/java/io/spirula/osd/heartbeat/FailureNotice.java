@@ -2,7 +2,10 @@ package io.spirula.osd.heartbeat;
 
 import io.spirula.common.types.EntityAddrs;
 
-/** A report to the monitors about a peer, which clients reach at {@code addrs}. */
+/**
+ * A failure report about a heartbeat peer, or its withdrawal, to send to the monitors. {@code addrs} are the peer's
+ * public addresses.
+ */
 public sealed interface FailureNotice {
     int osd();
 

@@ -13,20 +13,20 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The peers that one OSD watches, with their answers and the reports sent to the monitors. Times are the monotonic
+ * Tracks an OSD's heartbeat peers, their replies, and the failure reports sent to the monitors. Times are the monotonic
  * clock's nanoseconds.
  */
 public final class Heartbeats {
     private final Supplier<HeartbeatSettings> settings;
     private final TreeMap<Integer, WatchedPeer> peers = new TreeMap<>();
-    /** The reports that the monitors have. */
+    /** The failure reports that were sent to the monitors and not withdrawn, by OSD id. */
     private final TreeMap<Integer, FailureNotice.Failed> reported = new TreeMap<>();
 
     public Heartbeats(Supplier<HeartbeatSettings> settings) {
         this.settings = settings;
     }
 
-    /** Sets the watched peers. Peers that are down are left out; the state of unchanged ones is kept. */
+    /** Sets the heartbeat peers. Peers that are down are left out; the state of unchanged ones is kept. */
     public void watch(SortedSet<Integer> wanted, OsdMap map) {
         peers.keySet().removeIf(osd -> !wanted.contains(osd) || !map.isUp(osd));
         for (int osd : wanted) {
@@ -41,7 +41,7 @@ public final class Heartbeats {
         reported.keySet().removeIf(map::isDown);
     }
 
-    /** Forgets all answers, because this OSD itself may have been disconnected. */
+    /** Forgets all heartbeat replies, because this OSD itself may have been disconnected. */
     public void forgetAnswers(OsdMap map) {
         peers.replaceAll((osd, peer) -> new WatchedPeer(map.osd(osd)));
     }
@@ -55,7 +55,11 @@ public final class Heartbeats {
         peers.values().forEach(peer -> peer.sent(nowNanos, settings.get().grace()));
     }
 
-    /** @param sentNanos the time at which the answered heartbeat was sent */
+    /**
+     * Records a peer's heartbeat reply on one network.
+     *
+     * @param sentNanos the time at which the answered heartbeat was sent
+     */
     public void answered(int osd, Side side, long sentNanos, long nowNanos, Instant wall) {
         WatchedPeer peer = peers.get(osd);
         if (peer != null) {
@@ -63,7 +67,7 @@ public final class Heartbeats {
         }
     }
 
-    /** Returns the new reports and withdrawals for the monitors. */
+    /** Checks the heartbeat deadlines, and returns the new failure reports and withdrawals for the monitors. */
     public List<FailureNotice> check(long nowNanos) {
         List<FailureNotice> notices = new ArrayList<>();
         peers.forEach((osd, peer) -> {
@@ -89,19 +93,22 @@ public final class Heartbeats {
         return notices;
     }
 
-    /** Returns all reports that stand, for a monitor that does not have them. */
+    /** Returns all failure reports that were not withdrawn, for resending in a new monitor session. */
     public List<FailureNotice> standing() {
         return List.copyOf(reported.values());
     }
 
-    /** Returns whether enough peers answer that this OSD cannot be the disconnected one. */
+    /**
+     * Returns whether at least osd_heartbeat_min_healthy_ratio of the peers answer heartbeats, so that this OSD is not
+     * the disconnected one.
+     */
     public boolean mostAreHealthy(long nowNanos) {
         long healthy =
                 peers.values().stream().filter(p -> p.isHealthy(nowNanos)).count();
         return (float) healthy >= (float) (peers.size() * settings.get().minHealthyRatio());
     }
 
-    /** Returns the round trips of the peers that have been watched for at least a minute. */
+    /** Returns the heartbeat round-trip times by OSD id, for peers that have been pinged for at least a minute. */
     public Map<Integer, OsdStat.PingTimes> pingTimes() {
         Map<Integer, OsdStat.PingTimes> times = new TreeMap<>();
         peers.forEach((osd, peer) -> {

@@ -13,7 +13,7 @@ public final class Markdowns {
     private final ArrayDeque<Long> atNanos = new ArrayDeque<>();
 
     /**
-     * The limit of markdowns.
+     * How often an OSD may be marked down within a period before it stops.
      *
      * @param most osd_max_markdown_count
      * @param period osd_max_markdown_period
@@ -24,7 +24,7 @@ public final class Markdowns {
         this.limit = limit;
     }
 
-    /** Counts another markdown. Returns true if it exceeds the limit. */
+    /** Records that this OSD was marked down. Returns true if that exceeds osd_max_markdown_count. */
     public boolean again(long nowNanos) {
         Limit now = limit.get();
         atNanos.addLast(nowNanos);
@@ -34,7 +34,7 @@ public final class Markdowns {
         return atNanos.size() > now.most;
     }
 
-    /** Returns the number of markdowns within the period. */
+    /** Returns how often this OSD was marked down within osd_max_markdown_period. */
     public int count() {
         return atNanos.size();
     }

@@ -12,9 +12,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the peers that one OSD watches: all that it shares a placement group with; its neighbors by number, so that
- * every OSD is watched; one in each of several other subtrees, so that enough subtrees can report a failure; and more
- * until there are enough. Ceph picks at random; this class goes round from its own OSD's place, so that no OSD is
+ * Chooses an OSD's heartbeat peers: all that it shares a placement group with; its neighbors by number, so that every
+ * OSD is watched; one in each of several other subtrees, so that enough subtrees can report a failure; and more until
+ * there are enough. Ceph picks at random; this class picks cyclically, starting at its own OSD, so that no OSD is
  * picked by all others.
  */
 public final class PeerChoice {
@@ -27,7 +27,11 @@ public final class PeerChoice {
         this.whoami = whoami;
     }
 
-    /** @param groupPeers the members of common placement groups, up or not */
+    /**
+     * Returns the ids of an OSD's heartbeat peers.
+     *
+     * @param groupPeers the OSDs that share a PG with it, up or not
+     */
     public static NavigableSet<Integer> of(
             OsdMap map, int whoami, Collection<Integer> groupPeers, HeartbeatSettings settings) {
         PeerChoice choice = new PeerChoice(map, whoami);
@@ -45,7 +49,10 @@ public final class PeerChoice {
         }
     }
 
-    /** Returns the next OSD that is up in steps of 1 or -1, or this OSD if there is no other. */
+    /**
+     * Returns the next OSD that is up, searching the ids cyclically from {@code osd} in direction {@code step} (1 or
+     * -1); this OSD if there is no other.
+     */
     private int upFrom(int osd, int step) {
         int count = map.maxOsd();
         for (int i = 1; i < count; i++) {

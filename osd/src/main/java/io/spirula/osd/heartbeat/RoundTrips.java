@@ -15,7 +15,7 @@ final class RoundTrips {
 
     private record Minute(int average, int least, int most) {}
 
-    /** The minutes, newest first. */
+    /** The round-trip statistics of each completed minute, newest first. */
     private final ArrayDeque<Minute> minutes = new ArrayDeque<>();
 
     private int last;
@@ -32,7 +32,7 @@ final class RoundTrips {
         count++;
     }
 
-    /** Ends the current minute. */
+    /** Adds the current minute's round-trip statistics to the history, and starts a new minute. */
     void close() {
         if (count == 0) {
             return;
@@ -46,7 +46,10 @@ final class RoundTrips {
         most = 0;
     }
 
-    /** Returns the statistics, with zeros for periods that have not passed yet. */
+    /**
+     * Returns the round-trip averages, minima and maxima over 1, 5 and 15 minutes, with zeros for periods that have not
+     * passed yet.
+     */
     OsdStat.Network summary() {
         List<Integer> averages = new ArrayList<>(List.of(0, 0, 0));
         List<Integer> minima = new ArrayList<>(averages);

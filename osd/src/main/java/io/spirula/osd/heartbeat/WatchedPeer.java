@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One watched peer's heartbeats and answers. Ceph: HeartbeatInfo. */
+/** The outstanding heartbeats, last replies and round-trip times of one heartbeat peer. Ceph: HeartbeatInfo. */
 final class WatchedPeer {
     /**
      * The limit of remembered unanswered heartbeats. The oldest one decides about a failure, and any newer one may be
@@ -60,7 +60,7 @@ final class WatchedPeer {
         outstanding.put(nowNanos, new Outstanding(nowNanos + grace.toNanos(), false, front.isEmpty()));
     }
 
-    /** Notes an answer. Answers to heartbeats older than an answered one are ignored. */
+    /** Records a heartbeat reply. Replies to heartbeats older than one answered on both networks are ignored. */
     void answered(Side side, long sentNanos, long nowNanos, Instant wall) {
         Outstanding ping = outstanding.get(sentNanos);
         if (ping == null || (side == Side.BACK ? ping.back : ping.front)) {
@@ -94,7 +94,7 @@ final class WatchedPeer {
         }
     }
 
-    /** Returns whether an answer is overdue on either network. */
+    /** Returns whether a heartbeat reply is overdue on either network. */
     boolean isUnhealthy(long nowNanos) {
         return !outstanding.isEmpty() && nowNanos - outstanding.firstEntry().getValue().deadlineNanos > 0;
     }

@@ -16,21 +16,22 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The authoritative log of a group, and the OSDs that should act. Ceph: find_best_info, calc_replicated_acting,
- * choose_async_recovery_replicated, calc_ec_acting.
+ * The authoritative log of a PG, and the acting set that its primary wants. Ceph: find_best_info,
+ * calc_replicated_acting, choose_async_recovery_replicated, calc_ec_acting.
  *
- * @param authority the OSD with the newest log. An erasure-coded group keeps this log up to its {@link CommonHead}.
- * @param want the OSDs that should act: the primary first, or in an erasure-coded pool each at its shard's position,
- *     with {@link PeeringMap#NONE} for a shard that no OSD has
- * @param backfill the OSDs, acting or only up, that need a copy of all objects; they take part in writes without acting
- * @param asyncRecovery members that could act but miss so much that they are recovered first; they take part in writes,
- *     too
+ * @param authority the OSD with the newest log. An erasure-coded PG keeps this log up to its {@link CommonHead}.
+ * @param want the wanted acting set: the primary first, or in an erasure-coded pool each at its shard's position, with
+ *     {@link PeeringMap#NONE} for a shard that no OSD has
+ * @param backfill the OSDs, acting or only up, that need backfill; they receive writes without being in the wanted
+ *     acting set
+ * @param asyncRecovery the async recovery targets: OSDs that miss too many objects to join the acting set yet; they
+ *     receive writes, too
  */
 record ActingChoice(
         PgShard authority, List<Integer> want, SortedSet<PgShard> backfill, SortedSet<PgShard> asyncRecovery) {
 
     /**
-     * Returns all OSDs that get writes: the acting ones, and those being backfilled or recovered. Ceph:
+     * Returns all OSDs that receive writes: the acting set, plus the backfill and async recovery targets. Ceph:
      * acting_recovery_backfill.
      */
     SortedSet<PgShard> participants(PeeringMap map) {
@@ -41,8 +42,8 @@ record ActingChoice(
     }
 
     /**
-     * Chooses the acting OSDs. Returns null if no OSD has a complete copy with all writes that may have been
-     * acknowledged, or if too few shards are left to restore the objects.
+     * Chooses the acting set. Returns null if no OSD has a complete copy of the PG with all writes that may have been
+     * acknowledged, or if too few shards are left to reconstruct the objects.
      */
     static @Nullable ActingChoice of(
             PgShard self, PeeringMap map, SortedMap<PgShard, PgInfo> infos, ActingCosts costs) {
@@ -58,8 +59,8 @@ record ActingChoice(
     }
 
     /**
-     * Returns whether only a peer's history, and no complete copy, tells when the group was last active. Ceph:
-     * history_les_bound.
+     * Returns whether the last_epoch_started in some peer's history is newer than that of every complete copy of the
+     * PG. Ceph: history_les_bound.
      */
     static boolean isBoundByHistory(SortedMap<PgShard, PgInfo> infos) {
         int byHistory = 0;
@@ -71,7 +72,10 @@ record ActingChoice(
         return byHistory > byCopies;
     }
 
-    /** Returns the infos of the complete members that have all writes that may have been acknowledged. */
+    /**
+     * Returns the PG infos of the candidates for the authoritative log: the OSDs that need no backfill and have all
+     * writes that may have been acknowledged.
+     */
     static SortedMap<PgShard, PgInfo> candidates(SortedMap<PgShard, PgInfo> infos) {
         int started = 0;
         for (PgInfo info : infos.values()) {
@@ -151,8 +155,8 @@ record ActingChoice(
     }
 
     /**
-     * Chooses an OSD for each shard: preferably the one of the up set, then the one that acts now, and then any other
-     * that has the shard. An OSD of the up set that does not have its shard is backfilled.
+     * Chooses the acting set of an erasure-coded PG. For each shard it prefers the OSD of the up set, then that of the
+     * current acting set, then any other that has the shard. An OSD of the up set that lacks its shard is backfilled.
      */
     private static @Nullable ActingChoice chooseShards(
             PgShard authority, PeeringMap map, SortedMap<PgShard, PgInfo> infos) {
@@ -190,8 +194,8 @@ record ActingChoice(
     }
 
     /**
-     * Returns the members that are recovered without acting, because they miss much and enough others can act: as many
-     * as possible, those that miss most first.
+     * Chooses the async recovery targets: OSDs that miss too many objects are taken out of the acting set, the worst
+     * first, as long as min_size OSDs remain.
      */
     private static SortedSet<PgShard> recoveredLater(
             List<Integer> want, PgInfo best, PeeringMap map, SortedMap<PgShard, PgInfo> infos, ActingCosts costs) {

@@ -8,12 +8,12 @@ import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgInfo;
 
 /**
- * The cost for a group's clients of an acting OSD that misses objects: about one wait for each missing object. An OSD
- * with a higher cost does not act yet.
+ * The thresholds of missing objects above which an OSD is kept out of a PG's acting set, because clients would wait for
+ * each missing object.
  *
  * @param primary the number of missing objects above which an OSD does not become primary; Ceph:
  *     osd_force_auth_primary_missing_objects
- * @param member the number above which a member is recovered without acting, if enough others act; Ceph:
+ * @param member the number above which a replica is recovered asynchronously, if min_size allows; Ceph:
  *     osd_async_recovery_min_cost
  */
 public record ActingCosts(long primary, long member) {

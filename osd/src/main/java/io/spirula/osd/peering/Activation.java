@@ -23,18 +23,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The activation of a group after peering: sends each replica the part of the log that it lacks, waits until all have
- * made it durable, and then lets operations continue. Ceph: PeeringState::activate and the following steps.
+ * The activation of a PG after peering: sends each replica the part of the log that it lacks, waits until all have made
+ * it durable, and then lets operations continue. Ceph: PeeringState::activate and the following steps.
  */
 final class Activation {
     private static final Logger LOG = LoggerFactory.getLogger(Activation.class);
 
-    /** The number of log entries that a replica without any data gets, to recognize repeated requests. */
+    /** The number of PG log entries sent to a new backfill target, so that it can detect duplicate requests. */
     private static final int ENTRIES_FOR_BACKFILL = 250;
 
     private final PgCore core;
     private final RecoveryReservations recovery;
-    /** On a replica: the primary's last lease. */
+    /** On a replica: the last read lease that the primary requested, or null. */
     private @Nullable PgLease promised;
 
     Activation(PgCore core) {
@@ -42,7 +42,7 @@ final class Activation {
         recovery = new RecoveryReservations(core, this::recovered);
     }
 
-    /** Returns the recovery that follows if objects are missing. */
+    /** Returns the state machine for the recovery and backfill reservations of the activated PG. */
     RecoveryReservations recovery() {
         return recovery;
     }
@@ -105,7 +105,10 @@ final class Activation {
         return PgInfos.withUpdate(theirs, core.info.lastUpdate(), complete, core.info.lastUserVersion());
     }
 
-    /** Handles the primary's message that activates this replica with a log. */
+    /**
+     * On a replica: handles the primary's activation message that carries PG log entries (MOSDPGLog). Returns the next
+     * state.
+     */
     PeeringState withLog(OsdPgLog message) {
         PgInfo theirs = message.info();
         promise(message.lease());
@@ -126,7 +129,10 @@ final class Activation {
         return asReplica(theirs.lastEpochStarted());
     }
 
-    /** Handles the primary's message that activates this replica with the log that it has, or with a shorter one. */
+    /**
+     * On a replica: handles the primary's activation message without log entries (MOSDPGInfo2), and rewinds divergent
+     * entries. Returns the next state.
+     */
     PeeringState withInfo(OsdPgInfo2 message) {
         promise(message.lease());
         core.updateHistory(message.info().history());
@@ -146,7 +152,10 @@ final class Activation {
         return new ReplicaState.RepNotRecovering();
     }
 
-    /** On a replica: promises to take part in no other interval while the lease lasts. */
+    /**
+     * On a replica: grants the primary's read lease, if the message carries one. A later primary must wait until that
+     * lease has expired.
+     */
     void promise(@Nullable PgLease lease) {
         if (lease != null) {
             core.lease.promised(lease);
@@ -157,7 +166,7 @@ final class Activation {
     /** Tells the primary that this replica's activation is durable. */
     void tellPrimary() {
         if (!core.map.redundancy().areCopies() && !core.missing.isEmpty()) {
-            LOG.debug("a member tells the primary {} which shards it misses after its activation", core.primary());
+            LOG.debug("this OSD tells the primary {} which shards it misses after its activation", core.primary());
             // The primary cannot compute which writes this OSD was unable to undo, or to catch up with.
             EVersion head = core.log.head();
             PgLogRecord none = new PgLogRecord(head, head, List.of(), head, head, List.of());
@@ -170,7 +179,7 @@ final class Activation {
         core.out.send(core.primary(), core.infoMessage(core.primary(), core.told(activated), null, ack));
     }
 
-    /** Handles the set of objects that a participant misses after its activation. */
+    /** On the primary: stores the missing set that a shard of an erasure-coded PG reports after its activation. */
     void missingAt(PgShard participant, OsdPgLog message) {
         PgInfo theirs = core.peerInfo.get(participant);
         if (theirs != null && message.log().head().equals(core.log.head())) {
@@ -184,7 +193,10 @@ final class Activation {
         }
     }
 
-    /** Handles a participant's completed activation. */
+    /**
+     * On the primary: records that an OSD has committed its activation. Returns the next state, which is Activating
+     * until all OSDs have.
+     */
     PeeringState activated(PeeringState.Activating state, PgShard participant) {
         SortedSet<PgShard> activated = new TreeSet<>(state.activated());
         activated.add(participant);
@@ -202,13 +214,19 @@ final class Activation {
         return recovery.begin();
     }
 
-    /** Continues the search for unfound objects, because more may be known now. */
+    /**
+     * Restarts paused recovery after a stray OSD has sent its log, because it may have unfound objects. Returns the
+     * next state.
+     */
     PeeringState searched(PeeringState.Active state) {
         core.out.notice(Effects.Notice.STATS);
         return state instanceof RecoveryState s ? recovery.on(s, new RecoveryEvent.DoRecovery()) : state;
     }
 
-    /** Handles the end of recovery, when no member misses an object. Other OSDs may have to act then. */
+    /**
+     * Handles the end of recovery and backfill: requests another acting set if a better one is possible now, and
+     * otherwise marks the PG clean. Returns the next state.
+     */
     PeeringState recovered() {
         core.followLog();
         core.out.notice(Effects.Notice.STATS);

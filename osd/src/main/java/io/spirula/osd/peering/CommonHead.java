@@ -17,18 +17,21 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The newest write that an erasure-coded group keeps when it peers. Later writes are undone. A member counts as having
- * the entries after its head that {@linkplain PartialWrites skip its shard}.
+ * The newest write that an erasure-coded PG keeps when it peers. Later writes are rolled back. A shard counts as having
+ * the log entries after its head that {@linkplain PartialWrites skip it}.
  *
- * @param log the newest log, cut after that write
- * @param info the group's info after that write
- * @param goneBack the members that lack a write which they have had on disk
+ * @param log the newest PG log, cut after that write
+ * @param info the PG info after that write
+ * @param goneBack the shards that lack a write which they had committed, because their disk reverted to an earlier
+ *     state
  */
 record CommonHead(PgLogRecord log, PgInfo info, SortedSet<PgShard> goneBack) {
     /**
-     * @param candidates the infos of the complete members of the last active interval
+     * Computes the newest write to keep from the shards' PG infos and the newest PG log.
+     *
+     * @param candidates the infos of the complete shards of the last active interval
      * @param newest the info of the candidate with the newest log
-     * @param log that log, from the oldest head that it reaches back to
+     * @param log that candidate's log, starting at the oldest head among the shards that it covers
      */
     static CommonHead of(SortedMap<PgShard, PgInfo> candidates, PgInfo newest, PgLogRecord log, Redundancy redundancy) {
         EVersion settled = newest.logTail();
@@ -64,10 +67,10 @@ record CommonHead(PgLogRecord log, PgInfo info, SortedSet<PgShard> goneBack) {
     }
 
     /**
-     * Returns the newest write that all members have, or all but one, if it survives the loss of one more of them.
-     * Later writes are rolled back, because they would leave their objects with less redundancy than before. Ceph also
-     * rolls back what a single member lacks, and so loses acknowledged writes if one disk has gone back to an earlier
-     * state.
+     * Returns the version of the newest write that all shards have, or that all but one have if it would survive the
+     * loss of one more shard. Later writes are rolled back, because they would leave their objects with less redundancy
+     * than before. Ceph also rolls back writes that a single shard lacks, and so loses acknowledged writes if one disk
+     * has reverted to an earlier state.
      */
     private static EVersion newestRestorable(SortedMap<PgShard, EVersion> reached, Redundancy redundancy) {
         TreeSet<EVersion> versions = new TreeSet<>(reached.values());
@@ -97,16 +100,17 @@ record CommonHead(PgLogRecord log, PgInfo info, SortedSet<PgShard> goneBack) {
         return new PgLogRecord(head, log.tail(), kept, head, log.rollbackInfoTrimmedTo(), log.dups());
     }
 
-    /** Returns a member's last user version after it has appended a log. */
+    /** Returns the last_user_version that a PG info has after the entries of {@code log} are appended. */
     static long lastUserVersion(PgInfo info, PgLogRecord log) {
         return log.entries().stream().mapToLong(PgLogEntry::userVersion).reduce(info.lastUserVersion(), Math::max);
     }
 
     /**
-     * Returns whether no acknowledged write can be unknown. Any members that suffice to restore an object include one
-     * that the write did not skip. Members whose disks were replaced, or have gone back, do not count.
+     * Returns whether the shards that answered peering must know every acknowledged write. That holds if they suffice
+     * to reconstruct an object, because any such set includes a shard that the write did not skip. Shards whose disks
+     * were replaced or reverted do not count.
      *
-     * @param started the last epoch in which the group is known to have become active
+     * @param started the last epoch in which the PG is known to have become active
      */
     boolean isCertain(SortedMap<PgShard, PgInfo> infos, int started, Redundancy redundancy) {
         return redundancy.isRecoverable(infos.entrySet().stream()

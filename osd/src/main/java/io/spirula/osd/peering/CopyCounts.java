@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.SortedSet;
 
 /**
- * The numbers of missing and of misplaced copies. Source: PeeringState::update_calc_stats.
+ * The numbers of degraded and of misplaced object copies in a PG. Source: PeeringState::update_calc_stats.
  *
  * @param degraded the number of copies that do not exist
  * @param misplaced the number of copies on OSDs that are to be replaced by others
@@ -16,10 +16,12 @@ record CopyCounts(long degraded, long misplaced) {
     static final CopyCounts NONE = new CopyCounts(0, 0);
 
     /**
-     * @param objects the number of objects in the group
-     * @param wanted the number of copies that each should have
+     * Computes the degraded and misplaced counts from the number of objects that each OSD lacks.
+     *
+     * @param objects the number of objects in the PG
+     * @param wanted the pool's size
      * @param lackingWhereTheyBelong the number of objects that each OSD of the up set lacks
-     * @param lackingElsewhere the same for the OSDs that act without being in the up set
+     * @param lackingElsewhere the same for the OSDs that are in the acting set but not in the up set
      */
     static CopyCounts of(long objects, int wanted, List<Long> lackingWhereTheyBelong, List<Long> lackingElsewhere) {
         List<Long> targets = new ArrayList<>(lackingWhereTheyBelong);

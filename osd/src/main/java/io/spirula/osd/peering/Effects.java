@@ -21,7 +21,7 @@ import java.util.Set;
  * @param skipped the merged log entries of writes that skip this shard, oldest first. The caller adds their changes of
  *     the objects' infos to the transaction.
  * @param diverged the objects whose writes the transaction undoes, each with its version before them
- * @param monitor the requests to the monitors, which the caller repeats until the map shows them
+ * @param monitor the requests to the monitors, which the caller repeats until the OSD map shows them
  */
 public record Effects(
         Transaction transaction,
@@ -32,18 +32,21 @@ public record Effects(
         List<MonitorRequest> monitor,
         List<Reservation> reservations,
         Set<Notice> notices) {
-    /** A message to another shard of the same group. */
+    /** A message to another shard of the same PG. */
     public record Send(PgShard to, Message message) {}
 
     /** A change that only the monitors can make. */
     public sealed interface MonitorRequest {
-        /** Requests that the map shows this OSD as alive in {@code epoch}. Ceph: MOSDAlive. */
+        /** Asks the monitors to raise this OSD's up_thru to {@code epoch}. Ceph: MOSDAlive. */
         record UpThru(int epoch) implements MonitorRequest {}
 
-        /** Requests another acting set for now; an empty one stands for the up set. Ceph: MOSDPGTemp. */
+        /**
+         * Asks the monitors for a temporary acting set (pg_temp). An empty list removes it, so that the up set applies.
+         * Ceph: MOSDPGTemp.
+         */
         record PgTemp(List<Integer> acting) implements MonitorRequest {}
 
-        /** Reports that a new group has started. Ceph: MOSDPGCreated. */
+        /** Reports that a new PG has started. Ceph: MOSDPGCreated. */
         record PgCreated() implements MonitorRequest {}
     }
 
@@ -53,19 +56,19 @@ public record Effects(
      */
     public sealed interface Reservation {
         /**
-         * On a primary: answered by {@link RecoveryEvent.LocalReserved}, and ended by
-         * {@link RecoveryEvent.LocalPreempted}.
+         * On a primary: requests a local recovery or backfill reservation. {@link RecoveryEvent.LocalReserved} grants
+         * it, and {@link RecoveryEvent.LocalPreempted} revokes it.
          */
         record RequestLocal(int priority) implements Reservation {}
 
-        /** Changes the priority of the group's reservation or request. */
+        /** Changes the priority of the PG's reservation or request. */
         record UpdateLocal(int priority) implements Reservation {}
 
         record CancelLocal() implements Reservation {}
 
         /**
-         * On a replica: answered by {@link RecoveryEvent.RemoteReserved}, and ended by
-         * {@link RecoveryEvent.RemotePreempted}.
+         * On a replica: requests a remote recovery or backfill reservation for the primary.
+         * {@link RecoveryEvent.RemoteReserved} grants it, and {@link RecoveryEvent.RemotePreempted} revokes it.
          */
         record RequestRemote(int priority) implements Reservation {}
 
@@ -75,24 +78,24 @@ public record Effects(
         record Retry(RecoveryEvent event, boolean backfill) implements Reservation {}
     }
 
-    /** Notices for the other parts of the group. */
+    /** The notifications from peering to the other components of a PG, such as the op path and recovery. */
     public enum Notice {
-        /** A new interval has begun: operations in progress are void, clients will repeat them, and recovery stops. */
+        /** A new interval has begun: operations in flight are dropped, clients will resend them, and recovery stops. */
         INTERVAL_CHANGED,
-        /** The group serves clients from now on. */
+        /** The PG serves clients from now on. */
         ACTIVE,
-        /** The group's copy on this OSD is not needed any more and has to be removed. */
+        /** The PG's copy on this OSD is not needed any more and has to be removed. */
         REMOVE,
-        /** The primary may serve, for the first time or again: requests that waited for its lease continue. */
+        /** The primary holds a valid read lease: requests that waited for the lease continue. */
         READABLE,
-        /** The group has peered with fewer members than min_size: it serves no clients. */
+        /** The PG has peered with fewer members than min_size: it serves no clients. */
         PEERED,
         CLEAN,
-        /** The group's statistics have changed and should be reported. */
+        /** The PG's statistics have changed and should be reported. */
         STATS
     }
 
-    /** Creates the effects of an event that is about to be handled. */
+    /** Creates empty effects, to be filled while a peering event is handled. */
     Effects() {
         this(
                 new Transaction(),

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The rules for when an interval ends, and the record of ended intervals. Ceph: PastIntervals::is_new_interval,
- * check_new_interval.
+ * Decides when an OSD map starts a new peering interval, and adds the ended one to the past intervals. Ceph:
+ * PastIntervals::is_new_interval, check_new_interval.
  */
 public final class Intervals {
     private Intervals() {}
 
-    /** Returns whether {@code after} begins a new interval for the group {@code seed} of its pool. */
+    /** Returns whether {@code after} begins a new interval for the PG {@code seed} of its pool. */
     public static boolean isNew(int seed, PeeringMap before, PeeringMap after) {
         return before.actingPrimary() != after.actingPrimary()
                 || before.upPrimary() != after.upPrimary()
@@ -28,14 +28,14 @@ public final class Intervals {
                 || PgLineage.isMergeSource(seed, after.pgNumPending(), before.pgNumPending());
     }
 
-    /** Returns whether a group splits, or takes part in a merge. */
+    /** Returns whether a PG splits, or takes part in a merge. */
     private static boolean changes(int seed, int before, int after) {
         return PgLineage.splits(seed, before, after)
                 || PgLineage.isMergeSource(seed, before, after)
                 || PgLineage.isMergeTarget(seed, before, after);
     }
 
-    /** Returns the past intervals extended by the one whose last map is {@code last}. */
+    /** Returns the past intervals with the interval appended that ended with the OSD map {@code last}. */
     static PastIntervals extend(PastIntervals past, PgHistory history, PeeringMap last, int nextEpoch) {
         int first = history.sameIntervalSince();
         int end = nextEpoch - 1;
@@ -57,7 +57,7 @@ public final class Intervals {
         if (last.upThru(primary) >= first && last.upFrom(primary) <= first) {
             return true;
         }
-        // The group was clean in this interval, so it was active, even if the map does not show its primary as alive.
+        // The PG was clean in this interval, so it was active, even if the map does not show its primary as alive.
         return history.lastEpochClean() >= first && history.lastEpochClean() <= end;
     }
 }

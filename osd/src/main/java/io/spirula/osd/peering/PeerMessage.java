@@ -17,17 +17,21 @@ import io.spirula.common.types.ShardPgId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A received message of peering, with the fields that each kind of message has in another place.
+ * A received peering message, with the PG, sender and epochs that each message type stores in different fields.
  *
- * @param pg the group with this OSD's shard
- * @param from the sender. Messages about leases, reservations and removals do not tell its shard.
- * @param epochSent the sender's epoch
+ * @param pg the PG, with this OSD's shard
+ * @param from the sender. Lease, reservation and removal messages do not carry its shard.
+ * @param epochSent the sender's map epoch
  * @param queryEpoch the epoch of the query that the message answers, or otherwise that of the sender's interval. A
- *     message from before the receiver's last reset is dropped.
+ *     message from before the receiver's last peering reset is dropped.
  */
 public record PeerMessage(Message content, ShardPgId pg, PgShard from, int epochSent, int queryEpoch) {
 
-    /** Returns null for a message that does not belong to peering. Throws MalformedInput. */
+    /**
+     * Wraps a message from {@code osd}, or returns null if it is not a peering message.
+     *
+     * @throws io.spirula.common.encoding.MalformedInput if it is a reservation message of an unknown kind
+     */
     public static @Nullable PeerMessage of(int osd, Message message) {
         ReserveMessage.of(message); // an unknown kind fails now, and not after the wait for a map
         PgShard whole = PgShard.replica(osd);

@@ -2,13 +2,13 @@ package io.spirula.osd.peering;
 
 /** An event of a placement group's peering. Ceph's names (osd/PGPeeringEvent.h, PeeringState.h). */
 public sealed interface PeeringEvent {
-    /** The group was created or loaded. {@code map} is the map that its state belongs to. Ceph: Initialize, Load. */
+    /** The PG was created or loaded. {@code map} is the OSD map that its state belongs to. Ceph: Initialize, Load. */
     record Initialize(PeeringMap map) implements PeeringEvent {}
 
-    /** The next map has arrived. There is one event for each epoch, in order. */
+    /** The next OSD map has arrived. There is one event for each epoch, in order. */
     record AdvMap(PeeringMap map) implements PeeringEvent {}
 
-    /** There is no newer map for now. */
+    /** The PG has caught up with the OSD's newest map, and may act on it. */
     record ActMap() implements PeeringEvent {}
 
     /**
@@ -18,7 +18,7 @@ public sealed interface PeeringEvent {
      */
     record Received(PeerMessage message, boolean tooFull) implements PeeringEvent {}
 
-    /** A primary of an earlier interval cannot be serving any more. */
+    /** The read lease of an earlier interval's primary should have expired, so the PG checks whether it may serve. */
     record CheckReadable() implements PeeringEvent {}
 
     /** The primary's lease is due for renewal. */

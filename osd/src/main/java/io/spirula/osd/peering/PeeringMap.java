@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** One group's part of one epoch's OSD map. If the pool does not exist any more, the group has no members. */
+/**
+ * The view of one OSD map from one PG: its pool, up set and acting set. If the pool was deleted, both sets are empty.
+ */
 public record PeeringMap(OsdMap map, PgId pg, @Nullable PgPool pool, UpActing members, Redundancy redundancy) {
     /** The number in up and acting sets that stands for no OSD. Ceph: CRUSH_ITEM_NONE. */
     public static final int NONE = UpActing.NONE;
@@ -29,7 +31,7 @@ public record PeeringMap(OsdMap map, PgId pg, @Nullable PgPool pool, UpActing me
         return map.epoch();
     }
 
-    /** Returns the up set: the OSDs to which the group is mapped, with {@link #NONE} for a hole. */
+    /** Returns the up set: the OSDs to which the PG is mapped, with {@link #NONE} for a hole. */
     public List<Integer> up() {
         return members.up();
     }
@@ -38,7 +40,7 @@ public record PeeringMap(OsdMap map, PgId pg, @Nullable PgPool pool, UpActing me
         return members.upPrimary();
     }
 
-    /** Returns the acting set: the OSDs that serve the group now. */
+    /** Returns the acting set: the OSDs that serve the PG now. */
     public List<Integer> acting() {
         return members.acting();
     }
@@ -48,8 +50,8 @@ public record PeeringMap(OsdMap map, PgId pg, @Nullable PgPool pool, UpActing me
     }
 
     /**
-     * Returns the members that a set of OSDs stands for. The members of an erasure-coded group have a shard, which is
-     * their position.
+     * Converts a list of OSD ids to {@link PgShard}s. In an erasure-coded PG, an OSD's shard is its position in the
+     * list.
      *
      * @param osds an up or an acting set, which may have holes
      */
@@ -66,8 +68,8 @@ public record PeeringMap(OsdMap map, PgId pg, @Nullable PgPool pool, UpActing me
     }
 
     /**
-     * Returns the acting primary with its shard. The OSD's number is negative if there is no primary. In an
-     * erasure-coded group, an OSD that was made the primary and went down after that has no shard, and is none. Source:
+     * Returns the acting primary with its shard. The OSD id is negative if there is no primary, which includes an
+     * erasure-coded PG whose designated primary is not in the acting set because it went down. Source:
      * PeeringState::init_primary_up_acting.
      */
     public PgShard primary() {
@@ -79,7 +81,7 @@ public record PeeringMap(OsdMap map, PgId pg, @Nullable PgPool pool, UpActing me
         return shard < 0 ? PgShard.replica(-1) : new PgShard(osd, shard);
     }
 
-    /** Returns the number of copies or shards that the pool should have. */
+    /** Returns the pool's size (number of replicas or shards), or 0 if the pool was deleted. */
     public int size() {
         return pool == null ? 0 : pool.size();
     }
@@ -92,13 +94,13 @@ public record PeeringMap(OsdMap map, PgId pg, @Nullable PgPool pool, UpActing me
         return pool == null ? 0 : pool.pgNum();
     }
 
-    /** Returns the pool's number of groups after the pending merge. Ceph: pg_num_pending. */
+    /** Returns the pool's number of PGs after the pending merge. Ceph: pg_num_pending. */
     public int pgNumPending() {
         return pool == null ? 0 : pool.pgNumPending();
     }
 
     /**
-     * Returns whether the group is about to take part in a merge. Then it serves no clients. Ceph:
+     * Returns whether the PG is about to take part in a merge. Then it serves no clients. Ceph:
      * pg_pool_t::is_pending_merge.
      */
     public boolean isPendingMerge() {
@@ -114,12 +116,12 @@ public record PeeringMap(OsdMap map, PgId pg, @Nullable PgPool pool, UpActing me
         return map.isUp(osd);
     }
 
-    /** Returns the epoch since which an OSD has been up, or, if it is down, had been up. */
+    /** Returns an OSD's up_from: the epoch in which it was last marked up. */
     int upFrom(int osd) {
         return map.osd(osd).info().upFrom();
     }
 
-    /** Returns the last epoch in which the monitors know an OSD to have been alive as a primary. */
+    /** Returns an OSD's up_thru: the last epoch in which the monitors know it to have been alive as a primary. */
     int upThru(int osd) {
         return map.osd(osd).info().upThru();
     }
@@ -146,7 +148,7 @@ public record PeeringMap(OsdMap map, PgId pg, @Nullable PgPool pool, UpActing me
         return pool != null && pool.has(PoolFlag.FULL);
     }
 
-    /** Returns the pool's adjustment of the priority of its recovery. */
+    /** Returns the pool option recovery_priority, clamped to the range -10 to 10; 0 if it is not set. */
     int recoveryPriority() {
         return pool != null && pool.options().value("recovery_priority") instanceof Long priority
                 ? Math.clamp(priority, -10, 10)

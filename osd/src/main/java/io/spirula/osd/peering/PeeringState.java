@@ -37,7 +37,7 @@ public sealed interface PeeringState {
 
     record Reset() implements PeeringState {}
 
-    /** Waits for the infos of all OSDs that may know of writes. */
+    /** Waits for the PG infos of all OSDs in the prior set, which may know of writes. */
     record GetInfo(PriorSet prior, Set<PgShard> awaited) implements Peering {}
 
     /** Waits for the log of the OSD whose log is authoritative. */
@@ -46,12 +46,12 @@ public sealed interface PeeringState {
     /** Waits for the monitors to change the acting set. */
     record WaitActingChange(PriorSet prior, List<Integer> want) implements Peering {}
 
-    /** Waits for the replicas' logs, which tell what each misses. */
+    /** Waits for the replicas' PG logs, from which the primary computes their missing sets. */
     record GetMissing(PriorSet prior, Set<PgShard> awaited) implements Peering {}
 
     /**
-     * Waits until the map shows that this OSD is alive in this interval, so that later primaries know that writes may
-     * have happened.
+     * Waits until the OSD map has this OSD's up_thru in the current interval, so that later primaries know that writes
+     * may have happened.
      */
     record WaitUpThru(PriorSet prior) implements Peering {}
 

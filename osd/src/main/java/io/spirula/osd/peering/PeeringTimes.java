@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The times at which a group entered its state and the states that contain it, and its latest transitions. Ceph:
+ * Records when a PG entered its current peering state and the enclosing states, and its latest transitions. Ceph:
  * NamedState's enter_time, PGStateHistory.
  */
 final class PeeringTimes {
     private static final int REMEMBERED_TRANSITIONS = 64;
 
     private final ArrayDeque<PgPeering.Transition> transitions = new ArrayDeque<>();
-    /** The times by state, from the outermost to the innermost. */
+    /** The entry time of each current state by name, from the outermost state to the innermost. */
     private final LinkedHashMap<String, Instant> entered = new LinkedHashMap<>();
 
     void changed(int epoch, PeeringState from, PeeringState to, Instant now) {
@@ -35,7 +35,10 @@ final class PeeringTimes {
         entered.put(path, now);
     }
 
-    /** Returns the time at which a state was entered, or the epoch's beginning if the group is not in it. */
+    /**
+     * Returns the time at which the PG entered the named peering state, or {@link Instant#EPOCH} if it is not in that
+     * state.
+     */
     Instant of(String name) {
         return entered.getOrDefault(name, Instant.EPOCH);
     }

@@ -18,16 +18,19 @@ import io.spirula.osd.store.Transaction;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Changes whether the stored copy of a group that is not loaded counts as complete. */
+/**
+ * Marks the stored copy of a PG that is not loaded as complete, incomplete or being imported, for offline repair and
+ * after damage to the store.
+ */
 public final class PgCompleteness {
     private static final int LISTED_AT_ONCE = 1000;
 
-    /** The key in the pgmeta object of a copy whose import has not finished. Ceph has the same. */
+    /** The omap key in the pgmeta object that marks a PG whose import has not finished. Ceph uses the same key. */
     private static final Bytes IMPORTING = Bytes.of("_remove");
 
     private PgCompleteness() {}
 
-    /** Adds the creation of an empty copy that {@link #isBeingImported} to a transaction. */
+    /** Adds the creation of an empty PG to a transaction, marked as {@linkplain #isBeingImported being imported}. */
     public static void beginImport(ShardPgId pg, int bits, Transaction transaction) {
         PgMeta meta = new PgMeta(pg);
         transaction.add(new Transaction.CreateCollection(meta.collection(), bits));
@@ -35,14 +38,21 @@ public final class PgCompleteness {
         meta.writeTo(transaction);
     }
 
-    /** Returns the transaction that makes an imported copy count. Throws StoreException if it has no history. */
+    /**
+     * Returns the transaction that removes the import mark from a PG, so that the OSD loads it.
+     *
+     * @throws StoreException if the PG has no stored info
+     */
     public static Transaction finishImport(ObjectStore store, ShardPgId pg) {
         PgMeta meta = new PgMeta(pg);
         PgPeering.stored(store, pg);
         return new Transaction().add(meta.collection(), new ObjectChange.OmapRemove(meta.object(), List.of(IMPORTING)));
     }
 
-    /** Returns whether a copy is a part of an import, and must not be used. Returns false if that cannot be read. */
+    /**
+     * Returns whether the import of a stored PG is unfinished, so that the PG must not be loaded. Returns false if the
+     * mark cannot be read.
+     */
     public static boolean isBeingImported(ObjectStore store, ShardPgId pg) {
         PgMeta meta = new PgMeta(pg);
         return StoreException.unlessFailed(() -> store.omapValues(meta.collection(), meta.object(), List.of(IMPORTING))
@@ -50,7 +60,7 @@ public final class PgCompleteness {
                 .isPresent();
     }
 
-    /** Removes the copies that interrupted imports have left. */
+    /** Removes the partial PGs that interrupted imports have left in the store. */
     public static void removeUnfinishedImports(ObjectStore store) {
         for (CollectionId collection : store.collections()) {
             ShardPgId pg = collection.pg();
@@ -60,7 +70,10 @@ public final class PgCompleteness {
         }
     }
 
-    /** Returns the transaction that has a copy recover an object, which it had in a version and has lost. */
+    /**
+     * Returns the transaction that adds a lost version of an object to a stored PG's missing set, so that recovery
+     * restores it.
+     */
     public static Transaction markMissing(ObjectStore store, ShardPgId pg, ObjectId object, EVersion version) {
         PgPeering.Stored stored = PgPeering.stored(store, pg);
         PgMeta meta = new PgMeta(pg);
@@ -72,7 +85,10 @@ public final class PgCompleteness {
         return transaction;
     }
 
-    /** Returns the changes after which a copy has this history and {@link #hasLoss}. */
+    /**
+     * Returns the changes to the pgmeta object that store this PG info and mark the PG as {@linkplain #hasLoss having
+     * lost data}.
+     */
     public static List<ObjectChange> noteLoss(PgPeering.Stored stored) {
         PgMeta meta = new PgMeta(stored.info().pg());
         PgCore.putInfo(meta, stored.info(), stored.past(), stored.epoch());
@@ -84,7 +100,10 @@ public final class PgCompleteness {
                 .toList();
     }
 
-    /** Returns whether the store {@linkplain ObjectStore#INCOMPLETE reports} that the copy has lost something. */
+    /**
+     * Returns whether the store {@linkplain ObjectStore#INCOMPLETE reports} that its copy of the PG has lost objects or
+     * log entries.
+     */
     public static boolean hasLoss(ObjectStore store, ShardPgId pg) {
         PgMeta meta = new PgMeta(pg);
         return !store.omapValues(meta.collection(), meta.object(), List.of(ObjectStore.INCOMPLETE))
@@ -92,8 +111,10 @@ public final class PgCompleteness {
     }
 
     /**
-     * Returns the transaction that makes a copy a target of backfill. The copy keeps its objects, and its history, so
-     * that it still prevents an outdated copy from serving. Throws StoreException if the history is lost.
+     * Returns the transaction that marks a stored PG as needing backfill. The PG keeps its objects and its history, so
+     * that it still prevents an outdated replica from serving.
+     *
+     * @throws StoreException if the PG's stored info is lost
      */
     public static Transaction markIncomplete(ObjectStore store, ShardPgId pg) {
         PgPeering.Stored stored = PgPeering.stored(store, pg);
@@ -111,11 +132,11 @@ public final class PgCompleteness {
     }
 
     /**
-     * Returns the transaction that declares an incomplete copy the authoritative one, with the objects that it has.
-     * Throws IllegalArgumentException for a complete copy, and for a shard, which has no whole objects. Ceph:
-     * ceph-objectstore-tool --op mark-complete.
+     * Returns the transaction that declares an incomplete copy of a PG authoritative, with the objects that it has.
+     * Ceph: ceph-objectstore-tool --op mark-complete.
      *
      * @param epoch the epoch of the OSD's newest map
+     * @throws IllegalArgumentException if the copy is complete already, or is a shard of an erasure-coded PG
      */
     public static Transaction markComplete(ObjectStore store, ShardPgId pg, int epoch) {
         PgPeering.Stored stored = PgPeering.stored(store, pg);

@@ -41,14 +41,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data of one placement group's shard in every state: its info, log and missing set, the map, and, on a primary,
- * the infos and missing sets of its peers.
+ * The data of one placement group's shard in every state: its info, log and missing set, the OSD map, and, on a
+ * primary, the infos and missing sets of its peers.
  */
 final class PgCore {
     static final Bytes INFO_KEY = Bytes.of("_info");
     static final Bytes PAST_KEY = Bytes.of("_biginfo");
     static final Bytes EPOCH_KEY = Bytes.of("_epoch");
-    /** The number of epochs after which the group persists its epoch. The OSD must keep all maps since then. */
+    /** The number of epochs after which the PG persists its epoch. The OSD must keep all maps since then. */
     private static final int EPOCHS_BETWEEN_NOTES = 50;
 
     final PgShard self;
@@ -65,34 +65,39 @@ final class PgCore {
 
     boolean needUpThru;
     boolean sendNotify;
-    /** Whether an operator wants this group to be recovered, or backfilled, before others. */
+    /** Whether an operator wants this PG to be recovered, or backfilled, before others. */
     boolean forcedRecovery;
 
     boolean forcedBackfill;
     final SortedMap<PgShard, PgInfo> peerInfo = new TreeMap<>();
     final SortedMap<PgShard, MissingSet> peerMissing = new TreeMap<>();
-    /** On a primary: the OSDs that act or are being backfilled, including this one. Ceph: acting_recovery_backfill. */
+    /**
+     * On a primary: the acting set plus the recovery and backfill targets, including this OSD. Ceph:
+     * acting_recovery_backfill.
+     */
     SortedSet<PgShard> participants = new TreeSet<>();
 
     SortedSet<PgShard> backfillTargets = new TreeSet<>();
     /**
-     * The participants that do not act because they miss much. Writes to objects that they miss do not wait. Ceph:
-     * async_recovery_targets.
+     * The OSDs that are kept out of the acting set because they miss too many objects. Writes do not wait for the
+     * recovery of those objects. Ceph: async_recovery_targets.
      */
     SortedSet<PgShard> asyncRecoveryTargets = new TreeSet<>();
     /**
-     * The backfill targets that have reported to be complete. The others' {@code last_backfill} may include objects
-     * that are still on their way.
+     * The backfill targets that have confirmed the end of their backfill. For the others, {@code last_backfill} may
+     * include objects whose pushes are in flight.
      */
     final SortedSet<PgShard> backfilled = new TreeSet<>();
 
     /** The number of objects at each backfill target whose backfill has begun in this interval. */
     final SortedMap<PgShard, Long> backfillProgress = new TreeMap<>();
 
-    /** The bytes that each backfill target had in a complete, outdated copy. Ceph: peer_bytes. */
+    /** The bytes that each backfill target stored for the PG before its backfill began. Ceph: peer_bytes. */
     final SortedMap<PgShard, Long> bytesBeforeBackfill = new TreeMap<>();
 
-    /** The objects that are being sent to each backfill target. The target's position includes them already. */
+    /**
+     * The objects whose pushes to each backfill target are in flight. The target's last_backfill includes them already.
+     */
     final SortedMap<PgShard, SortedSet<ObjectId>> onTheirWay = new TreeMap<>();
 
     final ReadLease lease;
@@ -110,7 +115,7 @@ final class PgCore {
     private boolean infoDirty;
     private int notedEpoch;
 
-    /** Creates the data with an empty log and no missing objects. */
+    /** Creates a PG's peering data with an empty log and no missing objects. */
     PgCore(PgShard self, PgInfo info, PastIntervals past, PeeringMap map, PgPeering.Env env) {
 
         this.self = self;
@@ -134,12 +139,12 @@ final class PgCore {
         return map.primary();
     }
 
-    /** Returns whether enough OSDs act for writes. Ceph: acting_set_writeable. */
+    /** Returns whether the acting set has at least min_size OSDs. Ceph: acting_set_writeable. */
     boolean isWriteable() {
         return acting() >= map.minSize();
     }
 
-    /** Returns whether the group serves clients once it has peered. */
+    /** Returns whether the PG serves clients once it has peered. */
     boolean isServing() {
         return isWriteable() && !map.isPendingMerge();
     }
@@ -151,7 +156,7 @@ final class PgCore {
 
     // Messages
 
-    /** Returns the group's id at a peer. */
+    /** Returns the PG's id at a peer. */
     ShardPgId at(PgShard peer) {
         return pg.at(peer.shard());
     }
@@ -167,7 +172,7 @@ final class PgCore {
         out.send(to, new OsdPgNotify2(at(to), notify));
     }
 
-    /** On the primary: sends the info together with the renewal of the lease. */
+    /** On the primary: sends a peer the PG info together with a renewal of the read lease. */
     void shareInfo(PgShard to) {
         out.send(to, infoMessage(to, told(info), lease.renew(), null));
     }
@@ -177,8 +182,8 @@ final class PgCore {
     }
 
     /**
-     * Returns an info as it is sent to others, with the settled version and the time for which a former primary may
-     * still serve. Ceph: refresh_prior_readable_until_ub.
+     * Returns a PG info prepared for sending to a peer: with the version up to which writes cannot be rolled back, and
+     * the remaining read lease of a former primary. Ceph: refresh_prior_readable_until_ub.
      */
     PgInfo told(PgInfo i) {
         PgHistory history = i.history().with(b -> b.priorReadableUntilUpperBound = lease.prior());
@@ -212,12 +217,12 @@ final class PgCore {
         info(PgInfos.withHistory(info, info.history().with(change)));
     }
 
-    /** Returns the first epoch with the present members. */
+    /** Returns the first epoch of the current interval (same_interval_since). */
     int interval() {
         return info.history().sameIntervalSince();
     }
 
-    /** Returns one of the group's counters. */
+    /** Returns one of the PG's counters. */
     long count(ObjectStats.Counter counter) {
         return info.stats().stats().get(counter);
     }
@@ -231,7 +236,11 @@ final class PgCore {
         updateHistory(other, other.lastIntervalStarted());
     }
 
-    /** @param activated the last interval in which the sender knows of an activation, even of an incomplete one */
+    /**
+     * Merges a peer's PG history into the local one, including its bound on a former primary's read lease.
+     *
+     * @param activated the last interval in which the sender knows of an activation, even of an incomplete one
+     */
     void updateHistory(PgHistory other, int activated) {
         lease.hear(other.priorReadableUntilUpperBound(), activated, lastActivated(info));
         PgHistory merged = PgInfos.merge(info.history(), other);
@@ -247,7 +256,10 @@ final class PgCore {
         return Math.max(info.lastIntervalStarted(), info.history().lastIntervalStarted());
     }
 
-    /** Takes the results of the primary's scrubs, for the case that this OSD becomes the primary. */
+    /**
+     * On a replica: copies the scrub error counters from the primary's statistics, in case this OSD becomes the
+     * primary.
+     */
     void takeScrubErrors(ObjectStats theirs) {
         ObjectStats stats = info.stats().stats();
         for (ObjectStats.Counter counter : PgReport.SCRUB_COUNTERS) {
@@ -258,12 +270,15 @@ final class PgCore {
         }
     }
 
-    /** Notes a report of the group. It is persisted with the next write or change of the info. */
+    /** Records the PG's last stats report in its info. It is persisted with the next write or change of the info. */
     void reported(LastReport report) {
         info = PgInfos.withStats(info, report.into(info.stats()));
     }
 
-    /** Takes a peer's last report if it is newer than the one known here. */
+    /**
+     * Adopts the sequence number, state and time stamps of a peer's last stats report, if it is newer than the local
+     * one.
+     */
     void hearReport(PgStats theirs) {
         LastReport report = LastReport.of(theirs);
         if (report.isNewerThan(LastReport.of(info.stats()))) {
@@ -279,12 +294,15 @@ final class PgCore {
         }
     }
 
-    /** Updates the info after a change of the log or the missing set. */
+    /** Updates last_update, last_complete and log_tail in the PG info after a change of the log or the missing set. */
     void followLog() {
         followLog(info.lastUserVersion());
     }
 
-    /** Updates the info after a change of the log that has brought another user version. */
+    /**
+     * Updates last_update, last_complete and log_tail in the PG info after a change of the log, and sets
+     * last_user_version.
+     */
     void followLog(long lastUserVersion) {
         EVersion complete = log.head();
         if (!missing.isEmpty()) {
@@ -341,7 +359,7 @@ final class PgCore {
         followLog(theirs.lastUserVersion());
     }
 
-    /** Undoes the writes after a version on an OSD that is no member any more. Its statistics are estimates then. */
+    /** On a stray OSD: rolls back the writes after {@code version}, and marks the PG's statistics as estimates. */
     void undoAfter(EVersion version) {
         if (info.lastUpdate().compareTo(version) > 0) {
             merge().rewind(version);
@@ -350,7 +368,7 @@ final class PgCore {
         }
     }
 
-    /** Appends entries that skip its shard on an OSD that is no member any more. */
+    /** On a stray OSD: appends the log entries of partial writes that did not touch its shard. */
     void catchUp(PgLogRecord skipped) {
         if (skipped.head().compareTo(log.head()) > 0 && skipped.tail().compareTo(log.head()) <= 0) {
             merge().merge(skipped);
@@ -360,7 +378,7 @@ final class PgCore {
 
     // Persistence
 
-    /** Persists the epoch up to which the maps have been followed, if the last note is old. */
+    /** Marks the PG info dirty if the persisted map epoch is too old, so that the OSD can trim old maps. */
     void noteEpoch() {
         if (map.epoch() - notedEpoch >= EPOCHS_BETWEEN_NOTES) {
             infoDirty = true;
@@ -382,7 +400,7 @@ final class PgCore {
         meta.put(EPOCH_KEY, new Encoder(4).u32(epoch).toBytes());
     }
 
-    /** Returns the OSDs that took part since the group was last clean and are not up. */
+    /** Returns the OSDs that took part since the PG was last clean and are not up. */
     TreeSet<Integer> notHeard() {
         TreeSet<Integer> osds = new TreeSet<>();
         for (PgShard shard : past.allParticipants()) {
@@ -393,13 +411,13 @@ final class PgCore {
         return osds;
     }
 
-    /** Returns whether a shard does not belong to the group in the current map. */
+    /** Returns whether a shard is in neither the up set nor the acting set. */
     boolean isStray(PgShard shard) {
         return !map.shards(map.up()).contains(shard)
                 && !map.shards(map.acting()).contains(shard);
     }
 
-    /** On the primary of a clean group: removes the copies of OSDs that do not belong to it. Ceph: purge_strays. */
+    /** On the primary of a clean PG: removes the copies of OSDs that do not belong to it. Ceph: purge_strays. */
     void purgeStrays() {
         List<PgShard> strays = peerInfo.keySet().stream()
                 .filter(shard -> isStray(shard) && !participants.contains(shard))
@@ -440,7 +458,7 @@ final class PgCore {
     }
 
     /**
-     * Returns how many of the group's objects a backfill target has. For a target whose backfill has not begun in this
+     * Returns how many of the PG's objects a backfill target has. For a target whose backfill has not begun in this
      * interval, the number is estimated from its last position, because objects are spread evenly.
      */
     long backfilledObjects(PgShard target, long objects) {
@@ -458,7 +476,7 @@ final class PgCore {
         return (long) (objects * (double) within / (1L << 32));
     }
 
-    /** Returns the number of acting OSDs. */
+    /** Returns the number of OSDs in the acting set. */
     int acting() {
         return map.shards(map.acting()).size();
     }
@@ -475,7 +493,7 @@ final class PgCore {
         return participants.stream().filter(p -> !p.equals(self)).toList();
     }
 
-    /** Returns all known infos, including this OSD's, with the number of objects that each misses. */
+    /** Returns the PG infos of this OSD and all known peers, each with its number of missing objects. */
     SortedMap<PgShard, PgInfo> allInfos() {
         TreeMap<PgShard, PgInfo> all = new TreeMap<>(peerInfo);
         all.put(self, told(PgInfos.withMissing(info, missing.size())));
@@ -484,21 +502,24 @@ final class PgCore {
         return all;
     }
 
-    /** Returns the choice of the acting OSDs, or null if no OSD has all writes that may have been acknowledged. */
+    /** Chooses the acting set. Returns null if no OSD has all writes that may have been acknowledged. */
     @Nullable
     ActingChoice choose() {
         return ActingChoice.of(self, map, allInfos(), env.costs().get());
     }
 
     /**
-     * Returns whether a write to an object need not wait until a member has the object. Such a member gets the log
-     * entry, and the object later.
+     * Returns whether a peer is an async recovery target that misses the object. A write then sends it only the log
+     * entry, and recovery sends the object later.
      */
     boolean isRecoveredLater(PgShard peer, ObjectId object) {
         return asyncRecoveryTargets.contains(peer) && missingAt(peer).contains(object);
     }
 
-    /** Returns what this OSD or a peer misses, for reading. The set is empty for a peer that has not told it. */
+    /**
+     * Returns the missing set of this OSD or a peer; an empty one if the peer has not sent it. The caller must not
+     * change the set.
+     */
     MissingSet missingAt(PgShard shard) {
         return shard.equals(self) ? missing : peerMissing.getOrDefault(shard, nothingKnown);
     }

@@ -10,13 +10,13 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 import java.time.Instant;
 
-/** Returns copies of infos and histories in which some fields are replaced. */
+/** Static helpers that copy a {@link PgInfo} or {@link PgHistory} with some fields replaced. */
 final class PgInfos {
     private PgInfos() {}
 
     /**
-     * Returns the info of a new group. Its time stamps are its time of creation, so a group that was never active
-     * counts as inactive since then.
+     * Returns the info of a new PG. Its time stamps are its time of creation, so a PG that was never active counts as
+     * inactive since then.
      */
     static PgInfo created(ShardPgId pg, Instant at) {
         Instant never = Instant.EPOCH;

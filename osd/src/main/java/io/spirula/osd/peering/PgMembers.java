@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The group's members between peerings: the participants, the objects that each has and misses, and the log to which
- * writes are appended.
+ * The peering data of a PG as the data path and recovery use it: the OSDs that receive writes, their missing sets, and
+ * the PG log to which writes are appended.
  */
 public final class PgMembers {
     private static final Logger LOG = LoggerFactory.getLogger(PgMembers.class);
@@ -71,7 +71,7 @@ public final class PgMembers {
         return core.participants;
     }
 
-    /** Returns the participants other than this OSD. */
+    /** Returns the other OSDs that receive the PG's writes: replicas, and recovery and backfill targets. */
     public List<PgShard> others() {
         return core.otherParticipants();
     }
@@ -98,12 +98,12 @@ public final class PgMembers {
         return core.peerInfo.get(peer);
     }
 
-    /** Returns what a member is known to miss. The caller must not change the set. */
+    /** Returns the missing set of this OSD or a peer. The caller must not change the set. */
     public MissingSet missingAt(PgShard member) {
         return core.missingAt(member);
     }
 
-    /** Returns whether some participant misses an object of the log. */
+    /** Returns whether this OSD or a peer that receives writes has a non-empty missing set. */
     public boolean needsRecovery() {
         return core.needsRecovery();
     }
@@ -141,15 +141,15 @@ public final class PgMembers {
     }
 
     /**
-     * Returns whether {@code peer} gets a write to the object as a whole. Otherwise it gets the log entry only, because
-     * backfill or recovery will copy the object later.
+     * Returns whether {@code peer} receives the data of a write to the object. Otherwise it receives only the log
+     * entry, because backfill or recovery will copy the object later.
      */
     public boolean takesWritesTo(PgShard peer, ObjectId object) {
         PgInfo theirs = core.peerInfo.get(peer);
         return theirs == null || object.compareTo(theirs.lastBackfill()) <= 0 && !core.isRecoveredLater(peer, object);
     }
 
-    /** Notes that a member gets a write's log entries, but not its changes: the objects are missing there. */
+    /** Adds the objects of a write to a peer's missing set, because the peer receives only the log entries. */
     public void getsLater(PgShard peer, List<LogRecord> write) {
         PgInfo theirs = core.peerInfo.get(peer);
         if (theirs != null) {
@@ -158,7 +158,10 @@ public final class PgMembers {
         }
     }
 
-    /** Returns whether a write to an object may skip a member: if no OSD waits for that shard of the object. */
+    /**
+     * Returns whether a partial write to an erasure-coded object may skip a shard: only if the shard does not miss the
+     * object and is not being backfilled.
+     */
     public boolean maySkip(PgShard member, ObjectId object) {
         for (PgShard target : core.backfillTargets) {
             if (target.shard() == member.shard()) {
@@ -174,8 +177,8 @@ public final class PgMembers {
     }
 
     /**
-     * On the primary: appends a write that all participants get, with the group's statistics after it. The changed log
-     * and info are added to {@code transaction}.
+     * On the primary: appends a write that all participants get, with the PG's statistics after it. The changed log and
+     * info are added to {@code transaction}.
      */
     public void appendAsPrimary(List<LogRecord> records, EVersion trimTo, PgStats stats, Transaction transaction) {
         append(records, trimTo, stats, transaction);
@@ -193,9 +196,10 @@ public final class PgMembers {
     }
 
     /**
-     * On a replica: appends a primary's write.
+     * On a replica: appends the log entries of a replicated write to the PG log.
      *
-     * @param transaction the transaction with the write's changes. It has none of an object that will be copied later.
+     * @param transaction the transaction with the write's changes. It omits objects that recovery or backfill will copy
+     *     later.
      */
     public void appendAsReplica(List<LogRecord> records, EVersion trimTo, PgStats stats, Transaction transaction) {
         Set<ObjectId> changed = records.size() == 1 ? Set.of() : heads(transaction);
@@ -261,7 +265,7 @@ public final class PgMembers {
         core.persist(transaction);
     }
 
-    /** Replaces the statistics with counted ones. */
+    /** Replaces the PG's estimated statistics with recounted ones, and adds the changed info to {@code transaction}. */
     public void counted(PgStats stats, Transaction transaction) {
         core.info(PgInfos.withStats(core.info, stats));
         core.persist(transaction);
@@ -299,17 +303,20 @@ public final class PgMembers {
         return core.log.trimTarget(least);
     }
 
-    /** Returns whether every member has whole objects, and not shards of them. */
+    /** Returns whether the pool is replicated rather than erasure-coded. */
     public boolean areCopies() {
         return core.map.redundancy().areCopies();
     }
 
-    /** Returns whether an object can be read from the members that have it. */
+    /** Returns whether enough replicas or shards have an object's newest version to read it. */
     public boolean isReadable(ObjectId object) {
         return core.map.redundancy().isRecoverable(having(object));
     }
 
-    /** Returns the needed version of an object that some member misses, or null if it is missing nowhere. */
+    /**
+     * Returns the missing item with the newest needed version of an object among the PG's OSDs, or null if none of them
+     * misses it.
+     */
     public PgMissing.@Nullable Item missingAnywhere(ObjectId object) {
         PgMissing.Item newest = null;
         for (PgShard member : core.participants) {
@@ -319,7 +326,7 @@ public final class PgMembers {
         return newest;
     }
 
-    /** On the primary: notes whether an object is being sent to a backfill target. */
+    /** On the primary: records whether the push of an object to a backfill target is in flight. */
     public void isOnItsWay(PgShard target, ObjectId object, boolean now) {
         if (now) {
             core.onTheirWay.computeIfAbsent(target, t -> new TreeSet<>()).add(object);
@@ -346,7 +353,7 @@ public final class PgMembers {
         return all;
     }
 
-    /** Notes that a peer has no readable version of an object. */
+    /** Adds an object to a peer's missing set, because the peer has no readable version of it. */
     public void hasNone(PgShard peer, ObjectId object, EVersion need) {
         MissingSet theirs = core.peerMissing.get(peer);
         if (theirs != null) {
@@ -354,7 +361,10 @@ public final class PgMembers {
         }
     }
 
-    /** Notes that an object's version is stored with {@code transaction}. */
+    /**
+     * Removes a recovered object from the local missing set, and adds that change to {@code transaction}, which stores
+     * the object.
+     */
     public void recoveredHere(ObjectId object, EVersion version, Transaction transaction) {
         core.missing.got(object, version);
         if (core.missing.isEmpty()) {
@@ -363,7 +373,10 @@ public final class PgMembers {
         core.persist(transaction);
     }
 
-    /** Notes that all members have the writes up to a version on disk, so that none of them will be undone. */
+    /**
+     * Drops the rollback records up to a version that all shards have committed, and adds the changes to
+     * {@code transaction}.
+     */
     public void settled(EVersion durable, Transaction transaction) {
         core.log.rollbacks().trim(durable, transaction);
         core.persist(transaction);
@@ -374,7 +387,7 @@ public final class PgMembers {
         core.persist(transaction);
     }
 
-    /** Marks an object as missing here, because its copy is damaged. */
+    /** Adds an object to the local missing set, because its local copy is damaged. */
     public void lostHere(ObjectId object, EVersion version, Transaction transaction) {
         core.missing.add(object, version, EVersion.ZERO);
         core.followLog();
@@ -386,7 +399,7 @@ public final class PgMembers {
         return areCopies() ? EVersion.ZERO : core.log.versionOf(object);
     }
 
-    /** Counts an object that was copied, here or to a peer, for the statistics. */
+    /** Counts a recovered object, pulled or pushed, in the PG's statistics. */
     public void countRecovered(long bytes, long keys) {
         ObjectStats counters = core.info
                 .stats()
@@ -397,12 +410,12 @@ public final class PgMembers {
         core.info = PgInfos.withCounters(core.info, counters);
     }
 
-    /** Counts a bad copy that was replaced by a good one, here or at a peer, for the statistics. */
+    /** Counts a repaired copy of an object, local or on a peer, in the PG's statistics. */
     public void countRepaired() {
         core.info = PgInfos.withCounters(core.info, core.info.stats().stats().plus(Counter.OBJECTS_REPAIRED, 1));
     }
 
-    /** Notes that a peer has an object's version on disk. */
+    /** Removes an object from a peer's missing set, because the peer has committed this version of it. */
     public void recoveredThere(PgShard peer, ObjectId object, EVersion version) {
         MissingSet theirs = core.peerMissing.get(peer);
         PgInfo info = core.peerInfo.get(peer);
@@ -415,7 +428,7 @@ public final class PgMembers {
         }
     }
 
-    /** On the primary: sets the position up to which a backfill target has, or is being sent, all objects. */
+    /** On the primary: sets a backfill target's last_backfill, which includes objects whose pushes are in flight. */
     public void backfilledThere(PgShard peer, ObjectId lastBackfill) {
         PgInfo theirs = core.peerInfo.get(peer);
         if (theirs != null) {
@@ -442,12 +455,15 @@ public final class PgMembers {
         return core.isWhole();
     }
 
-    /** On the primary: returns whether a target still lacks objects. */
+    /** On the primary: returns whether an OSD is a backfill target whose backfill has not finished. */
     public boolean needsBackfill(PgShard target) {
         return core.needsBackfill(target);
     }
 
-    /** Marks a copy as missing, because it is absent or wrong, so that it is recovered. Ceph: force_object_missing. */
+    /**
+     * Adds an absent or corrupt object to the missing set of this OSD or a peer, so that recovery replaces it. Ceph:
+     * force_object_missing.
+     */
     public void forceMissing(PgShard who, ObjectId object, EVersion need, Transaction transaction) {
         if (who.equals(core.self)) {
             lostHere(object, need, transaction);
@@ -463,13 +479,14 @@ public final class PgMembers {
         core.persist(transaction);
     }
 
-    /** Returns a message with the group's current info for another member. */
+    /** Returns a message with the PG's current info for another member. */
     public Message infoFor(PgShard member) {
         return core.infoMessage(member, core.told(core.info), null, null);
     }
 
     /**
-     * On a backfill target: notes that all objects up to a position are stored with {@code transaction}.
+     * On a backfill target: sets last_backfill and the PG's statistics, and adds the changed info to
+     * {@code transaction}.
      *
      * @param stats the primary's statistics, which may be estimates
      */

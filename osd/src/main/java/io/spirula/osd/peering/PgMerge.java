@@ -16,11 +16,11 @@ import java.util.List;
 
 /**
  * Merges placement groups on one OSD: the target takes over the collections, logs and statistics of its sources. The
- * monitors let groups merge only when all of them are clean and take no writes, and record the groups' versions at that
- * time. If a copy on this OSD is missing or has another version, the merged group counts as incomplete and is
- * backfilled. Ceph: PeeringState::merge_from.
+ * monitors let PGs merge only when all of them are clean and take no writes, and record the PGs' versions at that time.
+ * If a copy on this OSD is missing or has another version, the merged PG counts as incomplete and is backfilled. Ceph:
+ * PeeringState::merge_from.
  *
- * @param pgNum the pool's number of groups after the merge
+ * @param pgNum the pool's number of PGs after the merge
  */
 record PgMerge(PgCore target, PgMergeMeta meta, int pgNum, Transaction transaction) {
     /**
@@ -44,7 +44,7 @@ record PgMerge(PgCore target, PgMergeMeta meta, int pgNum, Transaction transacti
             logs.add(source.log);
             target.lease.inherit(source.lease);
             if (target.past.isEmpty()) {
-                target.past(source.past); // groups can merge only after they have had the same members
+                target.past(source.past); // PGs can merge only after they have had the same members
             }
             transaction.add(source.meta.collection(), new ObjectChange.Remove(source.meta.object()));
         }
@@ -92,8 +92,8 @@ record PgMerge(PgCore target, PgMergeMeta meta, int pgNum, Transaction transacti
     }
 
     /**
-     * Gives the target a source's history, because this OSD had no copy of the target. The epochs in which the target
-     * was last started and clean are those that the monitors recorded before the merge.
+     * Gives the merge target the PG history of a source, because this OSD had no copy of the target. The epochs in
+     * which the target was last started and clean are those that the monitors recorded before the merge.
      */
     private void adopt(PgHistory source) {
         PgHistory history = source.with(b -> {

@@ -55,18 +55,18 @@ import org.jspecify.annotations.Nullable;
  * arrived.
  */
 public final class PgPeering {
-    /** A past change of the group's peering state. */
+    /** A past change of the PG's peering state. */
     public record Transition(int epoch, String from, String to, Instant at) {}
 
     /**
-     * The stored state of a group.
+     * The stored state of a PG.
      *
-     * @param epoch the epoch of the map with which peering continues
+     * @param epoch the epoch of the OSD map with which peering continues
      */
     public record Stored(PgInfo info, PastIntervals past, int epoch) {}
 
     /**
-     * The clock and the settings that a group's peering follows. The settings may change.
+     * The clock and the options that a PG's peering uses. The settings may change.
      *
      * @param readLease how long a primary may serve without hearing from its replicas
      */
@@ -88,11 +88,10 @@ public final class PgPeering {
     }
 
     /**
-     * Creates a group that is new on this OSD. {@code transaction} creates its collection and its {@link PgMeta}
-     * object.
+     * Creates a PG that is new on this OSD. {@code transaction} creates its collection and its {@link PgMeta} object.
      *
-     * @param history the history of a new group, or the one in the message that made this OSD create the group; if it
-     *     has no intervals, they begin at {@code map}'s epoch
+     * @param history the history of a new PG, or the one in the message that made this OSD create the PG; if it has no
+     *     intervals, they begin at {@code map}'s epoch
      */
     public static PgPeering create(
             PgShard self,
@@ -116,12 +115,12 @@ public final class PgPeering {
     }
 
     /**
-     * Splits this group as the newest map demands, which it has followed already. Moves the objects and log entries of
-     * the children out of this group. Returns the children in the order of their seeds.
+     * Splits this PG after it has advanced to an OSD map with a larger pg_num. Moves the children's objects and log
+     * entries out of this PG, and returns the children in the order of their seeds.
      *
-     * @param before the map before the newest one
-     * @param maps the newest map as it concerns each child, by the child's seed
-     * @param transaction must become durable together with the transaction of the step to the newest map
+     * @param before the previous OSD map
+     * @param maps each child's view of the new map, by the child's seed
+     * @param transaction must be committed atomically with the transaction that advances the PG to the new map
      */
     public List<PgPeering> split(PeeringMap before, SortedMap<Integer, PeeringMap> maps, Transaction transaction) {
         PgSplit split = new PgSplit(core, before, maps.size(), transaction);
@@ -132,11 +131,11 @@ public final class PgPeering {
     }
 
     /**
-     * Merges {@code sources} into this group, before it follows the map that demands the merge. The sources must not be
-     * used afterwards.
+     * Merges {@code sources} into this PG, before it follows the OSD map that demands the merge. The sources must not
+     * be used afterwards.
      *
      * @param allThere whether this OSD has a copy of every source
-     * @param pgNum the pool's number of groups in that map
+     * @param pgNum the pool's number of PGs in that map
      * @param transaction must become durable together with the transaction of the step to that map
      */
     public void merge(List<PgPeering> sources, boolean allThere, PgMergeMeta meta, int pgNum, Transaction transaction) {
@@ -145,8 +144,11 @@ public final class PgPeering {
     }
 
     /**
-     * Returns the stored info of a group whose collection exists. It dates from the last change of the group's state or
-     * members; {@link #load} adds the writes since then. Throws MalformedInput or StoreException if it is damaged.
+     * Returns the stored info of a PG whose collection exists. It dates from the PG's last change of state or interval;
+     * {@link #load} adds the writes since then.
+     *
+     * @throws StoreException if the info is lost or unreadable
+     * @throws io.spirula.common.encoding.MalformedInput if it cannot be decoded
      */
     public static Stored stored(ObjectStore store, ShardPgId pg) {
         PgMeta meta = new PgMeta(pg);
@@ -161,7 +163,7 @@ public final class PgPeering {
         return new Stored(PgInfo.CODEC.fromBytes(full), PastIntervals.CODEC.fromBytes(past), new Decoder(epoch).i32());
     }
 
-    /** Loads a group from the store. Peering continues with the map of {@code stored.epoch()}. */
+    /** Loads a PG from the store. Peering continues with the OSD map of {@code stored.epoch()}. */
     public static PgPeering load(PgShard self, ObjectStore store, Stored stored, PeeringMap map, Env env) {
         PgCore core = new PgCore(self, stored.info(), stored.past(), map, env);
         core.info = current(stored.info(), core.log, core.missing, store);
@@ -169,7 +171,11 @@ public final class PgPeering {
         return new PgPeering(core);
     }
 
-    /** Returns a stored group's info, including all writes in its log. Throws MalformedInput if it is damaged. */
+    /**
+     * Returns a stored PG's info, including all writes in its log.
+     *
+     * @throws io.spirula.common.encoding.MalformedInput if the info or the log cannot be decoded
+     */
     public static PgInfo info(ObjectStore store, ShardPgId pg) {
         PgMeta meta = new PgMeta(pg);
         return current(
@@ -188,7 +194,7 @@ public final class PgPeering {
                 PgInfos.withUpdate(info, log.head(), complete, newest.lastUserVersion()), newest.into(stored.stats()));
     }
 
-    /** Returns the reply to a query about a group that this OSD does not have. */
+    /** Returns the reply to a query about a PG that this OSD does not have. */
     public static Message answerWithoutGroup(ShardPgId pg, PgQuery query, int epoch) {
         PgInfo none = PgInfo.empty(pg);
         PastIntervals past = PastIntervals.EMPTY;
@@ -203,7 +209,7 @@ public final class PgPeering {
         return state;
     }
 
-    /** Returns the group's members and their logs, for the data path and for recovery. */
+    /** Returns the PG's log, peers and missing sets, for the data path and for recovery. */
     public PgMembers members() {
         return members;
     }
@@ -224,20 +230,22 @@ public final class PgPeering {
     /**
      * Returns peering's part of the output of {@code pg query}.
      *
-     * @param stats the group's current statistics
-     * @param recovery the member {@code recovery_progress}
+     * @param stats the PG's current statistics
+     * @param recovery the value of the JSON field {@code recovery_progress}
      */
     public Json query(PgStats stats, Json recovery) {
         return new PgQueryDump(core, state, times).of(stats, recovery);
     }
 
-    /** Returns the latest changes of state, oldest first. */
+    /** Returns the PG's latest peering state transitions, oldest first. */
     public List<Transition> transitions() {
         return times.transitions();
     }
 
     /**
-     * Handles one event and returns its effects. Throws IllegalStateException if the event is impossible in this state.
+     * Handles one peering event and returns its effects.
+     *
+     * @throws IllegalStateException if the event is impossible in the current state
      */
     public Effects handle(PeeringEvent event) {
         core.out = new Effects();
@@ -354,7 +362,7 @@ public final class PgPeering {
         };
     }
 
-    /** Notifies the primary of this copy, which waits to be activated or removed. */
+    /** Enters the state Stray, and sends this OSD's PG info to the primary if a notify is due. */
     private PeeringState stray() {
         if (core.sendNotify && core.primary().osd() >= 0 && !core.info.doesNotExist()) {
             core.sendNotify(core.primary(), core.map.epoch());
@@ -396,14 +404,14 @@ public final class PgPeering {
         return state;
     }
 
-    /** On an active primary: notes a replica's grant of the lease, if its message has one. */
+    /** On an active primary: records a replica's acknowledgement of the read lease, if its message carries one. */
     private PeeringState agreed(PgShard from, @Nullable PgLeaseAck ack) {
         return ack == null ? state : lease(() -> core.lease.agreed(from.osd(), ack.readableUntilUpperBound()));
     }
 
     /**
-     * Changes an active primary's lease, and gives notice if the primary may serve from now on. A primary without
-     * replicas can serve as soon as it renews its lease.
+     * Applies a change to an active primary's read lease, and emits the notice READABLE if the PG has just become
+     * readable. A primary without replicas is readable as soon as it renews its lease.
      */
     private PeeringState lease(Runnable change) {
         if (state instanceof PeeringState.Active) {
@@ -417,8 +425,7 @@ public final class PgPeering {
     }
 
     /**
-     * Returns whether a primary may serve now: no former primary may still be serving, and no replica's grant has
-     * expired.
+     * Returns whether the primary may serve now: the read lease of a former primary has expired, and its own has not.
      */
     public boolean isReadable() {
         return !core.lease.isWaiting() && !core.lease.isLaggy();

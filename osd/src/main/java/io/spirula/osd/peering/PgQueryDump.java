@@ -16,8 +16,10 @@ import java.util.Map;
  */
 record PgQueryDump(PgCore core, PeeringState state, PeeringTimes times) {
     /**
+     * Returns the PG's peering state as JSON for {@code pg query}.
+     *
      * @param stats the current statistics
-     * @param recovery the member {@code recovery_progress}
+     * @param recovery the value of the JSON field {@code recovery_progress}
      */
     Json of(PgStats stats, Json recovery) {
         Json json = Json.object()

@@ -45,7 +45,7 @@ public final class PgReport {
         this.core = core;
     }
 
-    /** Returns the group's PG_STATE_* bits. */
+    /** Returns the PG's PG_STATE_* bits. */
     public long stateBits() {
         long bits = core.map.up().equals(core.map.acting()) ? 0 : PgState.REMAPPED;
         if (state instanceof PeeringState.Active && !(state instanceof PeeringState.Activating)) {
@@ -108,7 +108,7 @@ public final class PgReport {
                 && core.map.shards(core.map.up()).size() >= core.map.size();
     }
 
-    /** Returns the statistics to send to the manager, and stores them as the group's last report. */
+    /** Returns the statistics to send to the manager, and stores them as the PG's last report. */
     public PgStats stats(Instant now) {
         PgStats mine = core.info.stats();
         LastReport report = LastReport.of(mine).next(core.map.epoch(), stateBits(), now);
@@ -147,7 +147,9 @@ public final class PgReport {
         return state instanceof PeeringState.Active && !isWholeAndClean();
     }
 
-    /** Returns the members that have all objects, or an empty list if the group is clean. */
+    /**
+     * Returns the OSDs that have all objects of the PG (Ceph: avail_no_missing), or an empty list if the PG is clean.
+     */
     private List<PgShard> complete() {
         if (!isLackingSomething()) {
             return List.of();
@@ -165,8 +167,8 @@ public final class PgReport {
     }
 
     /**
-     * Returns how many objects each set of OSDs has. The result is empty if no member lacks objects, or if more than
-     * {@link #MOST_LOCATED} objects are lacking, which would take too long to look up for each report. Ceph:
+     * Returns the number of objects by the set of OSDs that have them, for the PG's statistics. The result is empty if
+     * no objects are missing, or more than {@link #MOST_LOCATED}, which would take too long for each report. Ceph:
      * MissingLoc's missing_by_count.
      */
     private Map<SortedSet<PgShard>, Integer> locations() {
@@ -230,7 +232,7 @@ public final class PgReport {
                 .with(Counter.OBJECTS_MISPLACED, copies.misplaced());
     }
 
-    /** Returns the statistics with the group's up and acting sets from {@code map}. */
+    /** Returns the statistics with the PG's up and acting sets from {@code map}. */
     static PgStats withMapping(PgStats s, PeeringMap map) {
         return s.with(b -> b.mapping = mapping(map, map.epoch()));
     }

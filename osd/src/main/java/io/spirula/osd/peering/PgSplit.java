@@ -14,9 +14,9 @@ import io.spirula.osd.store.Transaction;
 import java.util.function.Predicate;
 
 /**
- * Splits a placement group into several groups on one OSD. Each child gets the objects with its hashes, their entries
- * in the log and in the missing set, and the parent's history. The numbers of objects in parent and children are
- * estimates until the groups count them. Ceph: PG::split_into, PeeringState::split_into, start_split_stats.
+ * Splits a placement group into several PGs on one OSD. Each child gets the objects with its hashes, their entries in
+ * the log and in the missing set, and the parent's history. The numbers of objects in parent and children are estimates
+ * until the PGs count them. Ceph: PG::split_into, PeeringState::split_into, start_split_stats.
  */
 final class PgSplit {
     private final PgCore parent;
@@ -25,9 +25,11 @@ final class PgSplit {
     private final Transaction transaction;
 
     /**
-     * @param parent the group to split, which has followed the map that demands the split
-     * @param before the map before that one
-     * @param children the number of children
+     * Prepares the split of a PG.
+     *
+     * @param parent the PG to split, which has advanced to the OSD map with the larger pg_num
+     * @param before the previous OSD map
+     * @param children the number of child PGs
      */
     PgSplit(PgCore parent, PeeringMap before, int children, Transaction transaction) {
         this.parent = parent;
@@ -48,7 +50,7 @@ final class PgSplit {
         PgStats stats = parent.info.stats();
         parent.info(PgInfos.withStats(parent.info, estimate(stats, stats.stats().minus(share))));
         if (parent.info.isIncomplete()) {
-            // Backfill copies an incomplete group from the first object on, whatever is stored here.
+            // Backfill copies an incomplete PG from the first object on, whatever is stored here.
             parent.info(PgInfos.withBackfill(parent.info, ObjectId.MIN));
         }
         PgCore child = new PgCore(parent.self, info(id(seed), map), parent.past, map, parent.env);
@@ -71,7 +73,7 @@ final class PgSplit {
         return child;
     }
 
-    /** Completes the parent after its last child was split off. */
+    /** Adds the parent PG's remaining log and info to the transaction, after its last child was split off. */
     void end() {
         parent.log.storeAsLists();
         parent.followLog();

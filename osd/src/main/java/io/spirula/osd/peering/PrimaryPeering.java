@@ -60,7 +60,7 @@ record PrimaryPeering(PgCore core, Activation activation) {
         return awaited.isEmpty() ? getLog(prior) : new PeeringState.GetInfo(prior, awaited);
     }
 
-    /** Handles a peer's info. */
+    /** Handles a peer's notify message with its PG info. Returns the next state. */
     PeeringState notified(PeeringState state, PgShard from, PgNotify message) {
         if (!core.map.hasBeenUpSince(from.osd(), message.epochSent())) {
             return state;
@@ -89,7 +89,10 @@ record PrimaryPeering(PgCore core, Activation activation) {
         };
     }
 
-    /** Handles the info of an OSD that has a copy and did not take part in peering. */
+    /**
+     * Handles the notify of a stray OSD that reports a copy of an already active PG: purges the copy if the PG is
+     * clean, and otherwise searches it for unfound objects.
+     */
     private void turnedUp(PgShard from, PeeringState.Active state) {
         if (state instanceof PeeringState.Clean && core.isWhole()) {
             core.purgeStrays();
@@ -146,8 +149,8 @@ record PrimaryPeering(PgCore core, Activation activation) {
     }
 
     /**
-     * Returns the version from which on the authority's log is needed: the head of the member that is furthest behind.
-     * The shards of former members count as well.
+     * Returns the version from which the authoritative log must be fetched: the last_update of the peer that is
+     * furthest behind. In an erasure-coded PG, stray shards count as well.
      */
     private EVersion oldestHead(PgInfo authority) {
         EVersion since = core.info.lastUpdate();
@@ -163,8 +166,8 @@ record PrimaryPeering(PgCore core, Activation activation) {
     }
 
     /**
-     * Makes the authority's log this OSD's, in an erasure-coded group up to the {@link CommonHead}. Returns false,
-     * without any effect, if only OSDs that are down may know of an acknowledged write.
+     * Merges the authoritative log into the local one, in an erasure-coded PG up to the {@link CommonHead}. Returns
+     * false, without any effect, if an acknowledged write may be known only to OSDs that are down.
      */
     private boolean adopt(PriorSet prior, PgInfo authority, PgLogRecord log) {
         Redundancy redundancy = core.map.redundancy();
@@ -182,7 +185,10 @@ record PrimaryPeering(PgCore core, Activation activation) {
         return true;
     }
 
-    /** Returns whether infos that have arrived since the query call for another log, or for more of this one. */
+    /**
+     * Returns whether the authoritative log must be requested again, because PG infos that arrived since the query
+     * select another OSD or need older entries.
+     */
     private boolean isOutdated(PgShard authority, OsdPgLog reply) {
         ActingChoice choice = core.choose();
         return choice == null
@@ -199,7 +205,10 @@ record PrimaryPeering(PgCore core, Activation activation) {
                 new Effects.MonitorRequest.PgTemp(choice.want().equals(core.map.up()) ? List.of() : choice.want()));
     }
 
-    /** Handles a log that was requested, or a member's report of what it misses after its activation. */
+    /**
+     * Handles a peer's PG log message: the reply to a query, or a shard's missing set after its activation. Returns the
+     * next state.
+     */
     PeeringState logReceived(PeeringState state, PgShard from, OsdPgLog message) {
         return switch (state) {
             case PeeringState.GetLog s when from.equals(s.authority()) -> authorityAnswered(s.prior(), from, message);
@@ -304,8 +313,8 @@ record PrimaryPeering(PgCore core, Activation activation) {
     }
 
     /**
-     * Sends a former member the entries after its head that skip its shard, so that its shards of their objects can be
-     * read. Returns its info after that.
+     * Sends a stray shard the log entries after its head that skip it (partial writes), so that its data for those
+     * objects counts as current. Returns the stray's updated PG info.
      */
     private PgInfo sendSkipped(PgShard to, PgInfo theirs, MissingSet theirMissing) {
         PgLogRecord later = core.log.copyAfter(theirs.lastUpdate());
@@ -330,8 +339,9 @@ record PrimaryPeering(PgCore core, Activation activation) {
     }
 
     /**
-     * Returns whether too few shards of a recent write are intact to restore its object. The write may not have been
-     * acknowledged. Once the group is active it cannot be undone, and the version before it would be lost as well.
+     * Returns whether a recent write to an erasure-coded PG is intact on too few shards to reconstruct its object. The
+     * write may be unacknowledged. Once the PG is active it cannot be rolled back, and the previous version would be
+     * lost as well.
      */
     private boolean hasDoubtfulWrite() {
         EVersion started = new EVersion(core.info.history().lastEpochStarted(), 0);
@@ -353,8 +363,8 @@ record PrimaryPeering(PgCore core, Activation activation) {
     }
 
     /**
-     * Requests the logs of the shards that are no members and were not queried yet, and returns these shards. They may
-     * have a write that too few members have, for example if their OSD now has another position in the group.
+     * Requests the logs of the stray shards that were not queried yet, and returns those shards. They may have a write
+     * that too few acting shards have, for example if their OSD now has another position in the PG.
      */
     private TreeSet<PgShard> askFormerMembers() {
         TreeSet<PgShard> asked = new TreeSet<>();
@@ -367,7 +377,10 @@ record PrimaryPeering(PgCore core, Activation activation) {
         return asked;
     }
 
-    /** Handles a map that does not begin an interval. */
+    /**
+     * Handles a new OSD map that does not start a new interval. Returns Reset if the map affects the prior set or an
+     * awaited OSD, and otherwise the same state.
+     */
     PeeringState mapped(PeeringState.Peering state) {
         if (state.prior().isAffectedBy(core.map) || awaitsDownOsd(state)) {
             return new PeeringState.Reset();

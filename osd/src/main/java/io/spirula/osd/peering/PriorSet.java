@@ -11,12 +11,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The OSDs whose infos a primary needs before it knows the group's history. Ceph: PastIntervals::PriorSet.
+ * The OSDs whose infos a primary needs before it knows the PG's history. Ceph: PastIntervals::PriorSet.
  *
  * @param probe the OSDs that are up and may know of writes
  * @param down the OSDs that may know of writes and are down
- * @param blockedBy the OSDs whose return, or loss, could unblock the group, with the epoch in which each was last
- *     declared lost
+ * @param blockedBy the OSDs whose return, or loss, could unblock the PG, with the epoch in which each was last declared
+ *     lost
  */
 public record PriorSet(
         SortedSet<PgShard> probe, SortedSet<Integer> down, boolean pgDown, SortedMap<Integer, Integer> blockedBy) {
@@ -30,7 +30,7 @@ public record PriorSet(
         List<PastIntervals.Interval> newestFirst = past.intervals().reversed();
         for (PastIntervals.Interval interval : newestFirst) {
             if (interval.last() < lastEpochStarted) {
-                break; // the group has been active since
+                break; // the PG has been active since
             }
             List<PgShard> survivors = new ArrayList<>();
             TreeMap<Integer, Integer> mayReturn = new TreeMap<>();
@@ -60,7 +60,10 @@ public record PriorSet(
                 Collections.unmodifiableSortedMap(blockedBy));
     }
 
-    /** Returns this set, blocked by all OSDs that are down, except for those that were declared lost after an epoch. */
+    /**
+     * Returns a copy of this prior set that is blocked by every down OSD, except those marked lost after epoch
+     * {@code since}.
+     */
     PriorSet waitingForAll(PeeringMap map, int since) {
         TreeMap<Integer, Integer> mayReturn = new TreeMap<>();
         for (int osd : down) {
@@ -71,7 +74,10 @@ public record PriorSet(
         return new PriorSet(probe, down, !mayReturn.isEmpty(), Collections.unmodifiableSortedMap(mayReturn));
     }
 
-    /** Returns whether a map changes the set of OSDs that are needed. */
+    /**
+     * Returns whether a new OSD map invalidates this prior set, because one of its OSDs went down, came up, was removed
+     * or was marked lost.
+     */
     boolean isAffectedBy(PeeringMap map) {
         return probe.stream().anyMatch(shard -> !map.isUp(shard.osd()))
                 || down.stream().anyMatch(osd -> map.isUp(osd) || !map.exists(osd) && blockedBy.containsKey(osd))

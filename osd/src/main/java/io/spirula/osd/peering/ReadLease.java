@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * The time until which a group's primary may serve, so that no client reads from a primary that was replaced without
+ * The time until which a PG's primary may serve, so that no client reads from a primary that was replaced without
  * noticing. A primary serves as long as every replica has promised to follow no other primary until some time. A
  * replica remembers the latest promise, and the next primary waits for that time to pass, unless all OSDs that may
  * still believe to serve were queried or are known to be dead. Times are nanoseconds of this OSD's monotonic clock and
@@ -18,12 +18,12 @@ import java.util.function.Supplier;
  * check_prior_readable_down_osds.
  *
  * <p>Unlike in Ceph, replicas never serve reads, so a primary that stays the primary need not wait. And the OSDs that
- * may still serve are searched among all that took part since the group was last clean, not only since it was last
- * active. Backfill targets must grant the lease, too, because the next primary believes the shortest time that any OSD
- * of the interval reports.
+ * may still serve are searched among all that took part since the PG was last clean, not only since it was last active.
+ * Backfill targets must grant the lease, too, because the next primary believes the shortest time that any OSD of the
+ * interval reports.
  */
 final class ReadLease {
-    /** The bound that an OSD reports if it knows none. Any other OSD's bound is tighter. */
+    /** The bound on a former primary's lease that an OSD reports if it knows none. Any other OSD's bound is tighter. */
     private static final Duration UNKNOWN = Duration.ofDays(36_500);
 
     private final Clock clock;
@@ -36,14 +36,14 @@ final class ReadLease {
     /** On a replica: the time until which the primary may serve. Ceph: readable_until_ub. */
     private long primaryUntil;
     /**
-     * On the primary: the time last requested from the replicas, and the time that each has granted. Ceph:
-     * readable_until_ub_sent, acting_readable_until_ub.
+     * On the primary: the lease expiry last requested from the replicas, and the expiry that each has acknowledged.
+     * Ceph: readable_until_ub_sent, acting_readable_until_ub.
      */
     private long sentUntil;
 
     private long servingUntil;
     private boolean activated;
-    /** The interval of the last peer whose bound was taken over. */
+    /** The interval of the last peer whose bound on a former primary's lease was adopted. */
     private int heardOf;
 
     private final TreeMap<Integer, Long> agreedUntil = new TreeMap<>();
@@ -58,19 +58,23 @@ final class ReadLease {
         return clock.nanoTime() - origin;
     }
 
-    /** Sets the promise to the longest possible one, because this OSD was restarted and does not remember it. */
+    /**
+     * Assumes that a former primary holds a full-length lease, because this OSD has restarted and forgotten the leases
+     * that it granted.
+     */
     void restarted() {
         priorUntil = interval.get().toNanos();
     }
 
     /**
-     * Notes that this OSD has heard of an active primary without promising it anything, so it cannot bound its lease.
+     * Sets the bound on a former primary's lease to unknown, because this OSD has heard of an active primary to which
+     * it granted no lease.
      */
     void forget() {
         learn(UNKNOWN);
     }
 
-    /** Takes over the promises of a group that this one was split from, or that merges into it. */
+    /** Inherits the bound on a former primary's lease from the parent of a PG split, or from a merge source. */
     void inherit(ReadLease other) {
         Duration prior = other.prior();
         if (prior.compareTo(prior()) > 0) {
@@ -79,7 +83,9 @@ final class ReadLease {
         priorServing.addAll(other.priorServing);
     }
 
-    /** Ends the interval's leases. */
+    /**
+     * Ends the read lease of the current interval. A lease that this OSD has granted now counts as a former primary's.
+     */
     void reset() {
         priorUntil = Math.max(priorUntil, primaryUntil);
         primaryUntil = 0;
@@ -114,8 +120,9 @@ final class ReadLease {
     }
 
     /**
-     * Returns whether a map ends the wait, because the last OSD that may be serving is known to be dead. No wait ends
-     * during peering: an OSD that is up and has not answered yet may be serving, too.
+     * Handles a new OSD map, and returns whether it ends the wait for a former primary's lease, because every OSD that
+     * may hold one is dead or up again. No wait ends during peering: an OSD that is up and has not answered yet may be
+     * serving, too.
      */
     boolean mapped(PeeringMap map) {
         priorServing.removeIf(osd -> map.isUp(osd) || map.isDead(osd));
@@ -132,10 +139,10 @@ final class ReadLease {
     }
 
     /**
-     * Begins the interval's lease on a primary that activates.
+     * Starts the read lease of a primary that activates the PG.
      *
-     * @param notHeard the OSDs that have served and were not queried
-     * @param replicas the OSDs whose grants are needed
+     * @param notHeard the OSDs of past intervals that are down and could not be queried
+     * @param replicas the OSDs that must acknowledge the lease
      */
     void activate(SortedSet<Integer> notHeard, PeeringMap map, Iterable<Integer> replicas) {
         activated = true;
@@ -147,7 +154,10 @@ final class ReadLease {
         renew();
     }
 
-    /** On the primary: returns whether a replica's grant has expired. Ceph: PG_STATE_LAGGY. */
+    /**
+     * On the primary: returns whether the read lease has expired, because some replica has not acknowledged its
+     * renewal. Ceph: PG_STATE_LAGGY.
+     */
     boolean isLaggy() {
         return servingUntil <= now();
     }
@@ -157,22 +167,21 @@ final class ReadLease {
         agreedUntil.values().forEach(until -> servingUntil = Math.min(servingUntil, until));
     }
 
-    /** On the primary: returns the lease to request from the replicas now. */
+    /** On the primary: extends the read lease, and returns it for sending to the replicas. */
     PgLease renew() {
         sentUntil = now() + interval.get().toNanos();
         agreement();
         return new PgLease(Duration.ofNanos(sentUntil), Duration.ofNanos(sentUntil), interval.get());
     }
 
-    /** On the primary: notes a replica's grant. */
+    /** On the primary: records that a replica has acknowledged the read lease up to {@code until}. */
     void agreed(int replica, Duration until) {
         agreedUntil.computeIfPresent(replica, (r, before) -> Math.max(before, until.toNanos()));
         agreement();
     }
 
     /**
-     * On a replica: grants a lease, counted from now. The time since the primary's request only makes it longer than
-     * needed.
+     * On a replica: grants the primary's read lease, counted from now. Network delay only makes it longer than needed.
      */
     void promised(PgLease lease) {
         primaryUntil = Math.max(primaryUntil, now() + lease.interval().toNanos());

@@ -2,15 +2,15 @@ package io.spirula.osd.peering;
 
 import io.spirula.common.pg.PgShard;
 
-/** An event of a group's recovery or its reservations. Names are Ceph's (osd/PeeringState.h) where it has them. */
+/** An event of a PG's recovery or its reservations. Names are Ceph's (osd/PeeringState.h) where it has them. */
 public sealed interface RecoveryEvent extends PeeringEvent.OfRecovery {
-    /** Recovery may begin, or begin again. */
+    /** Starts or restarts the log-based recovery of the PG. */
     record DoRecovery() implements RecoveryEvent {}
 
-    /** Backfill may begin, or begin again. */
+    /** Starts or restarts the backfill of the PG. */
     record RequestBackfill() implements RecoveryEvent {}
 
-    /** No object of the logs is missing any more, here or on the replicas. */
+    /** Log-based recovery is finished: the missing sets of the primary and all replicas are empty. */
     record AllReplicasRecovered() implements RecoveryEvent {}
 
     /** All backfill targets are complete. */
@@ -19,35 +19,40 @@ public sealed interface RecoveryEvent extends PeeringEvent.OfRecovery {
     /** All remaining missing objects are unfound. Ceph: UnfoundRecovery, UnfoundBackfill. */
     record Unfound() implements RecoveryEvent {}
 
-    /** This OSD's own reservation is granted. Ceph: LocalRecoveryReserved, LocalBackfillReserved. */
+    /**
+     * The primary's local recovery or backfill reservation is granted. Ceph: LocalRecoveryReserved,
+     * LocalBackfillReserved.
+     */
     record LocalReserved() implements RecoveryEvent {}
 
-    /** A group with a higher priority takes this OSD's own reservation. Ceph: DeferRecovery, DeferBackfill. */
+    /**
+     * A PG with a higher priority has preempted the primary's local reservation. Ceph: DeferRecovery, DeferBackfill.
+     */
     record LocalPreempted() implements RecoveryEvent {}
 
-    /** A peer's message about reservations: a reply to the primary, or a primary's request. */
+    /** A peer's message about recovery or backfill reservations: a reply to the primary, or a primary's request. */
     record Reserve(PgShard from, ReserveMessage message, boolean tooFull) implements RecoveryEvent {}
 
     /**
-     * On a replica: its reservation for the primary is granted, or its store is too full. Ceph: RemoteRecoveryReserved,
-     * RemoteBackfillReserved.
+     * On a replica: its remote reservation for the primary is granted; {@code tooFull} says whether the store is too
+     * full for backfill. Ceph: RemoteRecoveryReserved, RemoteBackfillReserved.
      */
     record RemoteReserved(boolean tooFull) implements RecoveryEvent {}
 
     /**
-     * On a replica: a group with a higher priority takes the reservation. Ceph: RemoteRecoveryPreempted,
+     * On a replica: a PG with a higher priority takes the reservation. Ceph: RemoteRecoveryPreempted,
      * RemoteBackfillPreempted.
      */
     record RemotePreempted() implements RecoveryEvent {}
 
     /**
-     * On a primary: a member has no space for the recovery. On a replica: this OSD has none for the recovery or the
-     * backfill. Ceph: RecoveryTooFull, BackfillTooFull.
+     * An OSD has no space for the PG's recovery or backfill: on a primary any of the PG's OSDs, on a replica this OSD.
+     * On a replica: this OSD has none for the recovery or the backfill. Ceph: RecoveryTooFull, BackfillTooFull.
      */
     record TooFull() implements RecoveryEvent {}
 
     /**
-     * An operator prioritizes this group's recovery or backfill over that of other groups, or withdraws that. Ceph:
+     * An operator prioritizes this PG's recovery or backfill over that of other PGs, or withdraws that. Ceph:
      * SetForceRecovery, UnsetForceRecovery, SetForceBackfill, UnsetForceBackfill.
      */
     record Force(boolean backfill, boolean on) implements RecoveryEvent {}

@@ -1,7 +1,7 @@
 package io.spirula.osd.peering;
 
 /**
- * The priorities of groups' recovery and backfill: the more copies are missing, the higher. Source:
+ * The priorities of PGs' recovery and backfill: the more copies are missing, the higher. Source:
  * PeeringState::get_recovery_priority, get_backfill_priority; OSD_RECOVERY_PRIORITY_* in osd_types.h.
  */
 final class RecoveryPriority {
@@ -16,7 +16,9 @@ final class RecoveryPriority {
     private RecoveryPriority() {}
 
     /**
-     * @param whole the number of members that miss nothing
+     * Returns the reservation priority of a PG's log-based recovery.
+     *
+     * @param whole the number of OSDs that miss no object
      * @param degraded whether some object has fewer copies than it should
      */
     static int recovery(PeeringMap map, int whole, boolean degraded, boolean forced) {
@@ -28,7 +30,11 @@ final class RecoveryPriority {
                 : within(RECOVERY, map, RECOVERY, INACTIVE - 1);
     }
 
-    /** @param acting the number of acting OSDs */
+    /**
+     * Returns the reservation priority of a PG's backfill.
+     *
+     * @param acting the number of OSDs in the acting set
+     */
     static int backfill(PeeringMap map, int acting, boolean degraded, boolean forced) {
         if (forced) {
             return BACKFILL_FORCED;
@@ -44,7 +50,7 @@ final class RecoveryPriority {
                 : within(BACKFILL, map, BACKFILL, BACKFILL_DEGRADED - 1);
     }
 
-    /** Adds the pool's own priority, within the range of this kind of recovery. */
+    /** Adds the pool's recovery_priority to a priority, and clamps the sum to the given range. */
     private static int within(int priority, PeeringMap map, int least, int most) {
         return Math.clamp(priority + map.recoveryPriority(), least, most);
     }

@@ -11,15 +11,15 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The reservations of an active group for recovery and backfill. An OSD takes part in a limited number of them, so a
- * group needs a reservation at its own OSD first, and then at each participating peer, one after the other in the
- * peers' order. It releases them together. Ceph: the states within Active and ReplicaActive in PeeringState.
+ * The reservations of an active PG for recovery and backfill. An OSD takes part in a limited number of them, so a PG
+ * needs a reservation at its own OSD first, and then at each participating peer, one after the other in the peers'
+ * order. It releases them together. Ceph: the states within Active and ReplicaActive in PeeringState.
  *
  * @param recovered returns the next state when no member misses an object
  */
 record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
 
-    /** Returns the first state for a group that has become active, or has paused. */
+    /** Requests a reservation for recovery or backfill if an active PG needs either, and returns the next state. */
     PeeringState begin() {
         core.out.notice(Effects.Notice.STATS);
         if (core.needsRecovery()) {
@@ -130,8 +130,8 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
     }
 
     /**
-     * Returns the peers that need a reservation: one of each OSD. An OSD can have several shards of a group for a
-     * while, and would wait for itself if it needed a reservation for each.
+     * Returns the peers that need a reservation: one of each OSD. An OSD can have several shards of a PG for a while,
+     * and would wait for itself if it needed a reservation for each.
      */
     private List<PgShard> peers(boolean backfill) {
         Set<Integer> osds = new HashSet<>();
@@ -163,7 +163,7 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
         };
     }
 
-    /** Releases all reservations and waits. */
+    /** Pauses recovery or backfill and releases the remote reservations. Returns NotRecovering or NotBackfilling. */
     private PeeringState pause(RecoveryState state, Pause why) {
         if (state.isPaused()) {
             return state;
@@ -213,7 +213,7 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
         };
     }
 
-    /** Returns whether an OSD has a reservation, or is asked for one. */
+    /** Returns whether the primary holds or has requested a remote reservation on an OSD. */
     private boolean isAsked(RecoveryState state, PgShard osd) {
         return asked(state).stream().anyMatch(member -> member.osd() == osd.osd());
     }
@@ -269,7 +269,10 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
         };
     }
 
-    /** Grants or ends the primary's reservation, and returns the replica's next state. */
+    /**
+     * On a replica: sends the primary a grant, rejection or revocation of its reservation, and returns the replica's
+     * next state.
+     */
     private ReplicaState tell(boolean backfill, Kind kind) {
         send(core.primary(), backfill, kind);
         return kind == Kind.GRANT ? new ReplicaState.RepRecovering(backfill) : new ReplicaState.RepNotRecovering();

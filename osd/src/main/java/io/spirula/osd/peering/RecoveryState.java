@@ -8,11 +8,11 @@ import java.util.List;
  * each participating peer, and then copies the objects.
  *
  * <p>{@code WaitLocalRecoveryReserved → WaitRemoteRecoveryReserved → Recovering → (WaitLocalBackfillReserved →
- * WaitRemoteBackfillReserved → Backfilling →) Recovered}. From each state the group may go back to NotRecovering or
+ * WaitRemoteBackfillReserved → Backfilling →) Recovered}. From each state the PG may go back to NotRecovering or
  * NotBackfilling, where it has no reservations and waits to begin again.
  */
 public sealed interface RecoveryState extends PeeringState.Active {
-    /** The reason why a group neither recovers nor waits for a reservation. */
+    /** The reason why a PG neither recovers nor waits for a reservation. */
     enum Pause {
         /** The target's store is too full. */
         TOOFULL,
@@ -20,14 +20,18 @@ public sealed interface RecoveryState extends PeeringState.Active {
         UNFOUND
     }
 
-    /** Returns whether the group neither recovers nor waits for a reservation. */
+    /** Returns whether the PG neither recovers nor waits for a reservation. */
     default boolean isPaused() {
         return this instanceof NotRecovering || this instanceof NotBackfilling;
     }
 
     record WaitLocalRecoveryReserved() implements RecoveryState {}
 
-    /** @param asked the peers that were asked so far, in order; the last one has not answered yet */
+    /**
+     * Waits for the replicas' recovery reservations.
+     *
+     * @param asked the peers that were asked so far, in order; the last one has not answered yet
+     */
     record WaitRemoteRecoveryReserved(List<PgShard> asked) implements RecoveryState {}
 
     record Recovering() implements RecoveryState {}
@@ -36,7 +40,11 @@ public sealed interface RecoveryState extends PeeringState.Active {
 
     record WaitLocalBackfillReserved() implements RecoveryState {}
 
-    /** @param asked the targets that were asked so far, in order; the last one has not answered yet */
+    /**
+     * Waits for the backfill targets' reservations.
+     *
+     * @param asked the targets that were asked so far, in order; the last one has not answered yet
+     */
     record WaitRemoteBackfillReserved(List<PgShard> asked) implements RecoveryState {}
 
     record Backfilling() implements RecoveryState {}

@@ -1,6 +1,6 @@
 package io.spirula.osd.peering;
 
-/** The state of an active replica's reservation for its primary. */
+/** The states of an active replica, which track its remote recovery or backfill reservation for the primary. */
 public sealed interface ReplicaState extends PeeringState.ReplicaActive {
     record RepNotRecovering() implements ReplicaState {}
 
@@ -8,6 +8,6 @@ public sealed interface ReplicaState extends PeeringState.ReplicaActive {
 
     record RepWaitBackfillReserved() implements ReplicaState {}
 
-    /** The replica holds a reservation for its primary. */
+    /** The replica has granted its primary a reservation for recovery or backfill. */
     record RepRecovering(boolean backfill) implements ReplicaState {}
 }

@@ -8,7 +8,10 @@ import io.spirula.common.types.ShardPgId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The common part of the messages about reservations at a replica's OSD. Ceph: MRecoveryReserve, MBackfillReserve. */
+/**
+ * A message about a remote reservation for recovery or backfill, in one form for both wire formats. Ceph:
+ * MRecoveryReserve, MBackfillReserve.
+ */
 public record ReserveMessage(boolean backfill, Kind kind, int priority) {
     /** The primary's request, the reply to it, or the end of a reservation by either side. */
     public enum Kind {
@@ -20,13 +23,16 @@ public record ReserveMessage(boolean backfill, Kind kind, int priority) {
         REVOKE
     }
 
-    /** The kinds in the order of their numbers in the wire format. Ceph lacks the last one. */
+    /** The kinds of a recovery reservation message, indexed by their wire value. Upstream Ceph lacks the last one. */
     private static final List<Kind> RECOVERY_KINDS =
             List.of(Kind.REQUEST, Kind.GRANT, Kind.RELEASE, Kind.REVOKE, Kind.REVOKE_TOOFULL);
 
     private static final List<Kind> BACKFILL_KINDS = List.of(Kind.values());
 
-    /** Returns null for a message that is not about a reservation. Throws MalformedInput. */
+    /**
+     * Converts a recovery or backfill reservation message, or returns null for any other message. Throws MalformedInput
+     * if its kind is unknown.
+     */
     static @Nullable ReserveMessage of(Message message) {
         return switch (message) {
             case RecoveryReserve m ->
@@ -48,8 +54,10 @@ public record ReserveMessage(boolean backfill, Kind kind, int priority) {
     }
 
     /**
-     * @param primaryBytes the group's bytes at the primary, in a request for backfill
-     * @param shardBytes the bytes of them that the target has already
+     * Returns the reservation message to send.
+     *
+     * @param primaryBytes the PG's size on the primary, in a backfill request
+     * @param shardBytes the bytes of the PG that the target has already
      */
     Message toWire(ShardPgId pg, int epoch, long primaryBytes, long shardBytes) {
         return backfill

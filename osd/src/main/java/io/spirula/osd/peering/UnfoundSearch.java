@@ -20,8 +20,8 @@ import java.util.TreeSet;
 
 /**
  * A primary's search for objects that are missing here and on all peers with known infos. It requests the log and the
- * missing set of every OSD that took part since the group was last clean, and of every other OSD that turns out to have
- * a copy. Ceph: might_have_unfound, MissingLoc, discover_all_missing.
+ * missing set of every OSD that took part since the PG was last clean, and of every other OSD that turns out to have a
+ * copy. Ceph: might_have_unfound, MissingLoc, discover_all_missing.
  */
 public final class UnfoundSearch {
     private final PgCore core;
@@ -37,7 +37,7 @@ public final class UnfoundSearch {
         asked.clear();
     }
 
-    /** Begins the search when the group becomes active and members miss objects. */
+    /** Begins the search when the PG becomes active and members miss objects. */
     void begin() {
         candidates.addAll(core.past.allParticipants());
         candidates.addAll(core.peerInfo.keySet());
@@ -45,7 +45,7 @@ public final class UnfoundSearch {
         ask();
     }
 
-    /** Adds an OSD that turned out to have a copy. */
+    /** Adds an OSD that has reported a copy of the PG to those that might have unfound objects. */
     void add(PgShard peer) {
         candidates.add(peer);
     }
@@ -55,7 +55,7 @@ public final class UnfoundSearch {
         asked.removeIf(p -> !core.map.isUp(p.osd()));
     }
 
-    /** Queries all candidates that were not queried yet. */
+    /** Requests the log and missing set of every OSD that might have unfound objects, is up and was not queried yet. */
     void ask() {
         for (PgShard peer : candidates) {
             PgInfo info = core.peerInfo.get(peer);
@@ -66,7 +66,7 @@ public final class UnfoundSearch {
         }
     }
 
-    /** Returns whether a reply from this peer is awaited. */
+    /** Returns whether this peer has been queried for unfound objects. */
     boolean isAsked(PgShard peer) {
         return asked.contains(peer);
     }
@@ -75,7 +75,7 @@ public final class UnfoundSearch {
         return Collections.unmodifiableSortedSet(candidates);
     }
 
-    /** Returns a candidate's status for {@code pg query}. */
+    /** Returns an OSD's status in the {@code might_have_unfound} list of {@code pg query}. */
     String status(PgShard peer) {
         return core.peerMissing.containsKey(peer)
                 ? "already probed"
@@ -84,7 +84,7 @@ public final class UnfoundSearch {
 
     /**
      * Returns the unfound objects: those that are missing here and that no queried OSD has, neither in the needed
-     * version nor in the older one to which an operator has reverted them. In an erasure-coded group, these are the
+     * version nor in the older one to which an operator has reverted them. In an erasure-coded PG, these are the
      * objects of which too few shards are left.
      */
     public List<ObjectId> objects() {
@@ -204,8 +204,8 @@ public final class UnfoundSearch {
     }
 
     /**
-     * Returns the version of an object at a peer that lacks its newest one; zero if it has none. Strays, which do not
-     * get new log entries, count as well; Ceph queries members only.
+     * Returns the older version that a peer has of an object whose newest version it lacks; zero if it has none. Strays
+     * count as well, unlike in Ceph.
      */
     private EVersion olderThere(PgShard peer, PgInfo theirs, ObjectId object) {
         MissingSet theirMissing = core.peerMissing.get(peer);
@@ -237,7 +237,10 @@ public final class UnfoundSearch {
                         .contains(object);
     }
 
-    /** Returns whether all entries up to a version that a member gets with its activation skip its shard. */
+    /**
+     * Returns whether a shard is up to date for {@code version} although its log ends earlier, because all entries in
+     * between are partial writes that skip it.
+     */
     private boolean isSkippedUpTo(EVersion version, PgShard peer, PgInfo theirs) {
         EVersion head = theirs.lastUpdate();
         return core.participants.contains(peer)
@@ -249,7 +252,7 @@ public final class UnfoundSearch {
     }
 
     /**
-     * Returns whether all candidates have answered, have nothing, or were declared lost. Ceph:
+     * Returns whether every OSD that might have unfound objects has answered, has no data, or was marked lost. Ceph:
      * all_unfound_are_queried_or_lost.
      */
     public boolean isExhausted() {

@@ -30,8 +30,8 @@ record GroupOrigins(PgHost host) {
     }
 
     /**
-     * Creates a group that did not exist here, as of the map {@code from}, and advances it to the current map. The
-     * cause is often a peer's message from an earlier epoch, which a group created at the current map would ignore as
+     * Creates a PG that did not exist here, as of the OSD map {@code from}, and advances it to the current map. The
+     * cause is often a peer's message from an earlier epoch, which a PG created at the current OSD map would ignore as
      * outdated. Ceph: handle_pg_create_info.
      */
     PlacementGroup create(ShardPgId id, PgHistory history, PastIntervals past, OsdMap from) {
@@ -47,8 +47,8 @@ record GroupOrigins(PgHost host) {
     }
 
     /**
-     * Creates an empty target for the merge of {@code source}, if this OSD does not have the target itself. The group
-     * starts at the source's map.
+     * Creates an empty merge target for {@code source}, if this OSD does not have the target PG. The new PG starts at
+     * the source's OSD map.
      */
     PlacementGroup placeholder(ShardPgId id, PlacementGroup source) {
         return createAt(
@@ -66,8 +66,8 @@ record GroupOrigins(PgHost host) {
     }
 
     /**
-     * Loads a group from the store, at the last map that it followed. The caller advances it to the current one. Throws
-     * MalformedInput or StoreException if the stored data is damaged.
+     * Loads a PG from the store, at the OSD map epoch that it last persisted. The caller advances it to the current
+     * map. Throws MalformedInput or StoreException if the stored data is damaged.
      */
     PlacementGroup load(ShardPgId id) {
         if (PgCompleteness.hasLoss(host.store(), id)) {

@@ -6,9 +6,9 @@ import io.spirula.osd.store.Transaction;
 import java.time.Duration;
 
 /**
- * Removes the data of placement groups that left this OSD. A group is removed in one transaction, so that no start
- * finds half a group. The space of its objects is given back afterwards, a few objects at a time, so that client
- * operations do not wait. Ceph: PeeringState::Deleting, PG::do_delete_work.
+ * Removes the data of placement groups that left this OSD. A PG is removed in one transaction, so that a crash cannot
+ * leave half a PG. The space of its objects is reclaimed afterwards, a few objects at a time, so that client operations
+ * do not wait. Ceph: PeeringState::Deleting, PG::do_delete_work.
  */
 final class GroupRemovals {
     private static final int AT_ONCE = 64;
@@ -25,7 +25,7 @@ final class GroupRemovals {
         reclaim();
     }
 
-    /** Gives back the space of all removed groups, step by step. */
+    /** Starts reclaiming the space of all removed PGs in small batches, unless that is running already. */
     void reclaim() {
         if (!reclaiming) {
             step();

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports to the monitors whether groups are ready to merge: either both are clean, with their versions, or one of them
- * lacks members, so that the merge has to wait. Each report is sent once, and again after a new session with a monitor,
+ * Reports to the monitors whether PGs are ready to merge: either both are clean, with their versions, or one of them is
+ * undersized, so that the merge has to wait. Each report is sent once, and again after a new session with a monitor,
  * because the last one may have been lost. Ceph: OSDService::set_ready_to_merge_source, set_not_ready_to_merge_source
  * and so on.
  */
@@ -29,7 +29,10 @@ public final class MergeReadiness {
         this.monitors = monitors;
     }
 
-    /** Handles a change of a group's state. */
+    /**
+     * Reports a PG's readiness for a pending merge to the monitors, if it has changed. Called after each change of the
+     * PG's state.
+     */
     public void look(PlacementGroup pg) {
         if (!pg.map().isPendingMerge() || !pg.isPrimary()) {
             return;
@@ -41,13 +44,13 @@ public final class MergeReadiness {
         }
     }
 
-    /** Sends all reports again, because the monitors may not have received them. */
+    /** Resends all ready-to-merge reports, because the monitors may not have received them. */
     public void tellAgain() {
         told.clear();
         groups.all().forEach(this::look);
     }
 
-    /** Returns the source of the pending merge, which is always the pool's last group. */
+    /** Returns the source of the pending merge, which is always the pool's last PG. */
     private static PgId sourceOf(PlacementGroup pg) {
         return new PgId(pg.id().pg().pool(), pg.map().pgNumPending());
     }

@@ -29,11 +29,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This OSD's reads of objects for copies. Each goes to the object's primary over the cluster network, or to this OSD's
- * own groups, and is sent again with every new map until it is answered. Ceph: the OSD's Objecter.
+ * Reads the source objects of copy-from operations. Each read goes to the object's primary, over the cluster network or
+ * to a local PG, and is resent with every new OSD map until it is answered. Ceph: the OSD's Objecter.
  */
 public final class ObjectReads implements OtherObjects {
-    /** After this time a read fails, because its object cannot be served, or waits for the copy itself. */
+    /** The timeout of a copy-from read, whose source may be unavailable or blocked by the copy itself. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private record Read(Source source, List<ObjectOp> ops, Done done, Reactor.Timer deadline) {}
@@ -99,12 +99,12 @@ public final class ObjectReads implements OtherObjects {
         }
     }
 
-    /** Sends all reads again: their primaries may have changed, and may have dropped them. */
+    /** Resends all unanswered reads after a new OSD map, because their primaries may have changed or dropped them. */
     public void mapChanged() {
         new TreeMap<>(unanswered).forEach(this::send);
     }
 
-    /** Handles the reply to a read. */
+    /** Completes the copy-from read that a primary's reply belongs to. */
     public void answered(OsdOpReply reply) {
         Bytes output =
                 reply.ops().isEmpty() ? Bytes.EMPTY : reply.ops().getLast().output();
@@ -119,7 +119,7 @@ public final class ObjectReads implements OtherObjects {
         }
     }
 
-    /** The connection of this OSD's own requests to itself. */
+    /** An in-process connection for the reads that this OSD sends to its own PGs. */
     private final class Loopback implements Connection {
         private final EntityAddrs address;
         private @Nullable Object attachment;

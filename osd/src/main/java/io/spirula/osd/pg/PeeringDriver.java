@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives a group's peering: passes events to {@link PgPeering}, and carries out the resulting {@link Effects} in the
- * order that they prescribe.
+ * Drives a PG's peering: passes events to {@link PgPeering}, and carries out the resulting {@link Effects} in the order
+ * that they prescribe.
  */
 final class PeeringDriver {
     private static final Logger LOG = LoggerFactory.getLogger(PeeringDriver.class);
@@ -46,7 +46,7 @@ final class PeeringDriver {
         reservations = new PgReservations(pg, host);
     }
 
-    /** Handles the next map. {@code more} adds changes to the transaction of that step. */
+    /** Advances peering to the next OSD map. {@code more} adds further changes to the same transaction. */
     void advance(OsdMap map, Consumer<Transaction> more) {
         handle(new PeeringEvent.AdvMap(PeeringMap.of(map, pg.id().pg())), more);
     }
@@ -60,7 +60,11 @@ final class PeeringDriver {
         handle(event, transaction -> {});
     }
 
-    /** @param more adds changes to the event's transaction */
+    /**
+     * Passes an event to the peering state machine and carries out its effects.
+     *
+     * @param more adds further changes to the event's transaction
+     */
     private void handle(PeeringEvent event, Consumer<Transaction> more) {
         String before = peering.state().cephName();
         Effects effects = peering.handle(event);
@@ -93,7 +97,10 @@ final class PeeringDriver {
         pg.handled(effects.notices());
     }
 
-    /** Adds the changes by merged entries that skip this OSD's shard. Objects that turn out damaged are missing. */
+    /**
+     * Adds the object info updates of partial writes that skipped this OSD's shard to the transaction. Objects that
+     * turn out to be damaged are marked missing.
+     */
     private void applySkipped(List<PgLogEntry> entries, Transaction transaction) {
         Map<ObjectId, Bytes> infos = SkippedWrites.readInfos(pg, entries, ofObjects(transaction));
         for (ObjectId object :
@@ -103,7 +110,7 @@ final class PeeringDriver {
         pg.members().persist(transaction);
     }
 
-    /** Returns a transaction's changes of the group's objects. */
+    /** Returns a transaction's changes of the PG's objects. */
     private List<ObjectChange> ofObjects(Transaction transaction) {
         List<ObjectChange> changes = new ArrayList<>();
         for (Transaction.Op op : transaction.ops()) {
@@ -117,8 +124,8 @@ final class PeeringDriver {
     }
 
     /**
-     * Returns the transaction, or another one if writes cannot be undone because an object's record is damaged. Such
-     * objects are removed, and are missing here unless these writes have created them.
+     * Returns a peering transaction that the store can apply. If a rollback touches an object with damaged metadata,
+     * the object is removed instead, and marked missing unless the divergent writes created it.
      */
     private Transaction applicable(Transaction transaction, Map<ObjectId, EVersion> diverged) {
         if (pg.members().areCopies()) {
@@ -157,7 +164,10 @@ final class PeeringDriver {
         return applicable(other, diverged);
     }
 
-    /** Starts the primary's lease when the former primary's lease has expired, and renews it in time. */
+    /**
+     * Schedules the check for the expiry of a former primary's read lease, and the periodic renewal of this primary's
+     * lease.
+     */
     void keepLease() {
         checkReadableLater();
         renewLeaseLater();
@@ -181,7 +191,7 @@ final class PeeringDriver {
         });
     }
 
-    /** Returns whether the primary has told the group to leave this OSD. */
+    /** Returns whether the primary has told this OSD to remove its copy of the PG. */
     boolean isDismissed() {
         return dismissed;
     }

@@ -14,10 +14,10 @@ import java.util.random.RandomGenerator;
 
 /** The services of an OSD that a placement group as a whole uses. */
 public interface PgHost extends ClientHost {
-    /** Returns the limits of the groups' logs, which may change. */
+    /** Returns a supplier of the current length limits of a PG log. */
     Supplier<PgLog.Limits> logLimits();
 
-    /** Returns the pause between two steps of removing a group's objects. */
+    /** Returns the pause between two steps of removing a PG's objects. */
     default Duration removalPause() {
         return Duration.ZERO;
     }
@@ -26,7 +26,7 @@ public interface PgHost extends ClientHost {
 
     RandomGenerator random();
 
-    /** Returns the objects from which clients' operations copy. */
+    /** Returns the reader for the source objects of copy-from operations. */
     default OtherObjects otherObjects() {
         return OtherObjects.NONE;
     }
@@ -39,21 +39,21 @@ public interface PgHost extends ClientHost {
     /** Returns this OSD's reservations for scrubs. */
     OsdScrubs scrubs();
 
-    /** Returns this OSD's reservations for the removal of snapshots. */
+    /** Returns this OSD's reservations for snap trimming. */
     OsdSnapTrims snapTrims();
 
-    /** Returns the resources that this OSD's groups share in recovery. */
+    /** Returns the resources that this OSD's PGs share in recovery. */
     RecoveryResources recovery();
 
-    /** Notes that the group's state or statistics should be reported soon. */
+    /** Notes that the PG's state or statistics should be reported soon. */
     void stateChanged(PlacementGroup pg);
 
-    /** Sends a group's request to the monitors. */
+    /** Sends a PG's request to the monitors. */
     void ask(PlacementGroup pg, Effects.MonitorRequest request);
 
-    /** Notes that the group has new members, and that its request for an acting set is settled. */
+    /** Drops a PG's pending pg_temp request, because a new interval has begun. */
     void actingSettled(PlacementGroup pg);
 
-    /** Returns a new number for a notification. */
+    /** Returns a new id for a watch/notify notification. */
     long nextNotifyId();
 }

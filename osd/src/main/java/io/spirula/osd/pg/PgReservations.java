@@ -13,7 +13,7 @@ import io.spirula.osd.recovery.Reserver;
 import io.spirula.osd.store.ObjectStore;
 
 /**
- * A group's reservations for recovery and backfill on this OSD, and the check that the disk has enough space for a
+ * A PG's reservations for recovery and backfill on this OSD, and the check that the disk has enough space for a
  * backfill.
  */
 record PgReservations(PgContext pg, PgHost host) {
@@ -47,7 +47,7 @@ record PgReservations(PgContext pg, PgHost host) {
         return pg.inThisInterval(() -> pg.handle(event));
     }
 
-    /** Releases all reservations of a group that leaves this OSD. */
+    /** Releases all reservations of a PG that leaves this OSD. */
     void removed() {
         carryOut(new Effects.Reservation.CancelLocal());
         carryOut(new Effects.Reservation.CancelRemote());
@@ -58,7 +58,7 @@ record PgReservations(PgContext pg, PgHost host) {
     }
 
     /**
-     * Returns whether a requested backfill, together with the other backfills under way, would fill the disk above the
+     * Returns whether a requested backfill, together with the other backfills in flight, would fill the disk above the
      * backfillfull ratio. Ceph: OSDService::tentative_backfill_full.
      */
     boolean isTooFullFor(Message message) {

@@ -39,8 +39,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One placement group on this OSD. Connects the group's parts, passes events to them in the right order, and decides
- * whether the group serves clients. Ceph: PG.
+ * One placement group on this OSD. Connects the PG's parts, passes events to them in the right order, and decides
+ * whether the PG serves clients. Ceph: PG.
  */
 public final class PlacementGroup extends PgContext {
 
@@ -113,7 +113,9 @@ public final class PlacementGroup extends PgContext {
                 host.otherObjects());
     }
 
-    /** Tells the parts that follow each change of an object. */
+    /**
+     * Passes an object's change in statistics to a running recount or scrub, which may have counted the object already.
+     */
     private void changing(ObjectId object, StatDelta delta) {
         recount.changed(object, delta);
         scrubs.changed(object, delta);
@@ -124,7 +126,7 @@ public final class PlacementGroup extends PgContext {
         scrubs.repair().mendThere(member, object);
     }
 
-    /** Starts a group whose peering has been created, or loaded, at a map. */
+    /** Starts a PG whose peering has been created, or loaded, at a map. */
     static PlacementGroup begin(ShardPgId id, PgHost host, PgPeering peering, PeeringMap map) {
         PlacementGroup pg = new PlacementGroup(id, host, peering);
         pg.handle(new PeeringEvent.Initialize(map));
@@ -162,14 +164,21 @@ public final class PlacementGroup extends PgContext {
     }
 
     /**
-     * Returns the reply to {@code pg list_unfound}. The {@code offset} is JSON, or null for the beginning. Throws
-     * Refusal.
+     * Returns the reply to {@code pg list_unfound}.
+     *
+     * @param offset the last object of the previous page in JSON, or null for the first page
+     * @throws io.spirula.common.command.Refusal if the offset is malformed
      */
     public Json listUnfound(@Nullable String offset) {
         return UnfoundListing.of(members(), offset, peering.queryUnfound());
     }
 
-    /** Gives up the unfound objects, and answers once that is durable. Throws Refusal. */
+    /**
+     * Marks the PG's unfound objects as lost, and calls {@code done} once that is committed.
+     *
+     * @throws io.spirula.common.command.Refusal if an OSD that might have them was not queried yet, or for a revert in
+     *     an erasure-coded pool
+     */
     public void markUnfoundLost(boolean revert, Consumer<Outcome> done) {
         LostObjects.mark(this, recovery, revert, done);
     }
@@ -190,7 +199,7 @@ public final class PlacementGroup extends PgContext {
 
     // Peering
 
-    /** Handles the next map. The last map of a series is followed by a call of {@link #mapsAreIn}. */
+    /** Advances the PG to the next OSD map. The last map of a batch is followed by a call of {@link #mapsAreIn}. */
     void advance(OsdMap map) {
         driver.advance(map, _ -> {});
         recovery.mapAdvanced();
@@ -200,7 +209,7 @@ public final class PlacementGroup extends PgContext {
         }
     }
 
-    /** Handles the next map, in which a part of this group's objects belongs to new groups. Returns the new groups. */
+    /** Advances the PG to an OSD map that splits it, and returns the child PGs. */
     List<PlacementGroup> split(OsdMap map, Iterable<ShardPgId> children) {
         PeeringMap before = map();
         TreeMap<Integer, PeeringMap> maps = new TreeMap<>();
@@ -212,7 +221,7 @@ public final class PlacementGroup extends PgContext {
                 .toList();
     }
 
-    /** Handles the next map, in which other groups are merged into this one. The other groups end here. */
+    /** Advances the PG to an OSD map that merges {@code sources} into it. The source PGs are shut down. */
     void merge(OsdMap map, List<PlacementGroup> sources, boolean allThere, PgMergeMeta meta) {
         sources.forEach(PlacementGroup::remove);
         Transaction merged = new Transaction();
@@ -241,7 +250,10 @@ public final class PlacementGroup extends PgContext {
         host.stateChanged(this);
     }
 
-    /** Handles peering's notices when its transaction is submitted and its messages are sent. */
+    /**
+     * Activates the PG, resumes requests or starts a recount as peering's notices demand. Called after the event's
+     * transaction is submitted and its messages are sent.
+     */
     void noticed(Set<Effects.Notice> notices) {
         if (notices.contains(Effects.Notice.ACTIVE)) {
             activate();
@@ -264,7 +276,7 @@ public final class PlacementGroup extends PgContext {
         trimmer.proceed();
     }
 
-    /** Ends everything that was under way in the previous interval. */
+    /** Aborts the writes, recovery, scrub, snap trimming and watches of the previous interval. */
     void intervalChanged() {
         serving(false);
         writes.reset();
@@ -272,7 +284,7 @@ public final class PlacementGroup extends PgContext {
         scrubs.reset();
         trimmer.reset();
         recount.stop();
-        watches.connections().forEach(host::shareMap); // so that they reconnect at once, and not at their next ping
+        watches.connections().forEach(host::shareMap); // so that they reconnect immediately, and not at their next ping
         watches.reset();
         contexts().clear();
         ops.reset(isPrimary());
@@ -289,7 +301,7 @@ public final class PlacementGroup extends PgContext {
         }
     }
 
-    /** Ends the group on this OSD. The caller removes the stored data, or merges it into another group. */
+    /** Shuts the PG down on this OSD. The caller removes the stored data, or merges it into another PG. */
     void remove() {
         end();
         intervalChanged();

@@ -67,18 +67,24 @@ import org.slf4j.LoggerFactory;
 
 /**
  * All placement groups of this OSD. Creates and loads them, advances them through the maps, and passes them the
- * messages that are for them. Messages that need a newer map, or a group that is about to be created, wait in queues of
+ * messages that are for them. Messages that need a newer map, or a PG that is about to be created, wait in queues of
  * limited length. Ceph: the shards' slots and OSD::enqueue_op, dequeue_peering_evt.
  */
 public final class PlacementGroups {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementGroups.class);
     private static final int MAX_WAITING = 50_000;
-    /** The assumed size of the objects that a peer pulls, which is not known in advance. */
+    /**
+     * The assumed cost in bytes of a peer's pull request in the op queue, because the objects' sizes are not known yet.
+     */
     private static final long PULLED_BYTES = 1L << 20;
 
     private static final Duration MAP_TIMEOUT = Duration.ofMinutes(5);
 
-    /** @param op the client's request that waits; null for other messages */
+    /**
+     * A message that waits for the OSD map of {@code epoch}.
+     *
+     * @param op the client's request; null for other messages
+     */
     private record Waiting(int epoch, @Nullable ClientOp op, Runnable task) {}
 
     private final PgHost host;
@@ -102,7 +108,7 @@ public final class PlacementGroups {
         return Collections.unmodifiableSortedMap(groups);
     }
 
-    /** Loads the groups from the store, and advances them to the newest stored map. */
+    /** Loads the PGs from the store, and advances them to the newest stored map. */
     public void load() {
         int newest = host.map().epoch();
         int oldest = newest;
@@ -129,7 +135,7 @@ public final class PlacementGroups {
         mapsAreIn();
     }
 
-    /** Creates new groups at the monitors' request, if this OSD is their primary. */
+    /** Creates new PGs at the monitors' request, if this OSD is their primary. */
     public void create(OsdPgCreate2 message) {
         whenMapIs(message.epoch(), () -> message.pgs().forEach((id, made) -> create(id, made.epoch(), made.stamp())));
     }
@@ -151,7 +157,7 @@ public final class PlacementGroups {
         return pg;
     }
 
-    /** Handles an operator's request to recover or backfill groups before others, or to cancel that. */
+    /** Handles an operator's request to recover or backfill PGs before others, or to cancel that. */
     public void force(OsdForceRecovery message) {
         boolean on = (message.options() & OsdForceRecovery.CANCEL) == 0;
         for (ShardPgId id : message.pgs()) {
@@ -167,8 +173,8 @@ public final class PlacementGroups {
     }
 
     /**
-     * Advances the groups to the next map. Drops requests for groups that are about to be created if this OSD is not
-     * their primary any more.
+     * Advances the PGs to the next map. Drops requests for PGs that are about to be created if this OSD is not their
+     * primary any more.
      */
     public void advance(OsdMap map) {
         lead(map);
@@ -182,8 +188,7 @@ public final class PlacementGroups {
     }
 
     /**
-     * Advances the groups that are behind a map: removes groups of deleted pools, and splits, merges or updates the
-     * others.
+     * Advances the PGs that are behind a map: removes PGs of deleted pools, and splits, merges or updates the others.
      */
     private void lead(OsdMap map) {
         PoolResizing resizing = new PoolResizing(map, groups, origins);
@@ -192,7 +197,7 @@ public final class PlacementGroups {
                 if (map.pool(pg.id().pg().pool()) == null) {
                     LOG.debug("{} skips the map {}, which is older than its pool", pg.id(), map.epoch());
                 }
-                continue; // the group may be newer than this map, and its pool too
+                continue; // the PG may be newer than this map, and its pool too
             }
             if (map.pool(pg.id().pg().pool()) == null) {
                 remove(pg);
@@ -212,12 +217,12 @@ public final class PlacementGroups {
         }
     }
 
-    /** Notifies the groups after the last map of a series. */
+    /** Lets all PGs act on the newest OSD map, after the last map of a batch. */
     public void mapsAreIn() {
         List.copyOf(groups.values()).forEach(PlacementGroup::mapsAreIn);
     }
 
-    /** Handles the messages that waited for the current map. Called after the last map of a series. */
+    /** Handles the messages that waited for the current OSD map. Called after the last map of a batch. */
     public void wakeWaiting() {
         int epoch = host.map().epoch();
         List<Waiting> all = new ArrayList<>(waitingForMap);
@@ -289,8 +294,8 @@ public final class PlacementGroups {
     }
 
     /**
-     * Queues a client's request. If this OSD is not the group's primary in the newest map, the request is dropped
-     * without a reply: the client gets the map and sends it again.
+     * Queues a client's request. If this OSD is not the PG's primary in the newest OSD map, the request is dropped
+     * without a reply: the client gets the OSD map and sends it again.
      */
     public void handle(Connection connection, OsdOp message) {
         ClientOp op = new ClientOp(connection, message, host.clock(), host.limits());
@@ -299,7 +304,10 @@ public final class PlacementGroups {
         host.queue().add(new QueuedOp(op, this));
     }
 
-    /** Handles a queued request whose turn has come. */
+    /**
+     * Handles a client's request that has left the op queue: passes it to its PG, parks it until a map or the PG
+     * arrives, or drops it.
+     */
     void handle(ClientOp op) {
         OsdOp message = op.message();
         if (message.epoch() > host.map().epoch()) {
@@ -342,8 +350,8 @@ public final class PlacementGroups {
     }
 
     /**
-     * Returns whether a client has sent a read to this OSD because any member of the group may answer it. The client
-     * does not send such a read elsewhere by itself.
+     * Returns whether a client has sent a read to this OSD because any member of the PG may answer it. The client does
+     * not send such a read elsewhere by itself.
      */
     private boolean isForReplica(OsdOp message) {
         return (message.hasFlag(OsdOp.FLAG_BALANCE_READS) || message.hasFlag(OsdOp.FLAG_LOCALIZE_READS))
@@ -351,13 +359,17 @@ public final class PlacementGroups {
                 && host.map().pgToUpActing(message.pg().pg()).acting().contains(host.whoami());
     }
 
-    /** Drops a request that its client sends again once it knows the newest map. */
+    /** Drops a misdirected request and shares the newest OSD map with the client, which then resends it. */
     private void sendAgain(ClientOp op) {
         op.done();
         host.shareMap(op.connection());
     }
 
-    /** Handles a client's acknowledgement of a backoff. Throws MalformedInput for other operations. */
+    /**
+     * Handles a client's acknowledgement of a backoff.
+     *
+     * @throws MalformedInput if the message is not ACK_BLOCK
+     */
     public void handle(Connection connection, OsdBackoff message) {
         if (message.op() != OsdBackoff.Op.ACK_BLOCK) {
             throw new MalformedInput("clients acknowledge backoffs and nothing else");
@@ -366,7 +378,7 @@ public final class PlacementGroups {
     }
 
     /**
-     * Handles a closed connection: drops the client's requests that wait for a map or a group. Requests that are being
+     * Handles a closed connection: drops the client's requests that wait for a map or a PG. Requests that are being
      * executed are completed.
      */
     public void closed(Connection connection) {
@@ -392,7 +404,7 @@ public final class PlacementGroups {
                 && host.map().primaryShard(pg).equals(id);
     }
 
-    /** Handles a message from another OSD about a common group. Returns false for other messages. */
+    /** Passes another OSD's message to the PG that it is for. Returns false if it is not a PG message. */
     public boolean dispatch(int from, Message message) {
         switch (message) {
             case OsdRepOp m -> {
@@ -441,9 +453,8 @@ public final class PlacementGroups {
     }
 
     /**
-     * Queues the transfer of objects to or from a peer. Objects that a client waits for have a client's priority. All
-     * other messages between OSDs are handled at once and in order, because they take little time or the peer waits for
-     * them.
+     * Adds a peer's push or pull to the op queue, with client priority if a client waits for the objects. All other
+     * messages between OSDs bypass the queue and stay in order, because they are cheap or the peer waits for them.
      */
     private void inTurn(int from, int priority, long bytes, Runnable task) {
         boolean awaited = host.recovery().settings().isAwaited(priority);
@@ -514,8 +525,8 @@ public final class PlacementGroups {
     }
 
     /**
-     * Creates the group that a peer's message is for, unless the message is from an earlier interval or needs no group.
-     * Ceph: handle_pg_create_info.
+     * Creates the PG that a peer's message is for, unless the message is from an earlier interval or needs no PG. Ceph:
+     * handle_pg_create_info.
      */
     private @Nullable PlacementGroup makeFor(PeerMessage arrived) {
         ShardPgId id = arrived.pg();

@@ -12,12 +12,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Advances all groups of an OSD by one map in which pools may have more or fewer groups than before. Each group is
- * advanced, split, or merged into another, in one transaction each. So after a crash, each step has been taken or is
- * taken again. Ceph: OSD::advance_pg, split_pgs and the merge waiters.
+ * Advances all PGs of an OSD by one map in which pools may have more or fewer PGs than before. Each PG is advanced,
+ * split, or merged into another, in one transaction each. So after a crash, each step has been taken or is taken again.
+ * Ceph: OSD::advance_pg, split_pgs and the merge waiters.
  */
 final class PoolResizing {
-    /** The groups that are merged into {@code target}, in a pool that had {@code before} groups. */
+    /** A pending merge of the PGs {@code sources} into {@code target}, in a pool whose pg_num was {@code before}. */
     private record Merge(ShardPgId target, int before, List<PlacementGroup> sources) {}
 
     private final GroupOrigins origins;
@@ -32,7 +32,7 @@ final class PoolResizing {
         this.groups = groups;
     }
 
-    /** Advances a group whose pool exists. If the group takes part in a merge, {@link #merge} advances it. */
+    /** Advances a PG whose pool exists. If the PG takes part in a merge, {@link #merge} advances it. */
     void lead(PlacementGroup pg) {
         ShardPgId id = pg.id();
         int seed = id.pg().seed();
@@ -64,7 +64,10 @@ final class PoolResizing {
         return merges.computeIfAbsent(target, t -> new Merge(t, before, new ArrayList<>()));
     }
 
-    /** Carries out the merges, after all groups have been led. Returns the groups that have ended. */
+    /**
+     * Carries out the collected PG merges, after all other PGs have advanced. Returns the ids of the source PGs, which
+     * no longer exist.
+     */
     List<ShardPgId> merge() {
         List<ShardPgId> ended = new ArrayList<>();
         for (Merge merge : merges.values()) {
@@ -83,7 +86,7 @@ final class PoolResizing {
         return ended;
     }
 
-    /** Returns the groups that were created with this map. */
+    /** Returns the PGs that this OSD map has created: children of splits, and placeholder merge targets. */
     List<PlacementGroup> born() {
         return born;
     }

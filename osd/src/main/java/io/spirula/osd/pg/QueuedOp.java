@@ -4,7 +4,7 @@ import io.spirula.osd.client.ClientOp;
 import io.spirula.osd.queue.Work;
 import io.spirula.osd.queue.WorkClass;
 
-/** A client's request that waits for its turn. Clients have equal shares, and each one's requests keep their order. */
+/** A client's request in the op queue. Clients have equal shares, and each client's requests keep their order. */
 public record QueuedOp(ClientOp op, PlacementGroups groups) implements Work {
     @Override
     public WorkClass kind() {

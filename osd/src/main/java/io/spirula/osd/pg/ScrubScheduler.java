@@ -18,8 +18,8 @@ import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the scrubs of an OSD's groups: first the requested ones, then those that are due, up to osd_max_scrubs.
- * Source: OSD::sched_scrub, PG::verify_scrub_mode.
+ * Starts the scrubs of an OSD's PGs: first the requested ones, then those that are due, up to osd_max_scrubs. Source:
+ * OSD::sched_scrub, PG::verify_scrub_mode.
  */
 public final class ScrubScheduler {
     private record Candidate(PlacementGroup pg, Instant due, ScrubPlan plan) {}
@@ -28,14 +28,18 @@ public final class ScrubScheduler {
     private final SortedMap<ShardPgId, PlacementGroup> groups;
     private final DoubleSupplier load;
 
-    /** @param load the host's load average per processor */
+    /**
+     * Creates the scheduler for an OSD's scrubs.
+     *
+     * @param load supplies the host's load average per processor
+     */
     public ScrubScheduler(PgHost host, PlacementGroups groups, DoubleSupplier load) {
         this.host = host;
         this.groups = groups.byId();
         this.load = load;
     }
 
-    /** Handles a request to scrub groups of which this OSD is the primary. */
+    /** Handles a request to scrub PGs of which this OSD is the primary. */
     public void request(OsdScrub2 message) {
         for (ShardPgId id : message.pgs()) {
             PlacementGroup pg = groups.get(id);
@@ -75,13 +79,13 @@ public final class ScrubScheduler {
     }
 
     /**
-     * The time of a group's next scrub.
+     * The time of a PG's next scrub.
      *
      * @param forced whether the scrub was requested
      */
     public record Scheduled(ShardPgId pg, Instant due, Instant deadline, boolean forced) {}
 
-    /** Returns the next scrubs of all groups of which this OSD is the primary, earliest first. */
+    /** Returns the next scrubs of all PGs of which this OSD is the primary, earliest first. */
     public List<Scheduled> scheduled() {
         List<Scheduled> all = new ArrayList<>();
         for (PlacementGroup pg : groups.values()) {

@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts a group's objects and bytes if the known numbers are estimates, as after a split. The count proceeds in small
- * steps between other work, for one group of the OSD at a time, because a split affects many groups at once. Changes to
+ * Counts a PG's objects and bytes if the known numbers are estimates, as after a split. The count proceeds in small
+ * steps between other work, for one PG of the OSD at a time, because a split affects many PGs together. Changes to
  * objects that have been counted already are added. Ceph leaves the count to the next scrub.
  */
 final class StatsRecount {
@@ -25,20 +25,24 @@ final class StatsRecount {
     /** The next object to count, or null while no count is running. */
     private @Nullable ObjectId next;
 
-    /** Set while the group is counted or waits for its turn. */
+    /** Set while the recount is running or waits for its reservation. */
     private boolean started;
 
     private StatDelta counted = new StatDelta();
     /** Whether an object could not be read, so that the result would be wrong. */
     private boolean uncertain;
 
-    /** @param turns lets the OSD's groups count one after the other */
+    /**
+     * Creates the recount for one PG.
+     *
+     * @param turns the OSD's reserver that lets only one PG recount at a time
+     */
     StatsRecount(PgContext pg, Reserver<ShardPgId> turns) {
         this.pg = pg;
         this.turns = turns;
     }
 
-    /** Counts the objects of a group that has become clean, if their number is an estimate. */
+    /** Counts the objects of a PG that has become clean, if their number is an estimate. */
     void start() {
         if (!started && pg.members().info().stats().invalid().stats()) {
             started = true;
@@ -54,7 +58,7 @@ final class StatsRecount {
         step(begin);
     }
 
-    /** Ends a count, or the wait for one. */
+    /** Cancels a running recount, or its reservation request. */
     void stop() {
         if (started) {
             started = false;
@@ -70,7 +74,11 @@ final class StatsRecount {
         }
     }
 
-    /** @param end the first object that is not counted; null where there are no more */
+    /**
+     * The statistics of one batch of objects.
+     *
+     * @param end the first object of the next batch; null after the last batch
+     */
     private record Batch(StatDelta counted, @Nullable ObjectId end) {}
 
     private void step(ObjectId from) {
@@ -93,7 +101,7 @@ final class StatsRecount {
         }
     }
 
-    /** Counts some objects, each with all of its clones. */
+    /** Reads the statistics of the next batch of objects. A batch never separates a head from its clones. */
     private Batch count(ObjectId from) {
         List<ObjectId> batch = List.of();
         ObjectId end = from;
@@ -126,7 +134,7 @@ final class StatsRecount {
                         .ownBytes();
             }
         } catch (StoreException e) {
-            uncertain = true; // the group counts again when it is clean after the object's repair
+            uncertain = true; // the PG counts again when it is clean after the object's repair
         }
     }
 }

@@ -4,7 +4,7 @@ import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
 
-/** The states of an OSD's store by the map's full ratios. Source: OSDService::recalc_full_state (osd/OSD.cc). */
+/** The states of an OSD's store by the OSD map's full ratios. Source: OSDService::recalc_full_state (osd/OSD.cc). */
 public enum Fullness {
     NONE(0),
     NEARFULL(OsdState.NEARFULL),
@@ -21,7 +21,12 @@ public enum Fullness {
         this.state = state;
     }
 
-    /** @param failsafeRatio osd_failsafe_full_ratio. Each ratio counts as at least the next lower one */
+    /**
+     * Returns the fullness state for a store's used ratio. Each ratio of the OSD map counts as at least the next lower
+     * one.
+     *
+     * @param failsafeRatio osd_failsafe_full_ratio
+     */
     public static Fullness of(OsdMap map, double usedRatio, double failsafeRatio) {
         float backfillfull = Math.max(map.backfillfullRatio(), map.nearfullRatio());
         float full = fullRatio(map);
@@ -42,17 +47,21 @@ public enum Fullness {
         return Math.max(map.fullRatio(), Math.max(map.backfillfullRatio(), map.nearfullRatio()));
     }
 
-    /** @param configured osd_failsafe_full_ratio */
+    /**
+     * Returns the effective failsafe ratio, which is at least the full ratio.
+     *
+     * @param configured osd_failsafe_full_ratio
+     */
     public static float failsafeRatio(OsdMap map, double configured) {
         return Math.max((float) configured, fullRatio(map));
     }
 
-    /** Returns the OSD state bit of the map for this fullness. */
+    /** Returns the OSD state bit of the OSD map for this fullness. */
     public int state() {
         return state;
     }
 
-    /** Returns whether an OSD's entry in the map has this state. */
+    /** Returns whether an OSD's entry in the OSD map has exactly the fullness flag of this state. */
     public boolean isIn(Osd row) {
         return (row.state() & STATES) == state;
     }

@@ -11,7 +11,7 @@ import io.spirula.osd.pglog.PgCounters;
 import java.util.function.BiConsumer;
 
 /**
- * A group's statistics of its objects and of clients' operations. The primary updates them with each operation, and the
+ * A PG's statistics of its objects and of clients' operations. The primary updates them with each operation, and the
  * replicas take them from the primary's writes. Numbers of unknown accuracy are marked as estimates until they are
  * counted again.
  */
@@ -20,14 +20,18 @@ public final class GroupStatistics {
     private final BiConsumer<ObjectId, StatDelta> changing;
     private PgCounters counters;
 
-    /** @param changing called for each object that an operation reads or is about to change */
+    /**
+     * Creates the statistics from the PG's info.
+     *
+     * @param changing called for each object that an operation reads or is about to change
+     */
     public GroupStatistics(PgContext pg, BiConsumer<ObjectId, StatDelta> changing) {
         this.pg = pg;
         this.changing = changing;
         counters = PgCounters.of(pg.members().info().stats());
     }
 
-    /** Loads the statistics on which peering has agreed. */
+    /** Reloads the counters from the PG info, when the PG is activated after peering. */
     public void activated() {
         counters = PgCounters.of(pg.members().info().stats());
     }
@@ -41,12 +45,12 @@ public final class GroupStatistics {
         }
     }
 
-    /** Marks the numbers as estimates, because objects are about to change whose new size is unknown. */
+    /** Marks the PG's statistics as estimates, because objects are about to change whose new size is unknown. */
     public void miscount() {
         counters.guess();
     }
 
-    /** Replaces the estimates with counted numbers, and stores them. */
+    /** Replaces the PG's estimated statistics with recounted ones, and persists them. */
     public void counted(StatDelta all) {
         counters.set(all);
         pg.submit(transaction -> pg.members().counted(now(), transaction));
@@ -57,13 +61,17 @@ public final class GroupStatistics {
         return counters.into(pg.members().info().stats());
     }
 
-    /** Returns the part of the group's info that a write changes. */
+    /** Returns the part of the PG's info that a write changes. */
     public FastInfo fastInfo(long lastUserVersion) {
         return new FastInfo(
                 lastUserVersion, counters, LastReport.of(pg.members().info().stats()));
     }
 
-    /** Takes a primary's statistics with a write, and returns them. Throws MalformedInput if it has none. */
+    /**
+     * On a replica: adopts the statistics that come with a replicated write, and returns them.
+     *
+     * @throws MalformedInput if the write has none
+     */
     public PgStats take(LogRecord write) {
         FastInfo info = write.info();
         if (info == null) {

@@ -22,8 +22,8 @@ public interface OsdServices {
     }
 
     /**
-     * Returns the configuration. A part that follows changes of an option reads it with
-     * {@link io.spirula.common.config.Live}.
+     * Returns the OSD's configuration. Use {@link io.spirula.common.config.Live} to follow an option's changes at run
+     * time.
      */
     Config config();
 
@@ -32,17 +32,20 @@ public interface OsdServices {
 
     ObjectStore store();
 
-    /** Returns the queue for work that the store cannot take yet. */
+    /** Returns the op queue, in which work waits while the store is busy. */
     OpQueue queue();
 
-    /** Returns the newest map that the placement groups follow. */
+    /** Returns the newest OSD map that the placement groups follow. */
     OsdMap map();
 
     /** Returns an older map, or null if it is not kept any more. */
     @Nullable
     OsdMap map(int epoch);
 
-    /** Returns what decides when reads of erasure-coded objects stop waiting for a member. */
+    /**
+     * Returns the policy for hedged reads, which decides when an erasure-coded read tries other shards instead of a
+     * slow one.
+     */
     Hedging hedging();
 
     /** Returns how full this OSD's store is. */
@@ -54,6 +57,6 @@ public interface OsdServices {
     /** Sends a message over the cluster network. Does nothing if the OSD is down in the newest map. */
     void sendToOsd(int osd, Message message);
 
-    /** Counts a primary's write that has become durable here. */
+    /** Counts a replicated write (subop) that this OSD has committed, with its size and latency. */
     void replicated(long bytes, long nanos);
 }

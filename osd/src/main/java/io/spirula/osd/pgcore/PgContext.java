@@ -36,9 +36,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The facts about a placement group that all its parts need: its identity, its members, its peering state, and the
- * current interval. The parts reach the store and the peers through it. They do not see the subclass that connects
- * them.
+ * The state of a PG that all its components need: its id, its peers, its peering state and the current interval. The
+ * components reach the store and the peers through it, and do not see the subclass that wires them together.
  */
 public abstract class PgContext {
 
@@ -66,7 +65,7 @@ public abstract class PgContext {
         return osd;
     }
 
-    /** Returns the contexts of objects that are, or were lately, in use. */
+    /** Returns the PG's cache of object contexts. */
     public ObjectContexts contexts() {
         return contexts;
     }
@@ -77,7 +76,7 @@ public abstract class PgContext {
 
     public abstract GroupStatistics statistics();
 
-    /** Returns the environment of operations by the newest map. */
+    /** Returns the environment in which client operations execute, as of the newest OSD map. */
     public abstract OpEnvironment environment();
 
     public abstract PoolHooks hooks();
@@ -102,17 +101,17 @@ public abstract class PgContext {
         return peering.state();
     }
 
-    /** Returns the group's PG_STATE_* bits. */
+    /** Returns the PG's PG_STATE_* bits. */
     public long stateBits() {
         return peering.report().stateBits();
     }
 
-    /** Returns the members in the newest map. */
+    /** Returns the PG's view of the newest OSD map, with its up and acting sets. */
     public PeeringMap map() {
         return peering.map();
     }
 
-    /** Returns the group's pool in the newest map, or null if it has been deleted. */
+    /** Returns the PG's pool in the newest OSD map, or null if it has been deleted. */
     public @Nullable PgPool pool() {
         return osd.map().pool(id.pg().pool());
     }
@@ -121,7 +120,7 @@ public abstract class PgContext {
         return peering.map().primary().equals(self());
     }
 
-    /** Returns whether clients' operations are accepted, now or after the primary's lease has been renewed. */
+    /** Returns whether the PG accepts client operations. They may still have to wait for the read lease. */
     public boolean isServing() {
         return serving;
     }
@@ -130,19 +129,19 @@ public abstract class PgContext {
         serving = now;
     }
 
-    /** Returns whether clients' operations are carried out now. */
+    /** Returns whether the PG executes client operations now: it is serving and holds a valid read lease. */
     public boolean isActive() {
         return serving && peering.isReadable();
     }
 
     // The interval
 
-    /** Returns the first epoch with the present members. Ceph: same_interval_since. */
+    /** Returns the first epoch of the current interval. Ceph: same_interval_since. */
     public int interval() {
         return members.info().history().sameIntervalSince();
     }
 
-    /** Returns whether the sender of a message of that epoch knew the present members. */
+    /** Returns whether a message sent in {@code epoch} belongs to the PG's current interval. */
     public boolean isOfThisInterval(int epoch) {
         return Integer.compareUnsigned(epoch, interval()) >= 0;
     }
@@ -166,12 +165,12 @@ public abstract class PgContext {
         osd.reactor().execute(inThisInterval(task));
     }
 
-    /** Runs a task after a while, unless the interval has ended by then. */
+    /** Runs a task after {@code delay}, unless the PG's interval has ended by then. */
     public void later(Duration delay, Runnable task) {
         osd.reactor().schedule(delay, inThisInterval(task));
     }
 
-    /** Runs a task of this OSD's own when the queue gives its class a turn, which may be at once. */
+    /** Adds an internal task to the op queue. It may run before this call returns. */
     public void enqueue(WorkClass kind, long bytes, Runnable task) {
         osd.queue().add(new Work.Task(kind, osd.whoami(), bytes, task));
     }
@@ -184,7 +183,7 @@ public abstract class PgContext {
         }
     }
 
-    /** Ends the group on this OSD, with everything that is under way. */
+    /** Marks the PG as removed from this OSD, so that its pending callbacks do nothing. */
     protected void end() {
         ended = true;
     }
@@ -193,7 +192,10 @@ public abstract class PgContext {
         return ended;
     }
 
-    /** Returns whether a request of that epoch was sent to this OSD as the present primary. */
+    /**
+     * Returns whether a request sent in {@code epoch} is still valid: neither the primary has changed nor the PG has
+     * split since.
+     */
     public boolean mayServe(int epoch) {
         PgHistory history = members.info().history();
         return Integer.compareUnsigned(epoch, history.samePrimarySince()) >= 0
@@ -221,7 +223,11 @@ public abstract class PgContext {
         return item != null && !members.unfound().isRecoverable(object, item.need());
     }
 
-    /** Throws MalformedInput if the object belongs to another group, which only a faulty peer would name. */
+    /**
+     * Checks that an object named in a peer's message belongs to this PG.
+     *
+     * @throws MalformedInput if it belongs to another PG
+     */
     public void requireOwn(ObjectId object) {
         PgId own = id.pg();
         if (object.pool() != own.pool() || PgLineage.parent(object.hash(), map().pgNum()) != own.seed()) {
@@ -235,7 +241,10 @@ public abstract class PgContext {
         return osd.store();
     }
 
-    /** Runs {@link ObjectStore#lookUp}. {@code done} does not run if the interval ends before. */
+    /**
+     * Runs metadata reads through {@link ObjectStore#lookUp}, which does not block the reactor on the disk.
+     * {@code done} receives the result, unless the PG's interval has ended by then.
+     */
     public <T> void lookUp(Supplier<T> reads, Consumer<T> done) {
         int interval = interval();
         store().lookUp(reads, found -> {
@@ -254,7 +263,7 @@ public abstract class PgContext {
         }
     }
 
-    /** Returns whether the store can change an object. It cannot if the object's record is damaged. */
+    /** Returns whether the store can modify an object, which it cannot if the object's onode is damaged. */
     public boolean isChangeable(ObjectId object) {
         return store().unchangeable(collection, List.of(new ObjectChange.Touch(object))) == null;
     }
@@ -274,24 +283,24 @@ public abstract class PgContext {
         osd.sendToOsd(to.osd(), message);
     }
 
-    /** Writes an error to the cluster log, behind the group's id. */
+    /** Writes an error to the cluster log, prefixed with the PG id. */
     public void logError(String text) {
         osd.clusterLog().error(id + " " + text);
     }
 
-    // Events for the group as a whole
+    // Events for the PG as a whole
 
     public abstract void handle(PeeringEvent event);
 
-    /** Notes that the group's state or statistics should be reported soon. */
+    /** Notes that the PG's state or statistics should be reported soon. */
     public abstract void stateChanged();
 
-    /** Sends the group's info to the other members. */
+    /** Sends the PG's info to the other members. */
     public void shareInfo() {
         members.others().forEach(other -> send(other, members.infoFor(other)));
     }
 
-    /** On the primary: has recovery replace a member's damaged copy of an object. */
+    /** On the primary: marks a peer's damaged copy of an object as missing, so that recovery replaces it. */
     public abstract void isDamagedAt(PgShard member, ObjectId object);
 
     @Override

@@ -18,13 +18,19 @@ import java.util.function.Supplier;
  * the writes, where a database has a device of its own.
  */
 public final class SpaceLedger {
-    /** The part of a store's reserve that all primaries together may use with their last writes, and for deletions. */
+    /**
+     * The number of bytes of a store's reserve that all primaries together may use for their last writes and for
+     * deletions.
+     */
     private static final long OVERDRAFT_BYTES = 8 << 20;
 
-    /** The bytes in flight to stores that have only their reserve left. */
+    /** The maximum number of bytes in flight to stores that have only their reserve left. */
     private static final long RESERVE_WINDOW_BYTES = 1 << 20;
 
-    /** The answers to the question whether a write fits, from the best to the worst. */
+    /**
+     * Whether the OSDs have the space for a write: now, after writes in flight have ended, or not at all. Ordered from
+     * best to worst.
+     */
     public enum Room {
         NOW,
         /** The write has to wait for writes in flight. */
@@ -36,11 +42,11 @@ public final class SpaceLedger {
         }
     }
 
-    /** The points up to which writes may fill a store. */
+    /** The fill levels up to which different kinds of writes may use a store. */
     public enum Limit {
-        /** The failsafe ratio, for ordinary writes. */
+        /** Up to the failsafe full ratio; for ordinary writes. */
         FAILSAFE,
-        /** Half of the space beyond the failsafe ratio, for recovery, and for writes that go with deletions. */
+        /** Up to half of the space beyond the failsafe ratio; for recovery, and for writes that accompany deletions. */
         HALF_OF_THE_REST,
         /** All space except the store's reserve. */
         RESERVE;
@@ -61,26 +67,33 @@ public final class SpaceLedger {
     private final Map<Integer, OsdSpace> peers = new HashMap<>();
     private final List<Runnable> waiters = new ArrayList<>();
     private SpaceNeed inFlight = SpaceNeed.NONE;
-    /** The waiting writes. They count as in flight for later ones, which must not starve them. */
+    /**
+     * The space needed by writes that wait. Later writes count it as in flight, so that they cannot starve the waiting
+     * ones.
+     */
     private SpaceNeed waiting = SpaceNeed.NONE;
 
     private SpaceNeed claimed = SpaceNeed.NONE;
     private long overdrawnBytes;
     private boolean isWaking;
 
-    /** @param own returns the present space of this OSD */
+    /**
+     * Creates an OSD's ledger of free space.
+     *
+     * @param own returns the current free space of this OSD
+     */
     public SpaceLedger(Supplier<OsdSpace> own, IntPredicate isUp, Executor reactor) {
         this.own = own;
         this.isUp = isUp;
         this.reactor = reactor;
     }
 
-    /** Takes a peer's announcement. It precedes all other messages of a session. */
+    /** Records the free space that a peer has announced. An announcement precedes all other messages of a session. */
     public void announced(int osd, OsdSpace space) {
         peers.put(osd, space);
     }
 
-    /** Returns whether this OSD can store data that it has received, beside all {@linkplain #claimHere claims}. */
+    /** Returns whether this OSD has the space for received data, in addition to all {@linkplain #claimHere claims}. */
     public boolean fitsHere(SpaceNeed need, Limit limit) {
         OsdSpace space = own.get();
         SpaceNeed all = need.plus(claimed);
@@ -88,7 +101,10 @@ public final class SpaceLedger {
                 && all.metadataBytes() <= space.databaseBytes();
     }
 
-    /** Claims this OSD's space for received data that is on its way into the store, until the result is run. */
+    /**
+     * Reserves local space for received data that is about to be submitted to the store. Returns the callback that
+     * releases the claim.
+     */
     public Runnable claimHere(SpaceNeed need) {
         claimed = claimed.plus(need);
         return () -> claimed = claimed.minus(need);
@@ -98,7 +114,7 @@ public final class SpaceLedger {
         return !claimed.equals(SpaceNeed.NONE);
     }
 
-    /** Returns whether this OSD and the other members of a group can each store a write. */
+    /** Returns whether this OSD and the PG's other OSDs each have the space for a write: now, later or not at all. */
     public Room room(List<PgShard> others, SpaceNeed need, Limit limit) {
         Room worst = room(own.get(), need, limit);
         for (PgShard other : others) {
@@ -114,7 +130,10 @@ public final class SpaceLedger {
         return roomInStore(space, need.bytesIn(space), limit).orWorse(roomInDatabase(space, need.metadataBytes()));
     }
 
-    /** The limits need no test here, because a store is as full as the fuller one of its devices. */
+    /**
+     * Returns whether a write's metadata fits on the database device. The full ratios are not checked here, because a
+     * store reports the fullness of its fuller device.
+     */
     private Room roomInDatabase(OsdSpace space, long bytes) {
         long share = space.databaseBytes() / Math.max(1, space.senders());
         long pending = inFlight.metadataBytes() + waiting.metadataBytes();
@@ -159,7 +178,7 @@ public final class SpaceLedger {
         overdrawnBytes = Math.max(0, overdrawnBytes + growthBytes);
     }
 
-    /** Forgets the use of the reserves if no OSD is beyond its failsafe ratio. */
+    /** Resets the count of bytes taken from the stores' reserves, if no OSD is beyond its failsafe ratio. */
     public void renew() {
         if (overdrawnBytes > 0
                 && Limit.FAILSAFE.freeBytes(own.get()) > 0
@@ -179,7 +198,10 @@ public final class SpaceLedger {
         inFlight = inFlight.plus(need);
     }
 
-    /** Ends writes that are durable on all members, or whose interval has ended. */
+    /**
+     * Releases the space held for writes that all replicas have committed or whose interval has ended, and wakes the
+     * waiting writes.
+     */
     public void end(SpaceNeed need) {
         inFlight = inFlight.minus(need);
         if (!waiters.isEmpty() && !isWaking) {

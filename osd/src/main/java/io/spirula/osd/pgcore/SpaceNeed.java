@@ -3,16 +3,16 @@ package io.spirula.osd.pgcore;
 import io.spirula.common.message.osd.OsdSpace;
 
 /**
- * The most space that writes take in a store, in bytes.
+ * An upper bound on the space that writes take in a store, in bytes.
  *
- * @param bytes the space of all that they store
+ * @param bytes the space for all their data and metadata
  * @param metadataBytes the part of it that goes to the store's database, which may have a small device of its own
- * @param cutBytes the further space that they take if they cut compressed data, whose rest may not compress again
+ * @param cutBytes the additional space if they partly overwrite compressed data, whose remainder may not compress again
  */
 public record SpaceNeed(long bytes, long metadataBytes, long cutBytes) {
     public static final SpaceNeed NONE = new SpaceNeed(0, 0, 0);
 
-    /** Returns the bytes that count in a store. */
+    /** Returns the bytes needed in a given store, which include {@code cutBytes} only if it holds compressed data. */
     long bytesIn(OsdSpace store) {
         return store.hasCompressed() ? bytes + cutBytes : bytes;
     }

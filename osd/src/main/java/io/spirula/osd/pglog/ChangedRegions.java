@@ -14,8 +14,8 @@ public final class ChangedRegions {
     private ChangedRegions() {}
 
     /**
-     * Returns an entry with the regions that its changes leave clean. The entry of a new clone is clean as a whole,
-     * which tells recovery that the clone may be built from its relatives.
+     * Returns a PG log entry with the clean regions that its changes leave untouched. A new clone is entirely clean,
+     * which tells recovery that it may be built from its head or a neighboring clone.
      */
     public static PgLogEntry record(PgLogEntry entry, List<ObjectChange> changes) {
         if (entry.isClone()) {

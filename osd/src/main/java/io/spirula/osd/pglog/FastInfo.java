@@ -5,7 +5,7 @@ import io.spirula.common.pg.LastReport;
 import io.spirula.common.pg.PgStats;
 
 /**
- * The part of a placement group's info that every write changes and that its log entry does not say. Ceph:
+ * The fields of the PG info that every write changes and that cannot be derived from its log entry. Ceph:
  * pg_fast_info_t.
  */
 public record FastInfo(long lastUserVersion, PgCounters counters, LastReport report) {
@@ -14,7 +14,7 @@ public record FastInfo(long lastUserVersion, PgCounters counters, LastReport rep
                     out.u64(i.lastUserVersion).put(PgCounters.CODEC, i.counters).put(LastReport.CODEC, i.report),
             in -> new FastInfo(in.u64(), in.get(PgCounters.CODEC), in.get(LastReport.CODEC)));
 
-    /** Returns a group's statistics with the ones after the write. */
+    /** Returns the given PG statistics, updated with the counters and the last report in this record. */
     public PgStats into(PgStats group) {
         return counters.into(report.into(group));
     }

@@ -10,10 +10,10 @@ import static io.spirula.common.config.RecoveryConf.OSD_TARGET_PG_LOG_ENTRIES_PE
 import io.spirula.common.config.Config;
 
 /**
- * The limits of an OSD's placement group logs: a total number of entries that is divided evenly among the groups,
- * within a minimum and a maximum for each. Source: OSDService::get_target_pg_log_entries.
+ * The limits of an OSD's placement group logs: a total number of entries that is divided evenly among the PGs, within a
+ * minimum and a maximum for each. Source: OSDService::get_target_pg_log_entries.
  *
- * @param entries osd_target_pg_log_entries_per_osd, over all groups; 0 for the minimum for each
+ * @param entries osd_target_pg_log_entries_per_osd, over all PGs; 0 for the minimum for each
  * @param min osd_min_pg_log_entries
  * @param max osd_max_pg_log_entries, which applies even if it is less than {@code min}
  * @param trimMin osd_pg_log_trim_min
@@ -21,7 +21,11 @@ import io.spirula.common.config.Config;
  * @param dups osd_pg_log_dups_tracked
  */
 public record LogBudget(int entries, int min, int max, int trimMin, int trimMax, int dups) {
-    /** Reads the limits from the configuration. Throws ConfigException. */
+    /**
+     * Reads the PG log limits from the configuration.
+     *
+     * @throws io.spirula.common.config.ConfigException if an option is invalid
+     */
     public static LogBudget of(Config config) {
         return new LogBudget(
                 config.count(OSD_TARGET_PG_LOG_ENTRIES_PER_OSD),
@@ -32,7 +36,7 @@ public record LogBudget(int entries, int min, int max, int trimMin, int trimMax,
                 config.count(OSD_PG_LOG_DUPS_TRACKED));
     }
 
-    /** Returns the limits of each group's log if the OSD has {@code groups} groups. */
+    /** Returns the limits of each PG's log if the OSD has {@code groups} PGs. */
     public PgLog.Limits forEach(int groups) {
         int share = groups > 0 ? entries / groups : 0;
         return new PgLog.Limits(Math.min(max, Math.max(min, share)), trimMin, trimMax, dups);

@@ -18,7 +18,11 @@ final class LogIndex {
     private @Nullable Map<ReqId, PgLogEntry> byRequest;
     private long extraBytes;
 
-    /** @param entries the log's entries, oldest first. The log reports each change of them. */
+    /**
+     * Creates an index over a PG log, which must report each change of its entries.
+     *
+     * @param entries the log's entries, oldest first
+     */
     LogIndex(Collection<PgLogEntry> entries) {
         this.entries = entries;
     }
@@ -47,17 +51,17 @@ final class LogIndex {
         return byRequest;
     }
 
-    /** Notes the log's new last entry. */
+    /** Indexes an entry that was appended to the PG log. */
     void appended(PgLogEntry entry) {
         extraBytes += extraBytes(entry);
         addObject(entry);
         addRequests(entry);
         if (entry.isLost()) {
-            requests(); // Only this table tells a trim which requests were given up.
+            requests(); // Only the request table tells a trim which requests belong to lost versions.
         }
     }
 
-    /** Notes that the log's first entry was removed. Returns whether it had the result of its request. */
+    /** Removes the oldest entry of the PG log from the index. Returns whether its request should be kept as a dup. */
     boolean trimmed(PgLogEntry entry) {
         extraBytes -= extraBytes(entry);
         if (byObject != null) {
@@ -72,7 +76,10 @@ final class LogIndex {
         return byRequest.remove(entry.reqId(), entry);
     }
 
-    /** Drops the tables. The log calls this after any other change of its entries. */
+    /**
+     * Drops the index tables, to be rebuilt on demand. The PG log calls this after any change other than an append or a
+     * trim.
+     */
     void reset() {
         extraBytes = entries.stream().mapToLong(LogIndex::extraBytes).sum();
         byObject = null;
@@ -104,8 +111,8 @@ final class LogIndex {
     }
 
     /**
-     * Forgets the requests of an object's given-up versions. A client that repeats such a request, because it never got
-     * a reply, has it carried out. Ceph replies as if it had been done.
+     * Forgets the request ids of an object's versions that were marked lost, so that a client that resends such a
+     * request has it executed again. Ceph replies as if it had been done.
      */
     private void giveUp(PgLogEntry lost) {
         for (PgLogEntry entry : entries) {
@@ -121,7 +128,10 @@ final class LogIndex {
         return extraBytes;
     }
 
-    /** Returns about the memory by which an entry exceeds a usual one. */
+    /**
+     * Estimates the bytes of memory by which a log entry exceeds a typical one, because of long names, snaps or op
+     * results.
+     */
     static long extraBytes(PgLogEntry entry) {
         return Math.max(
                 0,

@@ -14,21 +14,24 @@ import java.util.function.Predicate;
 /**
  * Makes a log equal to the authoritative one: divergent entries are undone, missed entries are added, and objects whose
  * content does not match the log become missing. Writes to replicated pools cannot be rolled back, so an object with a
- * divergent write is removed and copied again. Members of erasure-coded groups roll their writes back. Source of the
+ * divergent write is removed and copied again. Members of erasure-coded PGs roll their writes back. Source of the
  * cases: Ceph's PGLog::merge_log, rewind_divergent_log, proc_replica_log and _merge_object_divergent_entries.
  *
- * @param lastBackfill the backfill's position: objects behind it are not here yet and do not count as missing
- * @param objects the objects that the log describes
+ * @param lastBackfill last_backfill: objects after it are not here yet and do not count as missing
+ * @param objects applies removals and rollbacks to the stored objects
  */
 public record LogMerge(PgLog log, MissingSet missing, ObjectId lastBackfill, Objects objects) {
-    /** The objects that a log describes. For a peer's log, the methods only return their results. */
+    /**
+     * Applies the consequences of a log merge to the stored objects. When a peer's log is merged only to compute its
+     * missing set, the methods change nothing.
+     */
     public interface Objects {
-        /** The objects of a peer's log whose writes cannot be rolled back. */
+        /** The no-op handler for a peer of a replicated PG, which cannot roll writes back. */
         Objects OF_PEER = object -> {};
 
         /**
-         * The objects of a peer's log whose writes can be rolled back. A member reports exceptions when it is
-         * activated.
+         * The no-op handler for a peer of an erasure-coded PG, which assumes that all writes can be rolled back. The
+         * peer reports the exceptions when it is activated.
          */
         Objects OF_PEER_WITH_ROLLBACK = new Objects() {
             @Override
@@ -48,7 +51,10 @@ public record LogMerge(PgLog log, MissingSet missing, ObjectId lastBackfill, Obj
         /** Notes the version of an object before its divergent writes; zero if they have created it. */
         default void diverged(ObjectId object, EVersion prior) {}
 
-        /** Undoes all writes after {@code to} that can be undone. Returns which entries were undone. */
+        /**
+         * Rolls back all writes after {@code to} that have rollback records. Returns a predicate for the log entries
+         * that were rolled back.
+         */
         default Predicate<PgLogEntry> rollBack(EVersion to) {
             return entry -> false;
         }
@@ -71,19 +77,19 @@ public record LogMerge(PgLog log, MissingSet missing, ObjectId lastBackfill, Obj
         log.mergeDups(theirs.dups());
     }
 
-    /** Undoes all entries after {@code newHead}. */
+    /** Removes the divergent log entries after {@code newHead}, and rolls their objects back or marks them missing. */
     public void rewind(EVersion newHead) {
         List<PgLogEntry> divergent = log.rewind(newHead);
         undo(divergent, objects.rollBack(newHead));
     }
 
-    /** Replaces the log with another OSD's, for a group that is to be backfilled. */
+    /** Replaces the log with another OSD's, for a PG that is to be backfilled. */
     public void replace(PgLogRecord theirs) {
         missing.clear();
         log.replace(theirs);
     }
 
-    /** Returns the last entry of a peer's log that is also in ours, which is authoritative. */
+    /** Returns the newest version that a peer's PG log has in common with ours, which is authoritative. */
     public static EVersion divergesAfter(PgLog ours, PgLogRecord theirs) {
         EVersion limit = theirs.tail().compareTo(ours.tail()) > 0 ? theirs.tail() : ours.tail();
         EVersion common = ours.newestUpTo(theirs.head());
@@ -91,8 +97,8 @@ public record LogMerge(PgLog log, MissingSet missing, ObjectId lastBackfill, Obj
     }
 
     /**
-     * Computes the missing set of a peer after it has undone its divergent entries: the set that the peer sent, changed
-     * as {@link #rewind} will change it there.
+     * Updates a peer's missing set as {@link #rewind} will on that peer when it drops its divergent entries. Returns
+     * the version to which the peer rewinds.
      */
     public static EVersion peerAfterRewind(
             PgLog ours, PgLogRecord theirs, MissingSet theirMissing, ObjectId theirLastBackfill, Objects theirObjects) {

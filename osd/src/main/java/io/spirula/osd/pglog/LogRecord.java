@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A log entry with its encoded form, which the primary makes once: its own log and the logs of all replicas store these
  * bytes, and messages to the replicas carry them.
  *
- * @param info follows the last entry of a write; null for the others
+ * @param info the PG's statistics after the write, in a write's last entry; null in the others
  */
 public record LogRecord(PgLogEntry entry, @Nullable FastInfo info, Bytes encoded) {
     /** Encodes an entry. */
@@ -22,7 +22,11 @@ public record LogRecord(PgLogEntry entry, @Nullable FastInfo info, Bytes encoded
         return new LogRecord(entry, info, out.toBytes());
     }
 
-    /** Decodes a record. Throws MalformedInput. */
+    /**
+     * Decodes a PG log entry, with the fast info that may follow it.
+     *
+     * @throws io.spirula.common.encoding.MalformedInput if the bytes are not a valid record
+     */
     public static LogRecord decode(Bytes encoded) {
         Decoder in = new Decoder(encoded);
         PgLogEntry entry = in.get(PgLogEntry.CODEC);

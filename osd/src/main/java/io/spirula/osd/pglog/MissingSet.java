@@ -18,14 +18,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects that a log contains and that are missing. This OSD's own set persists its changes through the
- * {@link PgMeta}; a peer's set is kept in memory only. Ceph: pg_missing_tracker_t.
+ * The objects whose newest version in the PG log an OSD does not have. This OSD's own set persists its changes through
+ * the {@link PgMeta}; a peer's set is kept in memory only. Ceph: pg_missing_tracker_t.
  */
 public final class MissingSet {
     static final Bytes PREFIX = Bytes.of("missing/");
 
     private final TreeMap<ObjectId, PgMissing.Item> items = new TreeMap<>();
-    /** The objects by the version that is needed. */
+    /** The missing objects, indexed by the version that is needed. */
     private final TreeMap<EVersion, ObjectId> byNeed = new TreeMap<>();
 
     private final @Nullable PgMeta meta;
@@ -72,8 +72,8 @@ public final class MissingSet {
     }
 
     /**
-     * Notes the effect of a log entry whose change was not carried out here: the object is missing, unless the entry
-     * deletes it. The caller carries out deletes.
+     * Marks the object of a log entry as missing, because the entry's change was not applied to it. The caller handles
+     * deletes.
      */
     void addNextEvent(PgLogEntry entry) {
         PgMissing.Item old = items.get(entry.object());
@@ -87,7 +87,10 @@ public final class MissingSet {
         put(entry.object(), new PgMissing.Item(entry.version(), have, false, clean));
     }
 
-    /** Notes the effect of an entry on a peer that gets it in its log only. */
+    /**
+     * Updates the missing set of an OSD that receives a log entry without its data. Objects after {@code lastBackfill}
+     * are ignored.
+     */
     public void happened(PgLogEntry entry, ObjectId lastBackfill) {
         if (entry.isError() || entry.object().compareTo(lastBackfill) > 0) {
             return;
@@ -99,17 +102,22 @@ public final class MissingSet {
         }
     }
 
-    /** Returns whether the owner of this set, which has a shard, needs nothing of a write but its log entry. */
+    /**
+     * Returns whether a shard with this missing set needs only the log entry of a write: the write skips the shard, and
+     * the object is not missing.
+     */
     public boolean isSkippedBy(PgLogEntry entry, int shard) {
         return PartialWrites.skips(entry, shard) && !contains(entry.object());
     }
 
-    /** Adds an object that has to be copied as a whole. */
+    /** Marks an object as missing with no clean regions, so that recovery copies all of it. */
     public void add(ObjectId object, EVersion need, EVersion have) {
         put(object, item(need, have));
     }
 
-    /** Adds a lost version of an object to the set of a PG that is not loaded. A need for a later version stays. */
+    /**
+     * Marks a lost object as missing in a PG that is not loaded. If it is missing already, the needed version is kept.
+     */
     public static void addLost(ObjectStore store, PgMeta meta, ObjectId object, EVersion version) {
         MissingSet set = new MissingSet(meta);
         set.load(store.omapValues(meta.collection(), meta.object(), List.of(key(object))));
@@ -143,7 +151,7 @@ public final class MissingSet {
         }
     }
 
-    /** Moves the matching objects to another group's set. */
+    /** Moves the matching objects to another PG's set. */
     public void splitInto(MissingSet child, Predicate<ObjectId> moves) {
         // Removed by key, because a removal may change the key and value of its map entry.
         for (ObjectId object : List.copyOf(items.keySet())) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The log entries of writes that skip some data shards of an erasure-coded object. On these shards, such a write
  * changes nothing but the object's info, and the entry itself tells how. So a member that is skipped can get the entry
- * later, from any log that has it, and need not be recovered. Ceph, since tentacle: pg_log_entry_t::written_shards.
+ * later, from any log that has it, and need not be recovered. Ceph, since Tentacle: pg_log_entry_t::written_shards.
  *
  * <p>The entry's ObjectModDesc has three more fields: the skipped positions, the CRC32C of the encoded info before the
  * write, and the ranges of the encoded info that change.
@@ -24,9 +24,10 @@ public final class PartialWrites {
     private PartialWrites() {}
 
     /**
-     * Returns an entry that skips shards.
+     * Returns a copy of a log entry that marks {@code shards} as skipped, with the change of the object info that they
+     * have to apply.
      *
-     * @param before the object's encoded info before the write, which must be as long as the one after it
+     * @param before the encoded object info before the write, which must be as long as {@code after}
      */
     public static PgLogEntry skipping(PgLogEntry entry, BitSet shards, Bytes before, Bytes after) {
         Encoder out = new Encoder(192);
@@ -52,14 +53,18 @@ public final class PartialWrites {
         }
     }
 
-    /** Returns a decoder at the first of the additional fields. */
+    /** Returns a decoder positioned at the partial-write fields in a log entry's ObjectModDesc. */
     private static Decoder fields(PgLogEntry entry) {
         Decoder in = new Decoder(entry.rollback());
         in.skip(PgLogEntry.NO_ROLLBACK.size());
         return in;
     }
 
-    /** Returns whether an entry's write leaves the data of a shard as it is. Throws MalformedInput. */
+    /**
+     * Returns whether a log entry is a partial write that leaves a shard's data unchanged.
+     *
+     * @throws io.spirula.common.encoding.MalformedInput if the entry's ObjectModDesc cannot be decoded
+     */
     public static boolean skips(PgLogEntry entry, int shard) {
         if (shard < 0 || entry.rollback().size() <= PgLogEntry.NO_ROLLBACK.size()) {
             return false;

@@ -66,7 +66,7 @@ public final class PgCounters extends StatDelta {
      */
     private boolean estimated;
 
-    /** Sets the numbers to counted ones. */
+    /** Replaces the object and byte counts with recounted ones, and clears their mark as estimates. */
     public void set(StatDelta counted) {
         objects = counted.objects;
         bytes = counted.bytes;
@@ -76,12 +76,12 @@ public final class PgCounters extends StatDelta {
         estimated = false;
     }
 
-    /** Marks the numbers as estimates, so that they are counted again. */
+    /** Marks the object and byte counts as estimates, so that the PG recounts them. */
     public void guess() {
         estimated = true;
     }
 
-    /** Returns the counters in a group's statistics. */
+    /** Returns the counters in a PG's statistics. */
     public static PgCounters of(PgStats group) {
         PgCounters c = new PgCounters();
         ObjectStats stats = group.stats();
@@ -98,7 +98,7 @@ public final class PgCounters extends StatDelta {
         return c;
     }
 
-    /** Returns a group's statistics with these counters. */
+    /** Returns a PG's statistics with these counters. */
     public PgStats into(PgStats group) {
         ObjectStats stats = group.stats()
                 .with(COUNTERS, objects, bytes, reads, readKb, writes, writeKb, objects, omaps, clones, whiteouts);

@@ -38,22 +38,22 @@ public final class PgLog {
      * The limits of a log.
      *
      * @param maxEntries the number of entries above which trimming starts
-     * @param trimMin the least number of entries to trim at once
-     * @param trimMax the greatest number of entries to trim at once
+     * @param trimMin the least number of entries to trim in one batch
+     * @param trimMax the greatest number of entries to trim in one batch
      * @param maxDups the number of trimmed requests that are remembered. Ceph: osd_pg_log_dups_tracked
      */
     public record Limits(int maxEntries, int trimMin, int trimMax, int maxDups) {
         public static final Limits DEFAULT = new Limits(3000, 100, 10_000, 3000);
     }
 
-    /** The result of a request that was carried out. */
+    /** The logged result of a completed request, with which a resend of the request is answered. */
     public record Answer(EVersion version, long userVersion, int returnCode, List<OpReturn> opReturns) {}
 
     /** The key of the stored tail, which is the version before the oldest entry. */
     public static final Bytes TAIL_KEY = Bytes.of("_log_tail");
 
     private static final Bytes DUP_PREFIX = Bytes.of("dup_");
-    /** The end of the range of keys with that prefix. */
+    /** The exclusive end of the omap key range of the dups. */
     private static final Bytes DUPS_END = Bytes.of("dup`");
     /**
      * The key of the list of entries that {@link #storeAsLists} writes. It sorts before the records of later entries.
@@ -65,12 +65,15 @@ public final class PgLog {
     private static final int LOAD_AT_ONCE = 1000;
     private static final int LOAD_BYTES_MAX = 4 << 20;
 
-    /** The memory for long names, snapshots and results, on average for each entry. A log with more is shorter. */
+    /**
+     * The average memory in bytes that an entry may use for long names, snaps and op results. A PG log that uses more
+     * is trimmed earlier.
+     */
     private static final long EXTRA_BYTES_PER_ENTRY = 128;
 
     private static final long EXTRA_BYTES_MIN = 256 << 10;
 
-    /** The most memory for the results of single operations that a dup keeps: eight codes, or four with one output. */
+    /** The maximum bytes of per-op results that a dup keeps: eight return codes, or four with one output. */
     private static final int DUP_RETURN_BYTES_MAX = 256;
 
     private static final int RETURN_BYTES = 32;
@@ -82,14 +85,19 @@ public final class PgLog {
     private final ArrayDeque<PgLogEntry> entries = new ArrayDeque<>();
     private final LogIndex index = new LogIndex(entries);
     private final LinkedHashMap<ReqId, PgLogDup> dups = new LinkedHashMap<>();
-    /** The number of the oldest dups, which are stored in the list of dups. */
+    /** The number of dups, counted from the oldest, that are stored together under {@link #DUP_LIST_KEY}. */
     private int listedDups;
-    /** The version up to which entries are stored in the list of entries; zero if there is no list. */
+    /**
+     * The version up to which entries are stored together under {@link #ENTRY_LIST_KEY}; zero if there is no such list.
+     */
     private EVersion listedUpTo = EVersion.ZERO;
-    /** The dups with a record of their own; the others are known by their entries' records. */
+    /**
+     * The dups that have an omap key of their own. The others are restored from the keys of their trimmed entries, or
+     * from the dup list.
+     */
     private final Set<ReqId> detached = new HashSet<>();
 
-    /** The version from which on entries' records may be stored. */
+    /** The oldest version for which an entry may still have an omap key of its own. */
     private EVersion firstRecord = EVersion.ZERO;
 
     /** The encoded list of all dups, or null if it has changed since. */
@@ -98,7 +106,11 @@ public final class PgLog {
     private EVersion head = EVersion.ZERO;
     private EVersion tail = EVersion.ZERO;
 
-    /** @param limits supplies the current limits */
+    /**
+     * Creates an empty PG log that persists its changes through {@code meta}.
+     *
+     * @param limits supplies the current limits
+     */
     public PgLog(PgMeta meta, Supplier<Limits> limits) {
         this.meta = meta;
         this.limits = limits;
@@ -115,12 +127,12 @@ public final class PgLog {
         return log;
     }
 
-    /** Returns the rollback records of the newest writes; empty in a replicated group. */
+    /** Returns the rollback records of the newest writes; empty in a replicated PG. */
     public Rollbacks rollbacks() {
         return rollbacks;
     }
 
-    /** Returns the position of the shards that the log describes; negative in a replicated group. */
+    /** Returns the shard id of the PG that this log belongs to; negative in a replicated PG. */
     int shard() {
         return meta.shard();
     }
@@ -180,7 +192,11 @@ public final class PgLog {
         append(LogRecord.of(entry, null));
     }
 
-    /** Appends an entry. Throws IllegalStateException if it is not newer than the head. */
+    /**
+     * Appends an entry to the PG log.
+     *
+     * @throws IllegalStateException if it is not newer than the head
+     */
     public void append(LogRecord record) {
         PgLogEntry entry = record.entry();
         if (entry.version().compareTo(head) <= 0) {
@@ -229,7 +245,7 @@ public final class PgLog {
         dropRecords();
     }
 
-    /** Takes out the entries up to {@code to}; their requests' results become dups. */
+    /** Removes the entries up to {@code to} from memory, and keeps their requests' results as dups. */
     private void retire(EVersion to) {
         while (!entries.isEmpty() && entries.getFirst().version().compareTo(to) <= 0) {
             PgLogEntry entry = entries.removeFirst();
@@ -262,7 +278,10 @@ public final class PgLog {
         return entry.isClone() ? entry.withSnaps(List.of()) : entry.withResults(entry.returnCode(), dupReturns(entry));
     }
 
-    /** Removes the records of trimmed entries that no dup needs. The newest record stays: it has the statistics. */
+    /**
+     * Removes the omap keys of trimmed entries that no dup needs. The newest one stays, because it holds the PG's
+     * statistics.
+     */
     private void dropRecords() {
         EVersion needed = tail;
         int skipped = 0;
@@ -287,9 +306,9 @@ public final class PgLog {
     }
 
     /**
-     * Stores the whole log as two values instead of one record for each entry and dup. When a pool gets more groups,
-     * many of them split at once, each with thousands of entries. The caller also stores the group's whole info,
-     * because the newest record, which this method removes, may have had changes of it.
+     * Stores the whole PG log as two omap values instead of one for each entry and dup. That makes splits cheap: when
+     * pg_num grows, many PGs split together, each with thousands of entries. The caller must also store the whole PG
+     * info, because the newest entry's fast info is removed.
      */
     public void storeAsLists() {
         EVersion end = next(head);
@@ -310,7 +329,10 @@ public final class PgLog {
         listedDups = dups.size();
     }
 
-    /** Gives the entries in the list records of their own, so that single ones can be removed or added before them. */
+    /**
+     * Converts the stored entry list back to one omap key per entry, so that single entries can be removed or
+     * prepended.
+     */
     private void unlistEntries() {
         if (listedUpTo.equals(EVersion.ZERO)) {
             return;
@@ -325,7 +347,7 @@ public final class PgLog {
         removeEntryList();
     }
 
-    /** Gives all dups records of their own, and removes those of trimmed entries. */
+    /** Stores each dup outside the dup list under its own omap key, and removes the keys of trimmed entries. */
     private void detachDups() {
         int skipped = 0;
         for (PgLogDup dup : dups.values()) {
@@ -436,7 +458,7 @@ public final class PgLog {
         mergeDups(other.dups());
     }
 
-    /** Sets the head of a log that has no entry for it. */
+    /** Sets the log's head to a version for which it may have no entry. */
     void head(EVersion version) {
         head = version;
     }
@@ -477,7 +499,7 @@ public final class PgLog {
     }
 
     /**
-     * Moves the entries for matching objects to another group's log. That log also gets this one's head, tail and dups,
+     * Moves the entries for matching objects to another PG's log. That log also gets this one's head, tail and dups,
      * because trimmed requests may have been for any object. The caller stores both logs with {@link #storeAsLists}.
      * Ceph: split_out_child.
      */
@@ -507,8 +529,8 @@ public final class PgLog {
     }
 
     /**
-     * Merges other groups' logs into this one: the result has no entries, a version that none of them has passed, and
-     * all their dups. Ceph: PGLog::merge_from.
+     * Merges other PGs' logs into this one: the result has no entries, a version that none of them has passed, and all
+     * their dups. Ceph: PGLog::merge_from.
      */
     public void mergeFrom(List<PgLog> sources, EVersion lastUpdate) {
         trim(head);
@@ -529,10 +551,10 @@ public final class PgLog {
     }
 
     /**
-     * Loads the log and the missing set that {@link PgMeta} wrote.
+     * Loads the PG log and the missing set from the pgmeta object.
      *
-     * @param lastUpdate the head when the group's info was stored last
-     * @return the info's changes by the newest write; null if the stored info has them
+     * @param lastUpdate the log's head when the PG info was last stored
+     * @return the fast info of the newest write; null if the stored PG info is up to date
      */
     public @Nullable FastInfo load(ObjectStore store, EVersion lastUpdate, MissingSet missing) {
         List<PgLogDup> own = new ArrayList<>();
@@ -540,7 +562,7 @@ public final class PgLog {
                 .get(TAIL_KEY);
         EVersion storedTail = encodedTail == null ? EVersion.ZERO : EVersion.CODEC.fromBytes(encodedTail);
         FastInfo newest = null;
-        head = lastUpdate; // the newest entry may be older, if a split moved later ones to another group
+        head = lastUpdate; // the newest entry may be older, if a split moved later ones to another PG
         Bytes after = null;
         for (SortedMap<Bytes, Bytes> page = page(store, null); !page.isEmpty(); page = page(store, after)) {
             for (Map.Entry<Bytes, Bytes> pair : page.entrySet()) {
@@ -581,7 +603,7 @@ public final class PgLog {
         return newest;
     }
 
-    /** Adds the dups with records of their own, and puts all but those in the list in the order of their versions. */
+    /** Adds the dups that were loaded from their own omap keys, and sorts all dups outside the dup list by version. */
     private void restoreOrder(List<PgLogDup> own) {
         List<PgLogDup> all = new ArrayList<>(dups.values());
         List<PgLogDup> later = new ArrayList<>(all.subList(listedDups, all.size()));
@@ -603,7 +625,7 @@ public final class PgLog {
         return store.omap(meta.collection(), meta.object(), after, LOAD_AT_ONCE, LOAD_BYTES_MAX);
     }
 
-    /** Includes the request, because groups that merge have versions in common. */
+    /** Returns a dup's omap key. It includes the request id, because merged PGs have versions in common. */
     private static Bytes dupKey(PgLogDup dup) {
         return Bytes.of("dup_" + key(dup.version()).utf8() + "_" + dup.reqId());
     }

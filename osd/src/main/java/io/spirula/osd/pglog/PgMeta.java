@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The object of a placement group whose omap holds the group's log, missing set and info, together with the changes
- * that the next transaction will carry. Ceph: the pgmeta object.
+ * The object of a placement group whose omap holds the PG's log, missing set and info, together with the changes that
+ * the next transaction will carry. Ceph: the pgmeta object.
  */
 public final class PgMeta {
     private final CollectionId collection;
@@ -60,7 +60,7 @@ public final class PgMeta {
         removedRanges.add(new ObjectChange.OmapRemoveRange(object, first, last));
     }
 
-    /** Moves the collected changes into {@code transaction}. */
+    /** Moves the pending omap changes of the pgmeta object into {@code transaction}. */
     public void writeTo(Transaction transaction) {
         if (!removedRanges.isEmpty()) {
             transaction.addAll(collection, removedRanges);

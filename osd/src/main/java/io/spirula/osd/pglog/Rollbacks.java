@@ -16,10 +16,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The records with which a member of an erasure-coded group undoes its newest writes. A write that did not reach all
- * members may have reached too few of them to restore the object, so the members that have it return to the state
- * before it. Each record is kept until its write is durable on all members. The {@link PgMeta}'s next transaction
- * carries each change. Ceph: ObjectModDesc, and the generations of ghobject_t.
+ * The records with which a shard of an erasure-coded PG rolls back its newest writes. A write that did not reach all
+ * shards may have reached too few of them to restore the object, so the shards that have it return to the state before
+ * it. Each record is kept until its write is committed on all shards. The {@link PgMeta}'s next transaction carries
+ * each change. Ceph: ObjectModDesc, and the generations of ghobject_t.
  */
 public final class Rollbacks {
     /** The key of the stored version that {@link #settled} returns. */
@@ -37,7 +37,9 @@ public final class Rollbacks {
         this.meta = meta;
     }
 
-    /** Returns the version up to which writes were durable on all members, so that they cannot be undone any more. */
+    /**
+     * Returns the version up to which all shards have committed the writes, so that these can no longer be rolled back.
+     */
     public EVersion settled() {
         return settled;
     }
@@ -48,8 +50,9 @@ public final class Rollbacks {
     }
 
     /**
-     * Returns the name under which a write preserves the state of an object before it. The preserved object has no
-     * name, so it is not listed, scrubbed or counted. It has the object's hash, which places it in the same collection.
+     * Returns the id of the rollback object, in which a write preserves an object's previous state. The preserved
+     * object has no name, so it is not listed, scrubbed or counted. It has the object's hash, which places it in the
+     * same collection.
      */
     public static ObjectId preserved(ObjectId object, EVersion write) {
         Bytes key = new Encoder(64)
@@ -60,7 +63,7 @@ public final class Rollbacks {
                 .withSnap(1);
     }
 
-    /** Returns whether an object is one that a write has {@link #preserved}. */
+    /** Returns whether an id is that of a rollback object; see {@link #preserved}. */
     public static boolean isPreserved(ObjectId object) {
         return object.name().isEmpty() && object.snap() == 1;
     }
@@ -104,7 +107,7 @@ public final class Rollbacks {
         };
     }
 
-    /** Forgets how to undo the writes up to {@code durable}, and removes the objects that were preserved for that. */
+    /** Drops the rollback records of the writes up to {@code durable}, and removes their rollback objects. */
     public void trim(EVersion durable, Transaction transaction) {
         if (durable.compareTo(settled) > 0) {
             settled(durable);
@@ -112,7 +115,7 @@ public final class Rollbacks {
         forget(durable, transaction);
     }
 
-    /** Forgets how to undo any write, because the log is replaced. */
+    /** Drops all rollback records, because the PG log is replaced. */
     public void clear(Transaction transaction) {
         if (!settled.equals(EVersion.ZERO)) {
             settled(EVersion.ZERO);
@@ -132,12 +135,12 @@ public final class Rollbacks {
         }
     }
 
-    /** Returns whether a log entry is not yet known to be durable on all members. */
+    /** Returns whether a write may still be rolled back, because it is not yet known to be committed on all shards. */
     public boolean canUndo(EVersion entry) {
         return !records.isEmpty() && records.firstKey().compareTo(entry) <= 0;
     }
 
-    /** Moves the records of matching objects to another group. */
+    /** Moves the records of matching objects to another PG. */
     public void splitInto(Rollbacks child, Predicate<ObjectId> moves) {
         if (!settled.equals(EVersion.ZERO)) {
             child.settled(settled);

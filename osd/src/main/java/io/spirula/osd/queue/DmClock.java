@@ -11,10 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules work by the dmclock algorithm. Every owner in a class is a flow, whose next piece of work has three tags:
- * the time by which the flow's reservation wants it done, the time before which its limit forbids it, and its position
- * by weight. Due reservations go first. Then comes, by weight, the work that no limit forbids; it does not count
- * against the reservation. An idle flow saves up nothing.
+ * Schedules work by the dmclock algorithm. Every owner in a class is a flow, whose next work item has a reservation
+ * tag, a limit tag and a proportional (weight) tag. Items with a due reservation go first. Then come, by weight, the
+ * items within their limit; they do not count against the reservation. An idle flow accumulates no credit.
  *
  * <p>Source: the mClock paper; in Ceph the dmclock library, as osd/scheduler/mClockScheduler uses it.
  */
@@ -30,7 +29,7 @@ final class DmClock implements WorkScheduler {
     private static final class Flow {
         private final WorkClass kind;
         private final ArrayDeque<Queued> queue = new ArrayDeque<>();
-        /** The tags of the last finished and of the next piece of work. */
+        /** The dmclock tags (reservation, limit, proportion) of the flow's last dequeued item and of its next one. */
         private double lastReserved = Double.NEGATIVE_INFINITY;
 
         private double lastLimited = Double.NEGATIVE_INFINITY;
@@ -46,7 +45,7 @@ final class DmClock implements WorkScheduler {
 
     private final Map<Id, Flow> flows = new LinkedHashMap<>();
     private QueueSettings settings;
-    /** The current position of the sharing by weight. */
+    /** The virtual time of the proportional tags, at which an idle flow resumes. */
     private double place;
 
     private int size;
@@ -73,7 +72,7 @@ final class DmClock implements WorkScheduler {
         }
     }
 
-    /** Sets the tags of the flow's next piece of work. */
+    /** Computes the reservation, limit and proportional tags of the flow's next work item. */
     private void tag(Flow flow) {
         Queued head = flow.queue.getFirst();
         Share share = settings.share(flow.kind);

@@ -8,9 +8,10 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when an OSD's reads of shards are late, and whether other shards may be read instead. A read is late after
- * the time within which 95 % of the latest ones were answered. The budget allows one more read for each twenty. All
- * groups share this state and one timer, so that a hanging OSD is noticed once, and a read in time costs no timer.
+ * The policy for hedged reads of erasure-coded shards: decides when a read is late, and whether other shards may be
+ * read instead. A read is late after the 95th percentile of recent latencies. The budget allows one extra read per
+ * twenty. All PGs share this state and one timer, so that a hanging OSD is noticed once, and a timely read costs no
+ * timer.
  */
 public final class Hedging {
     /** A read that waits for shards. */
@@ -19,17 +20,19 @@ public final class Hedging {
 
         boolean isOver();
 
-        /** Called once if the read is not over within the usual time. */
+        /** Called once if the read takes longer than the 95th percentile of recent shard reads. */
         void isLate();
     }
 
     private static final int REMEMBERED = 128;
-    /** The number of reads after which the usual time is computed anew. */
+    /** The number of shard reads after which the latency percentile is recomputed. */
     private static final int BETWEEN_LOOKS = 32;
 
     private static final int READS_FOR_ONE = 20;
     private static final int MOST_SAVED = 20 * READS_FOR_ONE;
-    /** The multiple of the usual time after which a read may overdraw the budget, because its member may hang. */
+    /**
+     * The multiple of the usual latency after which a hedged read may overdraw the budget, because the OSD may hang.
+     */
     private static final int OVERDUE = 4;
 
     private static final long LEAST_NANOS = 2_000_000;
@@ -37,9 +40,9 @@ public final class Hedging {
 
     private final Reactor reactor;
     private final long[] nanos = new long[REMEMBERED];
-    /** The reads that began within the usual time, oldest first. */
+    /** The shard reads in flight that are not late yet, oldest first. */
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-    /** The OSDs that were given up for a read and have not answered since. Reads avoid them. */
+    /** The OSDs that were too slow for a shard read and have not answered since. Reads avoid them. */
     private final BitSet slow = new BitSet();
 
     private long count;
@@ -52,7 +55,7 @@ public final class Hedging {
         this.reactor = reactor;
     }
 
-    /** Watches a read that has just begun. */
+    /** Starts timing a shard read, and calls {@link Waiting#isLate} if it takes too long. */
     public void watch(Waiting read) {
         while (!waiting.isEmpty() && waiting.peek().isOver()) {
             waiting.remove();
@@ -104,7 +107,10 @@ public final class Hedging {
         return Duration.ofNanos(usual);
     }
 
-    /** Takes some more reads from the budget for a late one. Returns false, without any effect, if that is too many. */
+    /**
+     * Takes {@code reads} extra shard reads from the hedging budget. Returns false, without any effect, if the budget
+     * is too small and the late read is not far overdue.
+     */
     public boolean spend(int reads, long waitedNanos) {
         if (saved < reads * READS_FOR_ONE && waitedNanos < OVERDUE * usual) {
             return false;

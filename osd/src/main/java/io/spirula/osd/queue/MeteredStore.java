@@ -35,7 +35,11 @@ public final class MeteredStore implements ObjectStore {
     private final Latency commits =
             counters.latency("commit_lat", PerfCounters.Description.shown("Average commit latency", "c_l", 10));
 
-    /** @param nanoTime the clock for latencies */
+    /**
+     * Wraps a store so that its writes and reads count in {@code load}.
+     *
+     * @param nanoTime the clock for latencies
+     */
     public MeteredStore(ObjectStore store, StoreLoad load, LongSupplier nanoTime) {
         this.store = store;
         this.load = load;
@@ -61,7 +65,7 @@ public final class MeteredStore implements ObjectStore {
         return List.of(counters, files);
     }
 
-    /** Returns the times from the submission of a write until it was durable. */
+    /** Returns the commit latency counter: the time from submitting a transaction until it is durable. */
     public Latency commits() {
         return commits;
     }
@@ -111,7 +115,9 @@ public final class MeteredStore implements ObjectStore {
         }
     }
 
-    /** A read whose load ends once, even if its reader throws. */
+    /**
+     * A read callback that subtracts the read from the store's load exactly once, even if the wrapped callback throws.
+     */
     private final class MeteredRead implements ReadDone {
         private final long bytes;
         private final ReadDone reader;

@@ -8,12 +8,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of a reactor's work. As long as the store has room, work is carried out at once, in the call that adds it;
- * otherwise it waits for its turn. The length of the queue is limited by its sources: clients by
- * osd_client_message_cap, recovery by its own limits, and all others add one piece at a time. Ceph: OSD::ShardedOpWQ.
+ * The OSD's op queue. While the store is not busy, work runs immediately, in the call that adds it; otherwise it waits
+ * for the scheduler. The length of the queue is limited by its sources: clients by osd_client_message_cap, recovery by
+ * its own limits, and all others add one item at a time. Ceph: OSD::ShardedOpWQ.
  */
 public final class OpQueue {
-    /** The number of pieces of work in one turn of the reactor, after which messages and completions are handled. */
+    /** The maximum number of work items per reactor task, so that messages and completions are handled in between. */
     private static final int AT_ONCE = 64;
 
     private final Reactor reactor;
@@ -95,7 +95,7 @@ public final class OpQueue {
         }
     }
 
-    /** Schedules the next attempt for the time at which the first limit allows more work. */
+    /** Sets a timer for the time at which the scheduler's limits allow the next work item. */
     private void waitForTime() {
         if (timer != null) {
             timer.cancel();

@@ -31,7 +31,7 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * The settings of the sharing between classes of work.
+ * The options of the op queue's schedulers.
  *
  * @param mclock whether the mclock scheduler is used instead of weights: osd_op_queue
  * @param strictFrom the weight from which on a class has strict priority: osd_op_queue_cut_off
@@ -47,7 +47,7 @@ public record QueueSettings(
     private static final int CUT_OFF_LOW = 64;
 
     /**
-     * The share of one class, or of one client in it.
+     * The mClock parameters of one class of work, or of one client in it.
      *
      * @param reservation the guaranteed operations per second
      * @param weight the share of the remaining capacity
@@ -140,7 +140,7 @@ public record QueueSettings(
         return shares.getOrDefault(kind, new Share(1, 1, Double.MAX_VALUE));
     }
 
-    /** Returns the cost of a piece of work in operations. Ceph: mClockScheduler::calc_scaled_cost. */
+    /** Returns the mClock cost of a work item, in I/O operations. Ceph: mClockScheduler::calc_scaled_cost. */
     double operations(Work work) {
         return 1 + work.bytes() * perByte;
     }

@@ -1,15 +1,14 @@
 package io.spirula.osd.queue;
 
 /**
- * The bytes that the store has been given and has not finished. An OSD's work waits here, because everything before the
- * store takes microseconds. Once the load is more than the disks need to be busy, further work waits in the
- * {@link OpQueue}, where it can still be reordered.
+ * Counts the bytes of the store's reads and writes in flight. Once they are more than the disks need to stay busy,
+ * further work waits in the {@link OpQueue}, where it can still be reordered.
  */
 public final class StoreLoad {
     /** The cost of each operation in addition to its bytes. */
     static final long BASE = 32 << 10;
     /**
-     * A load that keeps the disks busy and lets many writes be committed at once, and that they finish within a
+     * The default limit of bytes in flight: enough to keep the disks busy and to batch commits, but done within a
      * fraction of a second.
      */
     public static final long ENOUGH = 16L << 20;
@@ -22,12 +21,16 @@ public final class StoreLoad {
         this(ENOUGH);
     }
 
-    /** @param enough the number of bytes from which on the store is busy */
+    /**
+     * Creates a counter with a given limit.
+     *
+     * @param enough the number of bytes in flight at which the store counts as busy
+     */
     public StoreLoad(long enough) {
         this.enough = enough;
     }
 
-    /** Runs a task when the store has room again. */
+    /** Sets the callback that runs whenever the store's load drops below the limit. */
     void whenEased(Runnable task) {
         eased = task;
     }

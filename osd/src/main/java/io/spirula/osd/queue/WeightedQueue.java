@@ -11,19 +11,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules work by weights: classes get bytes in proportion to their weights, and owners within a class take turns.
- * Each class has a clock that runs slower the greater its weight is, and the class whose clock is behind is next. An
- * idle class saves up nothing. Ceph draws lots; this scheduler is even over short times, too, and deterministic.
+ * Schedules work by weights: classes get bytes in proportion to their weights, and owners within a class are served
+ * round-robin. Each class has a virtual clock that runs slower the greater its weight is, and the class with the
+ * earliest clock is next. An idle class accumulates no credit. Ceph's WeightedPriorityQueue picks at random; this
+ * scheduler is deterministic and fair over short periods, too.
  */
 final class WeightedQueue implements WorkScheduler {
-    /** The cost of a piece of work in addition to its bytes. */
+    /** The fixed cost of a work item, in bytes, which is added to its size. */
     private static final long BASE_COST = 4096;
 
-    /** The queue of one class. */
+    /** The queued work of one {@link WorkClass}. */
     private static final class Level {
         private final WorkClass kind;
 
-        /** The work by key and by owner, both in the order of their turns. */
+        /** The queued work by key and then by owner, both in round-robin order. */
         private final LinkedHashMap<Object, LinkedHashMap<Long, ArrayDeque<Work>>> turns = new LinkedHashMap<>();
 
         private double clock;
@@ -121,7 +122,7 @@ final class WeightedQueue implements WorkScheduler {
 
     @Override
     public long nextNanos() {
-        throw new IllegalStateException("nothing here waits for a time");
+        throw new IllegalStateException("the weighted scheduler never delays work");
     }
 
     @Override

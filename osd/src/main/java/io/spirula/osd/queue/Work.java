@@ -1,16 +1,19 @@
 package io.spirula.osd.queue;
 
 /**
- * A piece of work that runs on the reactor when its turn comes. Pieces of one owner in one class run in the order in
- * which they were added.
+ * An item of the OSD's op queue, which runs on the reactor. Items of one owner in one class run in the order in which
+ * they were added.
  */
 public interface Work {
     WorkClass kind();
 
-    /** Returns the owner. Owners within a class have equal shares. */
+    /** Returns the id of the client or OSD that the work is for. Owners within a class have equal shares. */
     long owner();
 
-    /** Returns the key of the owner. With weights, keys take turns first, and then the owners of one key. */
+    /**
+     * Returns the key by which owners are grouped, such as the client's user. The weighted scheduler goes round-robin
+     * over keys first, and then over the owners of one key.
+     */
     default Object key() {
         return owner();
     }
@@ -20,7 +23,7 @@ public interface Work {
 
     void run();
 
-    /** Work that is not shown in lists of waiting operations. */
+    /** An internal work item, such as a recovery or scrub step. Op listings do not show it. */
     record Task(WorkClass kind, long owner, long bytes, Runnable task) implements Work {
         @Override
         public void run() {

@@ -5,25 +5,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waiting work and the choice of the next piece. Reads no clock: the caller passes the time in nanoseconds, which never
- * goes back.
+ * The scheduler of the op queue: holds the waiting work items and picks the next one. Reads no clock: the caller passes
+ * a monotonic time in nanoseconds.
  */
 interface WorkScheduler {
     void add(Work work, long nowNanos);
 
-    /** Removes and returns the next piece of work, or null if there is none or none is allowed yet. */
+    /** Removes and returns the next work item, or null if there is none or the limits allow none yet. */
     @Nullable
     Work next(long nowNanos);
 
     /**
-     * Returns the time at which the next piece is allowed. Called only if there is waiting work and {@link #next}
-     * returned null.
+     * Returns the time in nanoseconds at which the limits allow the next work item. Called only if there is waiting
+     * work and {@link #next} returned null.
      */
     long nextNanos();
 
     int size();
 
-    /** Applies changed shares to the work that is taken out from now on. */
+    /** Applies changed weights and mClock parameters to the work that is dequeued from now on. */
     void configure(QueueSettings settings);
 
     void forEach(Consumer<Work> visitor);

@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The objects for which clients' operations wait until they are recovered, and the objects for which no operation
- * waits, because all of their copies are damaged.
+ * Tracks the client operations that wait for the recovery of an object, and the objects whose copies are all damaged,
+ * for which operations do not wait.
  */
 final class AwaitedObjects {
     private final PgContext pg;
@@ -19,13 +19,17 @@ final class AwaitedObjects {
 
     private final TreeSet<ObjectId> badEverywhere = new TreeSet<>();
 
-    /** @param available receives each object whose operations may continue */
+    /**
+     * Creates an empty wait list for a PG.
+     *
+     * @param available called with each object whose operations may continue
+     */
     AwaitedObjects(PgContext pg, Consumer<ObjectId> available) {
         this.pg = pg;
         this.available = available;
     }
 
-    /** Drops all operations, because the interval has ended. */
+    /** Drops all operations that wait for recovery, because the PG's interval has ended. */
     void reset() {
         waiting.clear();
         badEverywhere.clear();
@@ -34,7 +38,7 @@ final class AwaitedObjects {
     /**
      * Registers an operation that waits for an object. {@code again} runs when the object may have been recovered.
      *
-     * @param place the operation's place in the order in which the group's operations began
+     * @param place the operation's sequence number in its PG, which orders the retries
      */
     void await(ObjectId object, long place, Runnable again) {
         waiting.computeIfAbsent(object, o -> new TreeMap<>()).put(place, again);
@@ -59,8 +63,8 @@ final class AwaitedObjects {
     }
 
     /**
-     * Handles a source that has no good copy of an object. The object counts as damaged everywhere if no other source
-     * and no older version is left, and no member is absent. Then the waiting operations continue.
+     * Handles a pull from an OSD that has no good copy of an object. If no other source and no older version is left
+     * and the acting set is full, the object counts as damaged everywhere, and the waiting operations continue.
      */
     void sourceIsBad(ObjectId object, EVersion need) {
         if (pg.members().isWhole()
@@ -72,7 +76,7 @@ final class AwaitedObjects {
         }
     }
 
-    /** Notes that this OSD has received a good copy of the object. */
+    /** Clears an object's mark as damaged everywhere, because this OSD has received a good copy. */
     void foundGood(ObjectId object) {
         badEverywhere.remove(object);
     }

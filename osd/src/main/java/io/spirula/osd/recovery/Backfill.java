@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * that differ, and removes those that only the target has. Ceph: PrimaryLogPG::recover_backfill.
  *
  * <p>All objects up to {@code position} are equal or being copied, and the target gets writes to them, after the push.
- * Objects behind it do not change at the target, so its list of them stays valid. They may change at the primary, whose
+ * Objects after it do not change at the target, so its list of them stays valid. They may change at the primary, whose
  * list is therefore read again after each write.
  */
 final class Backfill {
@@ -33,7 +33,7 @@ final class Backfill {
     private ObjectId position;
     private ObjectId toldOf;
     private int sinceTold;
-    /** The target's objects behind {@code position}, up to {@code scannedTo}. */
+    /** The backfill target's objects after {@code position} and up to {@code scannedTo}, with their versions. */
     private final TreeMap<ObjectId, EVersion> theirs = new TreeMap<>();
 
     private ObjectId scannedTo;
@@ -42,7 +42,7 @@ final class Backfill {
     private int nextMine;
     private boolean mineGoOn;
     private EVersion listedAt = EVersion.MAX;
-    /** The objects being pushed, each with the position before it. */
+    /** The objects whose pushes are in flight, each with the backfill position before it. */
     private final TreeMap<ObjectId, ObjectId> inFlight = new TreeMap<>();
 
     Backfill(PgShard target, PgInfo theirs, PgMembers members, RecoveryPlan.Env env) {
@@ -75,7 +75,7 @@ final class Backfill {
         return inFlight.containsKey(object);
     }
 
-    /** Notes that an object has arrived at the target. */
+    /** Records that the backfill target has committed a pushed object. */
     void arrived(ObjectId object) {
         if (inFlight.remove(object) != null) {
             members.isOnItsWay(target, object, false);
@@ -84,7 +84,10 @@ final class Backfill {
         }
     }
 
-    /** Continues the comparison. Adds at most {@code room} objects to push to {@code pushes}. */
+    /**
+     * Advances the backfill. Adds the objects to push to {@code pushes}, up to a size of {@code room}, and scans,
+     * removals and progress messages to {@code steps}.
+     */
     void next(int room, List<ObjectId> pushes, List<RecoveryStep> steps) {
         TreeMap<ObjectId, EVersion> surplus = new TreeMap<>();
         while (pushes.size() < room && !position.max() && listOurs()) {
@@ -136,13 +139,17 @@ final class Backfill {
     }
 
     /**
-     * A read whose result may be outdated once it has waited for the disk. It is repeated then, and finds its data in
-     * the store's cache. Damaged blocks never enter the cache, so the third try waits for them itself.
+     * A metadata read that is retried after a cache miss, because its result may be outdated once it has waited for the
+     * disk. The retry finds the data in the store's cache. Damaged blocks never enter the cache, so the third attempt
+     * blocks.
      */
     private final class RepeatedRead {
         private int misses;
 
-        /** Returns null if something has to be read from the disk. */
+        /**
+         * Returns the result of {@code reads} if the store has the data cached. Otherwise returns null, and resumes the
+         * backfill once the data is loaded.
+         */
         <T> @Nullable T get(Supplier<T> reads) {
             if (misses >= 2) {
                 misses = 0;
@@ -193,7 +200,9 @@ final class Backfill {
         return true;
     }
 
-    /** Sends the target its position from time to time, and when it is complete. */
+    /**
+     * Adds a step that sends the target its new last_backfill, after a batch of objects and at the end of the backfill.
+     */
     private void tell(List<RecoveryStep> steps) {
         ObjectId reached = inFlight.isEmpty() ? position : inFlight.firstEntry().getValue();
         if (!reached.equals(toldOf) && (reached.max() || sinceTold >= OBJECTS_BETWEEN_NOTES)) {

@@ -20,7 +20,11 @@ final class BackfillLocks {
     private final TreeSet<ObjectId> awaited = new TreeSet<>();
     private final TreeMap<ObjectId, ObjectContext> held = new TreeMap<>();
 
-    /** @param granted runs when a lock is granted that {@link #take} could not grant at once */
+    /**
+     * Creates the locks of one PG.
+     *
+     * @param granted runs when a lock is granted that {@link #take} could not grant immediately
+     */
     BackfillLocks(PgContext pg, Runnable granted) {
         this.pg = pg;
         this.granted = granted;

@@ -33,7 +33,9 @@ record BackfillTarget(PgContext pg, RecoveryDriver driver) {
         pg.store().submit(transaction, () -> {});
     }
 
-    /** Persists the position that the backfill has reached. Confirms the last one to the primary. */
+    /**
+     * Persists the last_backfill that the primary has sent, and acknowledges the message that finishes the backfill.
+     */
     void progressed(PgShard primary, OsdPgBackfill message) {
         Transaction transaction = new Transaction();
         pg.members().backfilledHere(message.lastBackfill(), message.stats(), transaction);

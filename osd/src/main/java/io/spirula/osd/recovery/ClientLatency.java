@@ -10,17 +10,20 @@ import java.time.Duration;
  * tenth of them were slow, and otherwise grows.
  */
 final class ClientLatency {
-    /** The lowest limit in bytes. */
+    /** The lower bound of the limit on recovery bytes in flight. */
     static final long LEAST_BYTES = 1 << 20;
 
     private static final long MOST_BYTES = 32 << 20;
     private static final long WINDOW_NANOS = Duration.ofMillis(100).toNanos();
     private static final int WINDOW_REQUESTS_MIN = 4;
 
-    /** Requests that take longer have waited for something other than a disk, such as peering. */
+    /**
+     * The latency above which a request is ignored for the median: it has waited for something other than a disk, such
+     * as peering.
+     */
     private static final long USUAL_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
-    /** The estimate of the median moves by this fraction of itself towards each sample. */
+    /** The step size of the running median: each sample moves the estimate by 1/STEPS of its value. */
     private static final int STEPS = 32;
 
     private long usualNanos = Duration.ofMillis(1).toNanos();
@@ -36,7 +39,7 @@ final class ClientLatency {
         }
     }
 
-    /** Notes the latency of any request. */
+    /** Records a client request's latency, and adjusts the recovery limit at the end of each window. */
     void add(long nowNanos, long latencyNanos, Duration delay) {
         if (requests++ == 0) {
             windowBeganNanos = nowNanos;
@@ -50,7 +53,7 @@ final class ClientLatency {
         }
     }
 
-    /** Returns the number of bytes being copied from which on no further object is started. */
+    /** Returns the current limit on recovery bytes in flight, above which no further object is started. */
     long limitBytes() {
         return limitBytes;
     }

@@ -11,7 +11,10 @@ import java.util.function.Supplier;
  * whole.
  */
 record CloneSharing(PgContext pg) {
-    /** Handles the arrival of a head or of a clone. A clone that comes before its head is shared when that comes. */
+    /**
+     * Shares equal extents between a recovered head or clone and its neighbors in the snap set. A clone that arrives
+     * before its head is handled when the head arrives.
+     */
     void arrived(ObjectId object) {
         ObjectId head = object.withSnap(ObjectId.HEAD);
         Supplier<SnapSet> read = () -> SnapSet.read(pg.readableAttribute(head, SnapSet.ATTRIBUTE));

@@ -52,7 +52,7 @@ final class IncomingObjects {
         sharing = new CloneSharing(pg);
     }
 
-    /** Removes incomplete objects, because the interval has ended. */
+    /** Removes partly received objects, because the PG's interval has ended. */
     void reset() {
         pg.submit(recovering::clear);
     }
@@ -87,8 +87,8 @@ final class IncomingObjects {
     }
 
     /**
-     * Runs {@link ObjectStore#stage}, and then finds out which bases of the pushes this OSD has. {@code ready} does not
-     * run if the interval ends before.
+     * Writes the pushed data ahead of its transaction ({@link ObjectStore#stage}), then passes {@code ready} the
+     * {@link RecoveryBase}s that this OSD has. {@code ready} does not run if the interval ends first.
      */
     private void stage(
             List<PushOp> pushes,
@@ -124,7 +124,8 @@ final class IncomingObjects {
     }
 
     /**
-     * Returns whether a first piece cannot be stored, because this OSD does not have its base.
+     * Returns whether the first chunk of an incremental push cannot be applied, because this OSD lacks its
+     * {@link RecoveryBase}.
      *
      * @param replaced the objects that earlier pushes of the same transaction have replaced
      */
@@ -135,7 +136,7 @@ final class IncomingObjects {
                 && (!bases.contains(base) || replaced.contains(base.object()));
     }
 
-    /** Submits the transaction of pushes, whose lent buffers stay retained until it is durable. */
+    /** Submits the transaction that stores pushes, and retains their network buffers until it is committed. */
     private void submit(List<PushOp> pushes, Transaction transaction, Runnable durable) {
         Runnable then = pg.inThisInterval(durable);
         pushes.forEach(push -> LentBuffer.retain(push.data()));
@@ -165,9 +166,9 @@ final class IncomingObjects {
     }
 
     /**
-     * Stores a piece of this primary's own shard, which was restored from the others.
+     * Stores a chunk of the primary's own shard, which was reconstructed from the other shards.
      *
-     * @param stored runs once the piece is durable
+     * @param stored runs once the chunk is committed
      */
     void restored(PushOp push, Runnable stored) {
         driver.space.whenFree(push, () -> storeRestored(push, stored));
@@ -236,7 +237,7 @@ final class IncomingObjects {
         whole.forEach(this::nowReadable);
     }
 
-    /** Repeats a pull, and requests the whole object. */
+    /** Pulls an object again in full, because this OSD lacks the base of the incremental push. */
     private void pullWhole(RecoveryPlan plan, PgShard from, ObjectId object) {
         PgMissing.Item missing = members().missing().find(object);
         if (missing != null && plan.isPulledFrom(from, object)) {
@@ -246,8 +247,8 @@ final class IncomingObjects {
     }
 
     /**
-     * Adds a pulled piece to the transaction, and its object to {@code whole} if that is complete now. Returns a task
-     * to run when the piece is durable, or null if it is not needed.
+     * Adds a pulled chunk to the transaction, and its object to {@code whole} if the chunk completes it. Returns a task
+     * to run after the commit, or null if the chunk was dropped.
      */
     private @Nullable Runnable takePulled(
             RecoveryPlan plan, PgShard from, PushOp push, Transaction transaction, List<ObjectId> whole) {
@@ -290,13 +291,16 @@ final class IncomingObjects {
                     }
                 };
             case STRAY -> {
-                LOG.debug("{}: ignoring a piece of {} that belongs to an earlier pull", pg, object);
+                LOG.debug("{}: ignoring a chunk of {} that belongs to an earlier pull", pg, object);
                 yield null;
             }
         };
     }
 
-    /** Handles a complete object once reads see it. */
+    /**
+     * Clears a recovered object's damage mark and refreshes its cached object context, once its transaction is
+     * submitted.
+     */
     void nowReadable(ObjectId object) {
         driver.awaited.foundGood(object);
         pg.contexts().changed(object);

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Marks a group's unfound objects as lost, when an operator runs {@code pg mark_unfound_lost}. Each object is reverted
- * to the newest older version that any OSD has. It is deleted if there is none, or if the operator requested that. A
+ * Marks a PG's unfound objects as lost, when an operator runs {@code pg mark_unfound_lost}. Each object is reverted to
+ * the newest older version that any OSD has. It is deleted if there is none, or if the operator requested that. A
  * limited number of objects is processed at a time, each with a log entry that all members get. Recovery then stores
  * the older version as the new one. Ceph: PrimaryLogPG::do_command and mark_all_unfound_lost.
  */
@@ -49,10 +49,11 @@ public final class LostObjects {
     }
 
     /**
-     * Marks all unfound objects of a group as lost, then calls {@code done}. Throws Refusal if some OSD that may have
-     * the objects was not queried yet.
+     * Marks all unfound objects of a PG as lost, then calls {@code done}.
      *
      * @param revert whether objects are reverted to an older version if there is one; otherwise all are deleted
+     * @throws Refusal if an OSD that might have the objects was not queried yet, or for a revert in an erasure-coded
+     *     pool
      */
     public static void mark(PgContext pg, RecoveryDriver recovery, boolean revert, Consumer<Outcome> done) {
         List<ObjectId> unfound = pg.isServing() ? pg.members().unfound().objects() : List.of();

@@ -25,45 +25,45 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads objects as pushes, piece by piece, so that at most one piece of a large object is in memory. A missing object
+ * Reads objects as pushes, chunk by chunk, so that at most one chunk of a large object is in memory. A missing object
  * is pushed with version zero, as in Ceph: that removes it at the target, or tells the requester that it is not
- * available here. If the target has a {@link RecoveryBase}, the pieces leave out its clean regions.
+ * available here. If the target has a {@link RecoveryBase}, the chunks leave out its clean regions.
  */
 public final class ObjectPush {
     private static final int OMAP_BYTES_MAX = 8 << 20;
 
     private ObjectPush() {}
 
-    /** The limits of one piece. */
+    /** The maximum data bytes and omap entries in one chunk of a push. */
     public record Limits(int bytes, int omapEntries) {}
 
     /**
-     * The state of the OSD that gets a piece.
+     * The recovery state of an object on the OSD that receives the next chunk.
      *
-     * @param reached the progress after the previous pieces
-     * @param missing for the first piece: the target's missing items, by which the base is chosen
-     * @param base for later pieces: the base of the first piece
+     * @param reached the progress after the previous chunks
+     * @param missing for the first chunk: the receiver's missing items, by which the {@link RecoveryBase} is chosen
+     * @param base for later chunks: the base of the first chunk
      */
     public record Target(
             RecoveryProgress reached,
             PgMissing missing,
             @Nullable RecoveryBase base) {
-        /** A target that needs the whole object. */
+        /** A push target that has nothing of the object and needs all of it. */
         public static final Target EMPTY = before(PgMissing.EMPTY);
 
-        /** Returns a target that has no piece yet. */
+        /** Returns the state of a push target before the first chunk, given its missing items. */
         public static Target before(PgMissing missing) {
             return new Target(RecoveryProgress.START, missing, null);
         }
 
-        /** Returns a target that has stored a piece. */
+        /** Returns the state of a push target after it has stored the given chunk. */
         public static Target after(PushOp piece) {
             return new Target(piece.afterProgress(), PgMissing.EMPTY, piece.base());
         }
     }
 
     /**
-     * Reads an object's next piece. The first piece also has the attributes. The data may be in
+     * Reads an object's next chunk. The first chunk also has the attributes. The data may be in
      * {@linkplain io.spirula.common.encoding.LentBuffer lent buffers}.
      *
      * @param version the oldest acceptable version
@@ -83,7 +83,7 @@ public final class ObjectPush {
                 piece -> piece.readData(store, collection));
     }
 
-    /** A piece that is being read. */
+    /** One chunk of a push while it is read from the store. */
     private static final class Piece {
         private final ObjectId object;
         private final RecoveryProgress from;
@@ -114,7 +114,7 @@ public final class ObjectPush {
             after = from;
         }
 
-        /** Finds out what the piece consists of. */
+        /** Reads the object's attributes and omap entries for this chunk, and chooses the extents to read. */
         Piece lookUp(ObjectStore store, CollectionId collection, EVersion oldest, Limits limits) {
             try {
                 size = store.size(collection, object);
@@ -128,7 +128,10 @@ public final class ObjectPush {
             return this;
         }
 
-        /** All reads start at once, so that they see the object in one state even if it changes before they end. */
+        /**
+         * Reads the chunk's extents and completes the push. All reads are issued together, so that they see one state
+         * of the object even if it changes meanwhile.
+         */
         void readData(ObjectStore store, CollectionId collection) {
             if (size < 0) {
                 done.accept(nothing(object));
@@ -189,7 +192,7 @@ public final class ObjectPush {
             return new StoreException(StoreException.Kind.DAMAGED, object + " " + why);
         }
 
-        /** Returns whether the piece has all of the object's data and does not match the digest in its info. */
+        /** Returns whether the chunk has all of the object's data and does not match the digest in its info. */
         private boolean isNotWhatWasWritten() {
             return from.first()
                     && data.length == 1
@@ -198,7 +201,10 @@ public final class ObjectPush {
                     && data[0].crc32c(-1) != info.dataDigest();
         }
 
-        /** Returns the parts of extents that the base does not have. */
+        /**
+         * Returns the parts of the extents that differ from the receiver's {@link RecoveryBase}; all of them if there
+         * is no base.
+         */
         private List<ObjectStore.Extent> changed(List<ObjectStore.Extent> all) {
             if (base == null) {
                 return all;
@@ -216,7 +222,10 @@ public final class ObjectPush {
             return changed;
         }
 
-        /** Finds the next extents to read: as much as the omap entries leave room for, but at least something. */
+        /**
+         * Chooses the extents of this chunk: as many bytes as the omap entries leave of the size limit, and at least a
+         * few once the omap is complete.
+         */
         private void findExtents(List<ObjectStore.Extent> all, Limits limits) {
             if (from.dataComplete()) {
                 return;
@@ -277,7 +286,7 @@ public final class ObjectPush {
         return withoutOmap(none, Bytes.EMPTY, Map.of(), RecoveryProgress.START, RecoveryProgress.START);
     }
 
-    /** Returns the push of a piece that has only data and attributes. */
+    /** Returns the push of a chunk that has only data and attributes. */
     static PushOp withoutOmap(
             RecoveryInfo of, Bytes data, Map<Bytes, Bytes> attributes, RecoveryProgress from, RecoveryProgress after) {
         return new PushOp(

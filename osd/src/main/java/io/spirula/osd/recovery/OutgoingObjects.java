@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends objects to peers: pushes them one piece at a time on the primary, and replies to the primary's pulls on other
+ * Sends objects to peers: pushes them one chunk at a time on the primary, and replies to the primary's pulls on other
  * OSDs.
  */
 final class OutgoingObjects {
@@ -33,7 +33,7 @@ final class OutgoingObjects {
 
     /**
      * An object that is being pushed to a peer, and the progress that the peer has made once it has stored the last
-     * piece.
+     * chunk.
      */
     private record Outgoing(EVersion version, ObjectPush.Target target, long bytes, long keys, long sentNanos) {
         static Outgoing start(ObjectPush.Target target) {
@@ -57,7 +57,7 @@ final class OutgoingObjects {
     private final PgContext pg;
     private final RecoveryDriver driver;
     private final TreeMap<ObjectId, TreeMap<PgShard, Outgoing>> underWay = new TreeMap<>();
-    /** The pushes that wait for their turn in the OSD's queue. An object may have one for each peer. */
+    /** The pushes that wait in the op queue. An object may have one for each peer. */
     private final TreeMap<ObjectId, List<Runnable>> queued = new TreeMap<>();
 
     OutgoingObjects(PgContext pg, RecoveryDriver driver) {
@@ -83,7 +83,7 @@ final class OutgoingObjects {
         List.copyOf(queued.getOrDefault(object, List.of())).forEach(push -> enqueue(object, push));
     }
 
-    /** Returns whether the push was queued. */
+    /** Removes a push from the queued ones. Returns false if it was not queued, because it has started already. */
     private boolean removeQueued(ObjectId object, Runnable push) {
         List<Runnable> pushes = queued.get(object);
         if (pushes == null || !pushes.remove(push)) {
@@ -96,8 +96,8 @@ final class OutgoingObjects {
     }
 
     /**
-     * Queues the push of an object with recovery's priority, or with a client's if a client waits for the object. An
-     * object may be queued with both. It is pushed at the first turn.
+     * Adds the push of an object to the op queue, with client priority if a client waits for the object. A push may be
+     * queued with both priorities, and runs only the first time that it is dequeued.
      */
     private void enqueue(ObjectId object, Runnable push) {
         Supplier<Optional<Long>> read =
@@ -120,7 +120,7 @@ final class OutgoingObjects {
                 driver.resources.throttle().chunk(), driver.resources.settings().maxOmapEntries());
     }
 
-    /** Pushes the first piece of an object. It is read once for all peers that need the same regions. */
+    /** Pushes the first chunk of an object. It is read once for all peers that need the same regions. */
     private void begin(List<PgShard> to, ObjectId object, EVersion version) {
         Map<Outgoing, List<PgShard>> alike = new LinkedHashMap<>();
         for (PgShard member : to) {
@@ -131,8 +131,8 @@ final class OutgoingObjects {
     }
 
     /**
-     * Pushes the next piece of an object to peers, which are grouped by their progress. Shards are restored from the
-     * others, and may include this OSD's own. The first failure of a read ends the push to all peers.
+     * Pushes the next chunk of an object to peers, which are grouped by their progress. Erasure-coded shards, possibly
+     * including this OSD's own, are reconstructed from the others. The first read error aborts the push to all peers.
      */
     private void push(Map<Outgoing, List<PgShard>> peers, ObjectId object, EVersion version) {
         int interval = pg.interval();
@@ -183,7 +183,7 @@ final class OutgoingObjects {
         }
     }
 
-    /** Handles a peer's reply: the pushed objects, or pieces of objects, are on its disk. */
+    /** Handles a peer's reply: the pushed objects, or chunks of objects, are on its disk. */
     void arrived(OsdPgPushReply message) {
         if (driver.currentPlan() != null) {
             message.replies().forEach(reply -> arrived(message.from(), reply.object(), reply.lacksBase()));
@@ -213,7 +213,7 @@ final class OutgoingObjects {
         driver.pushed(from, object, sent.bytes(), sent.keys());
     }
 
-    /** Pushes the next piece of an object, after a pause unless a client waits for the object. */
+    /** Pushes the next chunk of an object, after a pause unless a client waits for the object. */
     private void goOn(PgShard to, ObjectId object, Outgoing sent) {
         Runnable next = pg.inThisInterval(() -> {
             TreeMap<PgShard, Outgoing> targets = underWay.get(object);
@@ -228,7 +228,7 @@ final class OutgoingObjects {
         }
     }
 
-    /** Replies to the primary's pulls with the requested pieces. */
+    /** Replies to the primary's pulls with the requested chunks. */
     void pulled(OsdPgPull message) {
         int interval = pg.interval();
         ObjectPush.Limits limits = limits();

@@ -21,24 +21,24 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores pushed objects. An object that arrives in a single piece replaces the old one at once. Otherwise the pieces
+ * Stores pushed objects. An object that arrives in a single chunk replaces the old one directly. Otherwise the chunks
  * are collected in a temporary object, which replaces the old one when it is complete. So readers see either the old
  * object or the new one, and a push that was interrupted leaves nothing behind.
  *
- * <p>The same holds for a push with a {@link RecoveryBase}. A single piece changes the old version in place, in one
- * transaction with the new info. Several pieces go to a temporary object that begins as a clone of the base.
+ * <p>The same holds for a push with a {@link RecoveryBase}. A single chunk changes the old version in place, in one
+ * transaction with the new info. Several chunks go to a temporary object that begins as a clone of the base.
  */
 public final class RecoveringObjects {
-    /** The first id behind those of all temporary pools. */
+    /** The first object id after those of all temporary pools. */
     private static final ObjectId TEMPORARY_END = new ObjectId(-1, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, 0, 0, false);
 
-    /** The effect of a piece. */
+    /** The outcome of storing one pushed chunk of an object. */
     public enum Result {
-        /** The object is complete with this piece. */
+        /** The object is complete with this chunk. */
         WHOLE,
-        /** More pieces of the object have to follow. */
+        /** More chunks of the object have to follow. */
         PIECE,
-        /** The piece does not continue the stored ones: it belongs to an earlier push. */
+        /** The chunk does not continue the stored ones: it belongs to an earlier push. */
         STRAY
     }
 
@@ -61,16 +61,18 @@ public final class RecoveringObjects {
         this.collection = collection;
     }
 
-    /** Returns the number of data bytes of a piece that is about to be taken, and of the pieces before it. */
+    /**
+     * Returns the data bytes received for an object so far, including the chunk {@code push}, which is not stored yet.
+     */
     public long bytesWith(PushOp push) {
         Part part = push.beforeProgress().first() ? null : parts.get(push.object());
         return push.data().size() + (part == null ? 0 : part.bytes());
     }
 
     /**
-     * Adds the changes that store a piece to {@code transaction}. The caller has checked the base of a first piece.
+     * Adds the changes that store a chunk to {@code transaction}. The caller has checked the base of a first chunk.
      *
-     * @throws MalformedInput if the piece's data does not match its ranges
+     * @throws MalformedInput if the chunk's data does not match its ranges
      */
     public Result take(PushOp push, Transaction transaction) {
         ObjectId object = push.object();
@@ -116,7 +118,10 @@ public final class RecoveringObjects {
         return Result.WHOLE;
     }
 
-    /** Returns the changes after which the object {@code at} has the clean regions of the base, and nothing else. */
+    /**
+     * Returns the changes that initialize the object {@code at} for a push: with the clean regions of its
+     * {@link RecoveryBase}, or empty if there is none.
+     */
     private static List<ObjectChange> begin(PushOp push, ObjectId at) {
         RecoveryBase base = push.base();
         if (base == null) {
@@ -131,7 +136,7 @@ public final class RecoveringObjects {
         if (!base.clean().cleanOmap()) {
             changes.add(new ObjectChange.OmapClear(at));
         }
-        // Changed ranges that no piece includes are holes at the sender.
+        // Changed ranges that no chunk includes are holes at the sender.
         base.clean()
                 .dirtyOffsets(push.recoveryInfo().size())
                 .minus(push.dataIncluded())
@@ -141,8 +146,9 @@ public final class RecoveringObjects {
     }
 
     /**
-     * Returns the writes that store a piece's data in the object {@code at}. Throws MalformedInput if the data does not
-     * match its ranges.
+     * Returns the writes that store a pushed chunk's data in the object {@code at}.
+     *
+     * @throws MalformedInput if the data does not match its ranges
      */
     public static List<ObjectChange.Write> writes(PushOp push, ObjectId at) {
         List<ObjectChange.Write> writes = new ArrayList<>();
@@ -158,13 +164,13 @@ public final class RecoveringObjects {
         return writes;
     }
 
-    /** Removes the incomplete objects, because the interval has ended. */
+    /** Removes the temporary objects of unfinished pushes, because the PG's interval has ended. */
     public void clear(Transaction transaction) {
         parts.keySet().forEach(o -> transaction.add(collection, new ObjectChange.Remove(temporary(o))));
         parts.clear();
     }
 
-    /** Removes the incomplete objects that remained when the OSD stopped. */
+    /** Removes the temporary objects of pushes that were unfinished when the OSD stopped. */
     public static void removeLeftovers(ObjectStore store, CollectionId collection, Transaction transaction) {
         List<ObjectId> left = store.list(collection, ObjectId.MIN, TEMPORARY_END, 1);
         while (!left.isEmpty()) {
@@ -175,7 +181,7 @@ public final class RecoveringObjects {
     }
 
     /**
-     * Returns the id of the temporary object for an object's pieces. It has no name, so it is not listed, scrubbed or
+     * Returns the id of the temporary object for an object's chunks. It has no name, so it is not listed, scrubbed or
      * counted. It belongs to Ceph's temporary pool, which sorts before all other objects, and has the object's hash,
      * which places it in the same collection.
      */

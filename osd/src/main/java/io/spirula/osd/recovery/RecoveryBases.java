@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the {@link RecoveryBase} of a push at its sender, and checks it at its receiver. Each statement about equal
  * regions names the two versions for which it holds, and each side compares its own version with the store. So a stale
- * view of the other side costs a whole push, and never yields a wrong object. Ceph: calc_head_subsets and
- * calc_clone_subsets of ReplicatedBackend.
+ * view of the other side costs a full instead of an incremental push, and never yields a wrong object. Ceph:
+ * calc_head_subsets and calc_clone_subsets of ReplicatedBackend.
  */
 record RecoveryBases(ObjectStore store, CollectionId collection) {
     /**
@@ -51,7 +51,8 @@ record RecoveryBases(ObjectStore store, CollectionId collection) {
     }
 
     /**
-     * Returns the base that leaves the least to send, or null if the whole object has to be sent. Reads the store.
+     * Chooses the receiver's object on which an incremental push sends the fewest bytes, or returns null if the whole
+     * object has to be sent. Reads the store.
      *
      * @param info the info of the sender's copy
      * @param missing the result of {@link #describe} for the receiver
@@ -76,7 +77,10 @@ record RecoveryBases(ObjectStore store, CollectionId collection) {
         return base.clean().dirtyOffsets(info.size()).size();
     }
 
-    /** Returns a base for a new clone: its head, or the next older clone. */
+    /**
+     * Returns a base for the incremental push of a clone that the receiver lacks: its head or the next older clone;
+     * null if neither helps.
+     */
     private @Nullable RecoveryBase relative(ObjectId clone, ObjectInfo info, PgMissing missing) {
         ObjectId head = clone.withSnap(ObjectId.HEAD);
         EVersion headVersion = StoredVersions.of(store, collection, head);
@@ -103,7 +107,10 @@ record RecoveryBases(ObjectStore store, CollectionId collection) {
                 .orElse(null);
     }
 
-    /** Translates a base in this store to the version that the receiver has. Returns null if that is of no use. */
+    /**
+     * Translates a {@link RecoveryBase} in the sender's store to the version that the receiver has. Returns null if the
+     * receiver has no usable version.
+     */
     private static @Nullable RecoveryBase atReceiver(RecoveryBase here, PgMissing missing) {
         PgMissing.Item item = missing.items().get(here.object());
         if (item == null) {
@@ -114,7 +121,10 @@ record RecoveryBases(ObjectStore store, CollectionId collection) {
                 : null;
     }
 
-    /** Returns whether the receiver has a base in the right version, and knows of no damage to it. Reads the store. */
+    /**
+     * Returns whether this OSD has the base of an incremental push in the right version, and knows of no damage to it.
+     * Reads the store.
+     */
     boolean has(RecoveryBase base, MissingSet missing) {
         PgMissing.Item item = missing.find(base.object());
         return (item == null || item.have().equals(base.version()))

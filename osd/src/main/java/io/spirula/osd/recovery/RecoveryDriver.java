@@ -36,8 +36,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recovers and backfills the objects of a group: carries out the steps of its {@link RecoveryPlan} and reports the
- * results to the plan, handles recovery messages from peers, and lets operations wait for missing objects.
+ * Recovers and backfills the objects of a PG: carries out the steps of its {@link RecoveryPlan} and reports the results
+ * to the plan, handles recovery messages from peers, and lets operations wait for missing objects.
  */
 public final class RecoveryDriver implements RecoveryThrottle.Work {
     private static final StoredVersions NO_OBJECTS = new StoredVersions(new TreeMap<>(), ObjectId.MIN);
@@ -58,8 +58,10 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
     private boolean repairing;
 
     /**
-     * @param repaired counts a replaced bad copy for the OSD's statistics
-     * @param available receives each object whose waiting operations may continue
+     * Creates the recovery of one PG.
+     *
+     * @param repaired counts a repaired copy in the OSD's statistics
+     * @param available called with each object whose waiting operations may continue
      */
     public RecoveryDriver(
             PgContext pg,
@@ -92,7 +94,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
         incoming.reset();
     }
 
-    /** Returns whether copies are being replaced because they were bad. */
+    /** Returns whether the running recovery is a repair, which replaces damaged copies. */
     public boolean isRepairing() {
         return repairing;
     }
@@ -124,7 +126,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
      * recovered.
      *
      * @param write whether the operation writes, or is ordered with writes
-     * @param place the operation's place in the order in which the group's operations began
+     * @param place the operation's sequence number in its PG, which orders the retries
      */
     public boolean mustWait(ObjectId object, boolean write, long place, Runnable again) {
         RecoveryPlan current = plan;
@@ -172,8 +174,8 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
     }
 
     /**
-     * Starts the recovery of objects that clients wait for, queues the group for its other objects, and notifies
-     * peering when no object is missing.
+     * Starts the recovery of objects that clients wait for, queues the PG for its other objects, and notifies peering
+     * when no object is missing.
      */
     public void proceed() {
         RecoveryPlan now = plan();
@@ -236,13 +238,15 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
                 : item.cleanRegions().dirtyOffsets(averageSize()).size();
     }
 
-    /** Returns the average size of the group's objects, by which the bytes that a step copies are estimated. */
+    /** Returns the average size of the PG's objects, by which the bytes that a step copies are estimated. */
     private long averageSize() {
         ObjectStats stats = members().info().stats().stats();
         return stats.get(Counter.BYTES) / Math.max(1, stats.get(Counter.OBJECTS));
     }
 
-    /** Returns the member {@code recovery_progress} of {@code pg query}. Source: PrimaryLogPG::dump_recovery_info. */
+    /**
+     * Returns the JSON field {@code recovery_progress} of {@code pg query}. Source: PrimaryLogPG::dump_recovery_info.
+     */
     public Json progress() {
         List<Object> underWay = plan == null ? List.of() : Json.list(plan.underWay(), ObjectId::toString);
         boolean backfilling = pg.state() instanceof RecoveryState.Backfilling;
@@ -273,14 +277,14 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
         return (pg.stateBits() & (PgState.FORCED_RECOVERY | PgState.FORCED_BACKFILL)) != 0;
     }
 
-    /** Returns whether the map's flags permit backfill. Source: PrimaryLogPG::start_recovery_ops. */
+    /** Returns whether the OSD map's flags permit backfill. Source: PrimaryLogPG::start_recovery_ops. */
     private boolean mayBackfill() {
         OsdMap map = pg.osd().map();
         return !map.has(OsdMapFlag.NOBACKFILL)
                 && (!map.has(OsdMapFlag.NOREBALANCE) || (pg.stateBits() & PgState.DEGRADED) != 0);
     }
 
-    /** Handles a new map: repeats pulls from OSDs that are down at other sources. */
+    /** Handles a new OSD map: pulls from OSDs that went down are retried from other sources. */
     public void mapAdvanced() {
         if (plan != null) {
             plan.sourcesGone(pg.osd().map()::isUp);
@@ -319,9 +323,9 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
     }
 
     /**
-     * Runs a task once a version may be pushed. A member of an erasure-coded group could not undo a write that it has
-     * got by recovery, so the write must be durable on the others first. A group that is about to be merged serves no
-     * clients, and all of its writes are from earlier intervals.
+     * Runs a task once a version may be pushed. A shard of an erasure-coded PG cannot roll back a write that it
+     * received by recovery, so the other shards must have committed it first. A PG with a pending merge serves no
+     * clients, and all its writes are from earlier intervals.
      */
     private void whenSettled(EVersion version, Runnable task) {
         if (members().areCopies() || !pg.isServing() || version.equals(EVersion.MAX) || writes.isDurable(version)) {
@@ -331,7 +335,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
         }
     }
 
-    /** Returns what a member has of an object, according to its missing set. */
+    /** Returns the initial push state of an object on an OSD, with the missing items that allow an incremental push. */
     ObjectPush.Target targetAt(PgShard member, ObjectId object) {
         return members().areCopies()
                 ? ObjectPush.Target.before(RecoveryBases.describe(members().missingAt(member), object))

@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /**
- * Combines a group's pulls and pushes into messages. Those that one turn of the reactor produces for the same peer
- * share messages, up to osd_max_push_objects and osd_max_push_cost, and with it a transaction, a sync and a reply. A
- * pull or push for which a client waits is sent at once, with a client's priority. Ceph: RPGHandle, PGBackend's
+ * Combines a PG's pulls and pushes into messages. The pulls and pushes that one reactor iteration produces for the same
+ * peer share messages, up to osd_max_push_objects and osd_max_push_cost, and with it a transaction, a sync and a reply.
+ * A pull or push for which a client waits is sent immediately, with a client's priority. Ceph: RPGHandle, PGBackend's
  * send_pushes.
  */
 final class RecoveryMessages {
@@ -50,7 +50,7 @@ final class RecoveryMessages {
     }
 
     /**
-     * Requests an object, or its next piece, from a peer.
+     * Requests an object, or its next chunk, from a peer.
      *
      * @param awaited whether a client waits for the object
      */
@@ -64,7 +64,7 @@ final class RecoveryMessages {
     }
 
     /**
-     * Sends an object, or its next piece, to a peer.
+     * Sends an object, or its next chunk, to a peer.
      *
      * @param awaited whether a client waits for the object
      */
@@ -94,7 +94,10 @@ final class RecoveryMessages {
         clearPushes();
     }
 
-    /** Cuts pulls or pushes into the parts that fit into one message each. */
+    /**
+     * Splits pulls or pushes into batches within osd_max_push_objects and osd_max_push_cost, and passes each to
+     * {@code send}.
+     */
     private <T> void inMessages(List<T> all, ToLongFunction<T> costOf, Consumer<List<T>> send) {
         RecoverySettings limits = driver.resources.settings();
         int begin = 0;
@@ -135,7 +138,7 @@ final class RecoveryMessages {
         pg.send(to, new OsdPgScan(op, pg.epoch(), pg.interval(), id, begin, found.end(), pg.self(), found.encoded()));
     }
 
-    /** Sends the position that a backfill has reached, or its confirmation. */
+    /** Sends a backfill progress or finish message with {@code lastBackfill}, or its acknowledgement. */
     void position(PgShard to, int op, ObjectId lastBackfill) {
         PgStats stats = pg.members().info().stats();
         pg.send(to, new OsdPgBackfill(op, pg.epoch(), pg.interval(), pg.id().at(to.shard()), lastBackfill, stats));

@@ -26,19 +26,19 @@ import java.util.function.Supplier;
 
 /**
  * The order in which a primary recovers objects within one interval. Objects missing here are pulled first. Then
- * objects missing on others are pushed, in the order of their writes, and at last backfill targets are filled. An
- * object that is being copied takes no writes.
+ * objects missing on others are pushed, in the order of their writes, and backfill comes last. An object that is being
+ * copied takes no writes.
  *
- * <p>Each missing set is traversed once, so a step's cost depends only on the objects that it starts. Objects to look
- * at again, because they were pulled and others miss them too, or because copying failed, are kept separately.
+ * <p>Each missing set is traversed once, so a step's cost depends only on the objects that it starts. Objects to retry,
+ * because they were pulled and others miss them too, or because copying failed, are kept separately.
  */
 public final class RecoveryPlan {
     /**
-     * What the plan and its backfills work with.
+     * The dependencies of a recovery plan and its backfills.
      *
-     * @param mayCopy whether an object may be copied now: no write to it is in progress, and none will begin before it
-     *     has been copied. If not, the caller calls {@link #next} again when it may.
-     * @param proceed has {@link #next} called again, because something that it needed has been read from the disk
+     * @param mayCopy whether an object may be copied now: no write to it is in flight, and none will begin before it
+     *     has been copied. If not, the caller calls {@link #next} again later.
+     * @param proceed triggers another call of {@link #next}, after data that it needed has been read from the disk
      */
     public record Env(
             ObjectStore store, Supplier<RecoverySettings> settings, Predicate<ObjectId> mayCopy, Runnable proceed) {}
@@ -67,7 +67,7 @@ public final class RecoveryPlan {
         wanted.add(object);
     }
 
-    /** Returns whether an object is being copied, so that writes to it wait. */
+    /** Returns whether a pull or push of an object is in flight, so that writes to it wait. */
     public boolean isUnderWay(ObjectId object) {
         return pulling.containsKey(object) || pushing.containsKey(object);
     }
@@ -84,12 +84,12 @@ public final class RecoveryPlan {
         return all;
     }
 
-    /** Returns the number of objects that are being copied. */
+    /** Returns the number of objects whose pulls or pushes are in flight. */
     public int active() {
         return pulling.size() + pushing.size();
     }
 
-    /** Returns the steps for objects that clients wait for. They may start regardless of limits. */
+    /** Returns the recovery steps for objects that clients wait for. They bypass the recovery throttle. */
     public List<RecoveryStep> urgent() {
         if (wanted.isEmpty()) {
             return List.of();
@@ -103,7 +103,7 @@ public final class RecoveryPlan {
     }
 
     /**
-     * Returns the steps that may start now.
+     * Returns the recovery and backfill steps that may start now.
      *
      * @param room the number of further objects that may be copied
      * @param backfill whether backfill may continue
@@ -142,7 +142,7 @@ public final class RecoveryPlan {
         }
     }
 
-    /** Returns whether no object of the logs is missing. Backfill may remain. */
+    /** Returns whether log-based recovery is finished on all OSDs of the PG. Backfill may remain. */
     public boolean isRecovered() {
         return !members.needsRecovery();
     }
@@ -159,14 +159,14 @@ public final class RecoveryPlan {
                 && (members.areCopies() ? !members.missing().isEmpty() : !isRecovered());
     }
 
-    /** Looks again for sources of objects that had none. */
+    /** Restarts the traversal of the missing sets, so that unfound objects are tried again. */
     public void lookAgain() {
         passed.clear();
     }
 
     /**
-     * Recovers an object unless a clone with the same head is being copied. That clone may be the base of the object's
-     * push, or have the object's old version as its own base.
+     * Starts the recovery of an object, or defers it while a clone of the same head is being recovered, because either
+     * may be the other's {@link RecoveryBase}.
      */
     private void recoverInTurn(ObjectId object, List<RecoveryStep> steps) {
         ObjectId head = object.withSnap(ObjectId.HEAD);
@@ -228,7 +228,7 @@ public final class RecoveryPlan {
         }
     }
 
-    /** Notes that a pulled object is stored with {@code transaction}. */
+    /** Completes a pull: removes the object from the local missing set, in the transaction that stores it. */
     public void pulled(ObjectId object, EVersion version, Transaction transaction) {
         pulling.remove(object);
         members.recoveredHere(object, version, transaction);
@@ -250,7 +250,10 @@ public final class RecoveryPlan {
         }
     }
 
-    /** Repeats pulls from OSDs that are gone at other sources. Ceph: check_recovery_sources. */
+    /**
+     * Cancels the pulls from OSDs that are down, so that they are retried from other sources. Ceph:
+     * check_recovery_sources.
+     */
     public void sourcesGone(IntPredicate isUp) {
         pulling.entrySet().removeIf(e -> {
             boolean gone = !isUp.test(e.getValue().osd());
@@ -266,7 +269,7 @@ public final class RecoveryPlan {
         backfills.values().forEach(backfill -> backfill.arrived(object));
     }
 
-    /** Handles a push for which too few shards could be read. It is repeated from those that are left. */
+    /** Handles a push for which too few shards could be read. It is retried with the remaining shards. */
     public void pushFailed(ObjectId object) {
         pushing.remove(object);
         again.add(object);
@@ -327,7 +330,7 @@ public final class RecoveryPlan {
         }
     }
 
-    /** Notes that a target has reported to be complete. */
+    /** Records that a backfill target has acknowledged the end of its backfill. */
     public void backfilled(PgShard target) {
         if (backfills.remove(target) != null) {
             members.backfillFinished(target);

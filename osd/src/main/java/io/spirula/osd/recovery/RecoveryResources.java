@@ -7,8 +7,8 @@ import io.spirula.common.types.ShardPgId;
 import java.util.TreeMap;
 
 /**
- * The resources for recovery that all groups of an OSD share: the reservations for groups, and the number of objects
- * that are copied at a time. Changed options take effect at once.
+ * The resources for recovery that all PGs of an OSD share: the reservations for PGs, and the number of objects that are
+ * copied at a time. Changed options take effect immediately.
  */
 public final class RecoveryResources {
     private final Live<RecoverySettings> settings;
@@ -18,7 +18,11 @@ public final class RecoveryResources {
     private final RecoveryThrottle throttle;
     private final TreeMap<ShardPgId, Long> expected = new TreeMap<>();
 
-    /** @param rotating whether the store is on a rotating disk */
+    /**
+     * Creates the recovery resources of an OSD.
+     *
+     * @param rotating whether the store is on a rotational disk
+     */
     public RecoveryResources(Config config, Reactor reactor, boolean rotating) {
         settings = Live.of(config, c -> RecoverySettings.of(c, rotating));
         local = new Reserver<>(reactor, settings().maxBackfills());
@@ -38,17 +42,17 @@ public final class RecoveryResources {
         return settings.get();
     }
 
-    /** Returns the reservations for groups whose primary is this OSD. Ceph: local_reserver. */
+    /** Returns the reservations for PGs whose primary is this OSD. Ceph: local_reserver. */
     public Reserver<ShardPgId> local() {
         return local;
     }
 
-    /** Returns the reservations for groups whose primary is another OSD. Ceph: remote_reserver. */
+    /** Returns the reservations for PGs whose primary is another OSD. Ceph: remote_reserver. */
     public Reserver<ShardPgId> remote() {
         return remote;
     }
 
-    /** Returns the reservation that a group needs while it counts its objects. */
+    /** Returns the reserver that lets one PG at a time recount its statistics. */
     public Reserver<ShardPgId> counts() {
         return counts;
     }
@@ -57,7 +61,7 @@ public final class RecoveryResources {
         return throttle;
     }
 
-    /** Sets the number of bytes that a group's backfill may add to this OSD's store; 0 if there is no backfill. */
+    /** Sets the number of bytes that a PG's backfill may add to this OSD's store; 0 if there is no backfill. */
     public void expect(ShardPgId group, long bytes) {
         if (bytes == 0) {
             expected.remove(group);

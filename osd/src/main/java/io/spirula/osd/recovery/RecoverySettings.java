@@ -29,7 +29,7 @@ import java.time.Duration;
  * The options of recovery. Changes take effect on the next step.
  *
  * @param maxActive the number of objects that an OSD recovers at a time
- * @param maxSingleStart the number of objects that a group starts in its turn
+ * @param maxSingleStart the number of objects that a PG starts each time that it is scheduled
  * @param clientDelay the time by which a request may exceed twice the usual latency without slowing recovery down
  * @param pauseRatio the length of the pauses of recovery while clients are slow, relative to the time that the objects
  *     before took; 0 for no pauses
@@ -40,7 +40,7 @@ import java.time.Duration;
  * @param perObjectCost the cost of an object in addition to its bytes
  * @param maxChunk the greatest number of an object's bytes in one message
  * @param maxOmapEntries the greatest number of an object's omap entries in one message
- * @param scanMin the least number of objects that a backfill compares at once
+ * @param scanMin the least number of objects that a backfill compares in one batch
  */
 public record RecoverySettings(
         int maxBackfills,
@@ -60,7 +60,11 @@ public record RecoverySettings(
         int scanMax,
         Duration recoveryRetry,
         Duration backfillRetry) {
-    /** @param rotating whether the store is on a rotating disk */
+    /**
+     * Reads the recovery options from the configuration.
+     *
+     * @param rotating whether the store is on a rotational disk, which selects the _hdd or _ssd defaults
+     */
     public static RecoverySettings of(Config config, boolean rotating) {
 
         int active = config.count(OSD_RECOVERY_MAX_ACTIVE);
@@ -89,7 +93,7 @@ public record RecoverySettings(
                 config.get(OSD_BACKFILL_RETRY_INTERVAL));
     }
 
-    /** Returns whether a client waits for a message with this priority. */
+    /** Returns whether a push or pull with this message priority is for an object that a client waits for. */
     public boolean isAwaited(int messagePriority) {
         return messagePriority > priority;
     }

@@ -16,7 +16,7 @@ import java.util.List;
 
 /**
  * Holds back recovered data for which this OSD has no space, in the order of its arrival. Senders have a limited number
- * of pieces in flight, which bounds the queue.
+ * of chunks in flight, which bounds the queue.
  */
 final class RecoverySpace {
     private static final Duration RETRY = Duration.ofMillis(250);
@@ -34,7 +34,10 @@ final class RecoverySpace {
         waiting.clear();
     }
 
-    /** Returns whether the map has a member as full, so that only objects that clients wait for are recovered. */
+    /**
+     * Returns whether the OSD map marks any of the PG's OSDs as full. Then only objects that clients wait for are
+     * recovered.
+     */
     boolean isAnyMemberFull() {
         return isFull(pg.self().osd()) || pg.members().others().stream().anyMatch(other -> isFull(other.osd()));
     }
@@ -43,7 +46,7 @@ final class RecoverySpace {
         return pg.osd().map().osd(osd).has(OsdState.FULL);
     }
 
-    /** Runs {@code store} once the pushed data fits, which is usually at once. */
+    /** Runs {@code store} once the pushed data fits, usually within this call. */
     void whenFree(OsdPgPush message, Runnable store) {
         whenFree(message.pushes(), store);
     }
@@ -61,7 +64,10 @@ final class RecoverySpace {
         return pushes.stream().map(RecoverySpace::need).reduce(SpaceNeed.NONE, SpaceNeed::plus);
     }
 
-    /** Counts pushes against this OSD's space until the result is run, when the store counts them itself. */
+    /**
+     * Reserves local space for pushes. Returns the callback that releases it, once the store accounts for the data
+     * itself.
+     */
     Runnable claim(List<PushOp> pushes) {
         return pg.osd().space().claimHere(need(pushes));
     }
@@ -93,7 +99,7 @@ final class RecoverySpace {
         }
         if (!waiting.isEmpty()) {
             pg.later(RETRY, this::retry);
-            if (!pg.osd().space().hasClaims()) { // On a small disk, a piece may not fit although the OSD is not full.
+            if (!pg.osd().space().hasClaims()) { // On a small disk, a chunk may not fit although the OSD is not full.
                 pg.handle(new RecoveryEvent.TooFull());
             }
         }

@@ -6,7 +6,7 @@ import io.spirula.common.types.ObjectId;
 import java.util.List;
 import java.util.SortedMap;
 
-/** One step of a group's recovery. */
+/** One step of a PG's recovery. */
 public sealed interface RecoveryStep {
     /**
      * Pulls an object that is missing here from {@code from}. That is this OSD itself if the object is reverted to a

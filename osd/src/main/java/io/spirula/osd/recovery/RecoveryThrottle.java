@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number of objects that an OSD recovers at a time over all of its groups. Groups take turns; a group that
- * an operator has prioritized goes first. Ceph: OSDService's recovery_ops_active, awaiting_throttle and
+ * Limits the number of objects that an OSD recovers at a time over all of its PGs. PGs are served round-robin; a PG
+ * that an operator has prioritized goes first. Ceph: OSDService's recovery_ops_active, awaiting_throttle and
  * OSD::do_recovery.
  *
  * <p>Without clients, only osd_recovery_max_active limits recovery. While clients are served here, their latency limits
@@ -19,30 +19,30 @@ import org.jspecify.annotations.Nullable;
  * pauses grow with the load on either of them.
  */
 public final class RecoveryThrottle {
-    /** A group that recovers objects. */
+    /** A PG's recovery, as the throttle schedules it. */
     public interface Work {
-        /** Starts up to {@code most} objects. Returns about how many bytes they have. */
+        /** Starts the recovery of up to {@code most} objects. Returns their estimated size in bytes. */
         long start(int most);
 
-        /** Returns the number of objects that are being copied. */
+        /** Returns the number of the PG's objects whose pulls or pushes are in flight. */
         int active();
 
-        /** Returns whether the group goes before others. */
+        /** Returns whether an operator has forced the PG's recovery or backfill, so that it goes first. */
         boolean isForced();
     }
 
-    /** The time after a request for which clients count as being served. */
+    /** How long after the last client request the OSD still counts as having client load. */
     private static final Duration RECENTLY = Duration.ofSeconds(1);
-    /** The time after which an object that is still being copied does not delay the next round. */
+    /** The timeout after which an object that is still in flight no longer delays the next round of recovery. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     /** The time for which a peer's recovery message keeps this OSD busy, as an estimate. */
     private static final long PEER_WORK_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** The number of bytes from which on a round is full, however few objects it has. */
+    /** The size in bytes at which a round of throttled recovery is full, however few objects it has. */
     private static final long ROUND_BYTES = ClientLatency.LEAST_BYTES;
     /**
-     * The length of the pieces of large objects while recovery pauses. On each of the two reactors, a piece takes as
-     * long as a few requests.
+     * The chunk size for large objects while recovery yields to clients. On the sender's and the receiver's reactor, a
+     * chunk takes as long as a few requests.
      */
     private static final int PIECE_BYTES = 512 << 10;
 
@@ -58,7 +58,7 @@ public final class RecoveryThrottle {
     private long workEndedNanos;
 
     private long started;
-    /** The number of objects being copied that no round waits for any more. */
+    /** The number of objects in flight that have exceeded their round's timeout. */
     private int overdue;
 
     private boolean scheduled;
@@ -68,11 +68,13 @@ public final class RecoveryThrottle {
     private long lastClientNanos;
     private @Nullable Round round;
 
-    /** A group of objects that are started together while recovery pauses. */
+    /** A batch of objects that are started together while recovery yields to clients. A pause follows each round. */
     private static final class Round {
         private final long beganNanos;
         private final Reactor.Timer patience;
-        /** The part of the round's time that a pause has covered already, including the pause itself. */
+        /**
+         * The nanoseconds of this round that pauses between chunks have accounted for already, including those pauses.
+         */
         private long settledNanos;
 
         private int objectsLeft;
@@ -107,14 +109,17 @@ public final class RecoveryThrottle {
         schedule();
     }
 
-    /** Notes a message of recovery from another OSD, whose work may delay clients here, too. */
+    /**
+     * Records that another OSD's recovery message has arrived, so that client latencies measured now do not count as
+     * undisturbed.
+     */
     void peerRecovers() {
         if (active == 0) {
             workEndedNanos = reactor.clock().nanoTime() + PEER_WORK_NANOS;
         }
     }
 
-    /** Queues a group that has more objects to recover. It is called when its turn comes. */
+    /** Queues a PG that has more objects to recover. {@link Work#start} is called when the throttle admits it. */
     public void wants(Work work) {
         if (!line.contains(work)) {
             if (work.isForced()) {
@@ -126,7 +131,7 @@ public final class RecoveryThrottle {
         schedule();
     }
 
-    /** Updates the number of objects that a group is copying. */
+    /** Updates the number of objects that a PG is copying. */
     public void count(Work work) {
         int now = work.active();
         Integer before = now == 0 ? counted.remove(work) : counted.put(work, now);
@@ -146,15 +151,15 @@ public final class RecoveryThrottle {
         return started;
     }
 
-    /** Removes a group that does not recover any more. */
+    /** Removes a PG that does not recover any more. */
     public void leave(Work work) {
         line.remove(work);
         count(work);
     }
 
     /**
-     * Applies changed options: another limit of objects, or another length of a running sleep, counted from its
-     * beginning.
+     * Applies changed options: the limit of active objects, and the length of a running recovery sleep, counted from
+     * its beginning.
      */
     void settingsChanged() {
         if (sleep != null) {
@@ -165,7 +170,7 @@ public final class RecoveryThrottle {
         schedule();
     }
 
-    /** Returns the length of the pieces in which objects are copied, in bytes. */
+    /** Returns the current maximum size of one chunk of a push, in bytes. */
     public int chunk() {
         return yields()
                 ? Math.min(PIECE_BYTES, settings.get().maxChunk())
@@ -173,8 +178,8 @@ public final class RecoveryThrottle {
     }
 
     /**
-     * Continues with an object after a pause for its last piece, which was sent at {@code sinceNanos} and has arrived.
-     * Runs the task at once if there are no pauses.
+     * Runs the task that pushes an object's next chunk: immediately, or, while recovery yields to clients, after a
+     * pause proportional to the time since the last chunk was sent ({@code sinceNanos}).
      */
     public void goOn(long sinceNanos, Runnable task) {
         long took = reactor.clock().nanoTime() - sinceNanos;
@@ -194,7 +199,7 @@ public final class RecoveryThrottle {
         return clientsKnown && reactor.clock().nanoTime() - lastClientNanos < RECENTLY.toNanos();
     }
 
-    /** Returns whether recovery pauses for clients. */
+    /** Returns whether recovery inserts pauses, because clients are slow even at the lowest recovery limit. */
     private boolean yields() {
         return latency.limitBytes() == ClientLatency.LEAST_BYTES
                 && settings.get().pauseRatio() > 0
@@ -202,7 +207,7 @@ public final class RecoveryThrottle {
                 && hasClients();
     }
 
-    /** Returns how many more objects may be started. */
+    /** Returns how many more objects may start recovery now. */
     private int room() {
         int room = settings.get().maxActive() - active;
         Round now = round;

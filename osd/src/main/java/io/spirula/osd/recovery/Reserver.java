@@ -36,15 +36,17 @@ public final class Reserver<T extends Comparable<T>> {
     private int minPriority;
 
     /**
+     * Creates a reserver with no reservations granted.
+     *
      * @param later runs the callbacks, never within a call of this class
-     * @param maxAllowed the number of reservations
+     * @param maxAllowed the maximum number of concurrent reservations
      */
     public Reserver(Executor later, int maxAllowed) {
         this.later = later;
         this.maxAllowed = maxAllowed;
     }
 
-    /** Changes the number of reservations. */
+    /** Changes the maximum number of concurrent reservations, and grants or preempts reservations accordingly. */
     public void maxAllowed(int reservations) {
         maxAllowed = reservations;
         settle();
@@ -56,7 +58,11 @@ public final class Reserver<T extends Comparable<T>> {
         settle();
     }
 
-    /** Requests a reservation. Throws IllegalStateException if the item has or awaits one already. */
+    /**
+     * Requests a reservation. {@code granted} runs once the item has it.
+     *
+     * @throws IllegalStateException if the item has or awaits one already
+     */
     public void request(T item, int priority, Runnable granted, @Nullable Runnable preempted) {
         if (queued.containsKey(item) || held.containsKey(item)) {
             throw new IllegalStateException(item + " has or awaits a reservation already");

@@ -17,15 +17,18 @@ import org.jspecify.annotations.Nullable;
  * on_local_recover.
  */
 record Reversion(PgContext pg, RecoveryDriver driver) {
-    /** Returns the change that gives a stored object a later version. */
+    /**
+     * Returns the change that sets the version in a stored object's info to {@code later}, without touching its data.
+     */
     static ObjectChange restamp(ObjectInfo info, EVersion later) {
         Bytes encoded = ObjectInfo.CODEC.toBytes(info.restamped(later));
         return new ObjectChange.SetAttributes(info.object(), ObjectInfo.ATTRIBUTE, encoded);
     }
 
     /**
-     * Reverts an object to the version that this OSD has, once the log entry is durable on all members. If it happened
-     * earlier and this OSD failed, the other members could undo the entry, and the older version would be lost.
+     * Reverts an unfound object to the older version that this OSD has, once all replicas have committed the
+     * LOST_REVERT log entry. If it happened earlier and this OSD failed, the other members could undo the entry, and
+     * the older version would be lost.
      */
     void begin(RecoveryPlan plan, ObjectId object, EVersion to) {
         PgMissing.Item item = pg.members().missing().find(object);

@@ -20,12 +20,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Restores the lost shards of an object as pushes, piece by piece, from the shards that are left. Ceph:
+ * Restores the lost shards of an object as pushes, chunk by chunk, from the shards that are left. Ceph:
  * ECBackend::continue_recovery_op.
  *
- * @param from the progress after the previous pieces
- * @param limit the number of bytes of each shard in a piece
- * @param done gets the piece for each member
+ * @param from the progress after the previous chunks
+ * @param limit the number of bytes of each shard in a chunk
+ * @param done gets the chunk for each member
  * @param failed gets the error of reading
  */
 record ShardPush(
@@ -36,7 +36,7 @@ record ShardPush(
         int limit,
         BiConsumer<PgShard, PushOp> done,
         Consumer<StoreException> failed) {
-    /** Reads the next piece of the members' shards. */
+    /** Reconstructs the next chunk of the lost shards, and passes it to {@code done} for each target. */
     void read() {
         shards.readAttributes(object, this::readData, failed);
     }

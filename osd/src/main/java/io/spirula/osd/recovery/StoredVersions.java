@@ -47,7 +47,7 @@ public record StoredVersions(SortedMap<ObjectId, EVersion> objects, ObjectId end
     }
 
     /**
-     * Returns the needed version of an object whose copy here is damaged: the newest version in the log, or else the
+     * Returns the needed version of an object whose local copy is damaged: the newest version in the log, or else the
      * one in the object's info. If both are unknown, returns a version that is older than all others and most likely
      * unique, because missing objects are ordered by their versions.
      */
@@ -60,7 +60,7 @@ public record StoredVersions(SortedMap<ObjectId, EVersion> objects, ObjectId end
         return known.equals(EVersion.ZERO) ? new EVersion(0, (object.hash() & 0xffffffffL) + 1) : known;
     }
 
-    /** Returns the encoding for a message. */
+    /** Returns the objects and their versions, encoded for a backfill scan reply. */
     public Bytes encoded() {
         return new Encoder()
                 .map(objects, ObjectId.CODEC::encode, EVersion.CODEC::encode)

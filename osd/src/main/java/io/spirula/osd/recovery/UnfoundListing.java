@@ -26,10 +26,11 @@ public final class UnfoundListing {
     private UnfoundListing() {}
 
     /**
-     * Returns a group's unfound objects after {@code offset}. Throws Refusal if the offset is malformed.
+     * Returns one page of a PG's unfound objects.
      *
-     * @param offset the last object of the previous output, in JSON; null for the first output
-     * @param search the members that describe the search for the objects
+     * @param offset the last object of the previous page, in JSON; null for the first page
+     * @param search the JSON fields that describe the search for the objects
+     * @throws Refusal if the offset is malformed
      */
     public static Json of(PgMembers members, @Nullable String offset, Json search) {
         ObjectId after = offset == null ? ObjectId.MIN : read(offset);

@@ -30,14 +30,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the copies of one object: finds the errors of each copy, the differences between them, and the copy that is
- * right.
+ * Compares the replicas or shards of one object in a scrub: finds the errors of each copy, the differences between
+ * them, and the authoritative copy.
  */
 final class CopyComparison {
     private static final class Copy {
         final PgShard shard;
         final @Nullable ScrubObject found;
-        /** The digests of a data shard's shares in the coding shards; null if they are not known. */
+        /** The digests of this data shard's contributions to the coding shards; null if they are not known. */
         final @Nullable Bytes shares;
 
         long errors;
@@ -130,7 +130,7 @@ final class CopyComparison {
         keepForSnapSet(repair);
     }
 
-    /** Keeps a right copy for the check of the snap set, or the primary's if there is no right one. */
+    /** Keeps an authoritative copy of the object for the snap set check, or the primary's if there is none. */
     private void keepForSnapSet(Findings.@Nullable Repair repair) {
         PgShard wanted = repair == null || repair.isRemoval()
                 ? scrub.self()
@@ -151,8 +151,8 @@ final class CopyComparison {
     }
 
     /**
-     * Returns the copy with which the others are compared: without errors, of the newest version, with the most
-     * digests, preferably the primary's. Null if there is none. Source: be_select_auth_object.
+     * Selects the authoritative copy of the object: one without errors, of the newest version, with the most digests,
+     * preferably the primary's. Null if there is none. Source: be_select_auth_object.
      */
     private @Nullable Copy choose() {
         List<Copy> primaryFirst = new ArrayList<>(copies);
@@ -189,7 +189,10 @@ final class CopyComparison {
         return Objects.requireNonNull(copy.info);
     }
 
-    /** Finds the errors of a copy by itself. */
+    /**
+     * Finds the errors that one copy shows without comparison: read errors, a missing or corrupt object info or snap
+     * set, and a wrong size.
+     */
     private void examine(Copy copy, ScrubObject found, StringJoiner complaint) {
         if (found.errors().read()) {
             copy.errors |= Shard.READ;
@@ -232,7 +235,10 @@ final class CopyComparison {
         }
     }
 
-    /** Returns whether all shards of an object match each other, or if some could not be read. */
+    /**
+     * Returns whether an object's coding shards are consistent with its data shards. Also true if some shard has no
+     * digest, so that this cannot be checked.
+     */
     private boolean belongTogether(Copy chosen) {
         Map<PgShard, Integer> digests = new TreeMap<>();
         Map<PgShard, Bytes> shares = new TreeMap<>();
@@ -404,7 +410,10 @@ final class CopyComparison {
         return new InconsistentObject(differences, object, version, shards, shardErrors());
     }
 
-    /** Collects digests that the object's info should get. Source of the conditions: be_compare_scrubmaps. */
+    /**
+     * Records the data and omap digests that should be written to the object info, because they are absent or wrong
+     * there. Source of the conditions: be_compare_scrubmaps.
+     */
     private void noteDigests(Copy chosen, boolean digestIsWrong, Instant now) {
         ObjectInfo info = infoOf(chosen);
         ScrubObject found = Objects.requireNonNull(chosen.found);
@@ -419,9 +428,9 @@ final class CopyComparison {
     }
 
     /**
-     * Returns the copies that are right: valid by their store's checksums and their own info, with data that matches
-     * the digests and the size of the newest info, and of the version in the group's log. If several contents pass all
-     * that, the majority decides, and then the primary's copy. Null if no copy passes.
+     * Returns the repair of an inconsistent object. Its good copies are valid by their store's checksums and their own
+     * info, with data that matches the digests and the size of the newest info, and of the version in the PG's log. If
+     * several contents pass all that, the majority decides, and then the primary's copy. Null if no copy passes.
      *
      * <p>An object that is deleted according to the log, or that has an info nowhere and is missing on some OSD, is a
      * leftover to be removed.
@@ -466,9 +475,14 @@ final class CopyComparison {
         return copies.stream().filter(which).map(c -> c.shard).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Everything that distinguishes the content of copies. */
+    /** The digests, size and attributes of one copy of an object, by which a scrub finds the copies that agree. */
     private record Content(int digest, int omapDigest, long size, Bytes attributes) implements Comparable<Content> {
-        /** @param areCopies false if the data of good shards differs, so that only their attributes are alike */
+        /**
+         * Returns the comparable content of a scrubbed copy.
+         *
+         * @param areCopies whether the pool is replicated. Erasure-coded shards differ in data and size, so those are
+         *     left out.
+         */
         static Content of(ScrubObject found, boolean areCopies) {
             Integer digest = areCopies ? found.digest() : null;
             Integer omap = found.omapDigest();

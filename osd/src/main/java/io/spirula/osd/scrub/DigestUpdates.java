@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Stores the digests that a scrub has computed in the infos of the objects, so that later scrubs can check the data
- * against them. The group writes them without a client. Source: the last part of PrimaryLogPG::scrub_snapshot_metadata.
+ * against them. The PG writes them without a client. Source: the last part of PrimaryLogPG::scrub_snapshot_metadata.
  */
 record DigestUpdates(PgContext pg, GroupWrites writes) {
     /**

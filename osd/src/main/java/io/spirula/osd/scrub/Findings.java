@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 /** The findings of comparing several OSDs' scrub maps, collected range by range. */
 public final class Findings {
     /**
-     * The repair of one object.
+     * The repair of one inconsistent object.
      *
-     * @param good the OSDs with a right copy; empty if the object should not exist
-     * @param bad the OSDs with a wrong copy
+     * @param good the OSDs with a correct copy; empty if the object should not exist
+     * @param bad the OSDs with a corrupt copy
      * @param absent the OSDs that lack their copy
      */
     public record Repair(
@@ -34,7 +34,7 @@ public final class Findings {
             SortedSet<PgShard> good,
             SortedSet<PgShard> bad,
             SortedSet<PgShard> absent) {
-        /** Returns how many copies the repair mends. */
+        /** Returns the number of corrupt or absent copies that the repair fixes. */
         public int copies() {
             return bad.size() + absent.size();
         }
@@ -51,7 +51,7 @@ public final class Findings {
             @Nullable Integer data,
             @Nullable Integer omap) {}
 
-    /** A right copy, and the member that has it. */
+    /** The authoritative copy of an object, and the OSD that has it. */
     record Right(PgShard shard, ScrubObject found) {}
 
     /** The number of errors that a shallow scrub detects; {@link #deep} is for those that only a deep scrub detects. */
@@ -60,9 +60,9 @@ public final class Findings {
     int deep;
     /** The statistics of the compared objects. */
     ObjectStats counted = ObjectStats.ZERO;
-    /** The inconsistent objects, for clients. */
+    /** The inconsistent objects, for {@code rados list-inconsistent-obj}. */
     final List<InconsistentObject> inconsistent = new ArrayList<>();
-    /** The objects whose info and snap set are inconsistent, for clients. */
+    /** The objects whose clones and snap set are inconsistent, for {@code rados list-inconsistent-snapset}. */
     final List<InconsistentSnapSet> snapSets = new ArrayList<>();
 
     final List<Repair> repairs = new ArrayList<>();
@@ -75,11 +75,11 @@ public final class Findings {
     final List<String> lines = new ArrayList<>();
     /** The lines for the cluster log that add information to errors. */
     final List<String> notices = new ArrayList<>();
-    /** The right copy of each object, or the primary's if none is right. */
+    /** The authoritative copy of each object, or the primary's if there is none. */
     final NavigableMap<ObjectId, Right> right = new TreeMap<>();
 
     /**
-     * Counts an object for the group's statistics, unless it is a leftover to be removed.
+     * Counts an object for the PG's statistics, unless it is a leftover to be removed.
      *
      * @param bytes the bytes that the object does not share with a newer clone or the head
      */
@@ -105,7 +105,7 @@ public final class Findings {
         }
     }
 
-    /** Returns the objects that some OSDs lack, each with these OSDs, as Ceph prints a map. */
+    /** Formats the objects that some OSDs lack, each with those OSDs, as Ceph prints a std::map. */
     String absentText() {
         return repairs.stream()
                 .filter(r -> !r.isRemoval() && !r.absent().isEmpty())

@@ -31,8 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MapBuilder {
     /**
+     * The read sizes and omap thresholds of a deep scrub.
+     *
      * @param strideBytes osd_deep_scrub_stride
-     * @param keys the number of omap keys read at once, osd_deep_scrub_keys
+     * @param keys the number of omap keys in one read, osd_deep_scrub_keys
      * @param largeOmapKeys the number of keys above which an omap is large; {@code largeOmapBytes} is the same for
      *     bytes
      */
@@ -60,7 +62,7 @@ public final class MapBuilder {
     private final TreeMap<ObjectId, ScrubObject> found = new TreeMap<>();
     private boolean cancelled;
 
-    /** Prepares a map as of the group's newest version. {@code done} runs on the reactor, later. */
+    /** Prepares to build a scrub map as of the PG's last_update. {@code done} runs later, on the reactor. */
     MapBuilder(PgContext pg, ScrubRange range, boolean deep, Limits limits, Executor reactor, Consumer<ScrubMap> done) {
         this.range = range;
         this.deep = deep;
@@ -79,7 +81,7 @@ public final class MapBuilder {
         return this;
     }
 
-    /** Cancels the build. */
+    /** Cancels building the scrub map. The callback does not run. */
     public void cancel() {
         cancelled = true;
     }
@@ -124,7 +126,7 @@ public final class MapBuilder {
         });
     }
 
-    /** The object that is being read. */
+    /** The state of scanning one object for the scrub map: its attributes, digests and read errors. */
     private final class ScannedObject implements ObjectStore.ReadDone {
         private final ObjectId object;
         private long size;
@@ -227,7 +229,9 @@ public final class MapBuilder {
         }
     }
 
-    /** Replaces the client's attributes by one digest if they are large. */
+    /**
+     * Returns an object's attributes for the scrub map, with the user xattrs replaced by one digest if they are large.
+     */
     private static SortedMap<Bytes, Bytes> condensed(ObjectId object, SortedMap<Bytes, Bytes> attributes) {
         SortedMap<Bytes, Bytes> clients = new TreeMap<>();
         SortedMap<Bytes, Bytes> kept = new TreeMap<>();

@@ -35,7 +35,7 @@ public final class OsdScrubs {
         return taken(Role.PRIMARY) + taken(Role.REPLICA) < settings().maxScrubs();
     }
 
-    /** Makes a reservation. Returns false if none is left. */
+    /** Takes one of the OSD's osd_max_scrubs reservations. Returns false if none is left. */
     public boolean reserve(Role role) {
         boolean free = canReserve();
         taken.put(role, taken(role) + (free ? 1 : 0));
@@ -49,7 +49,7 @@ public final class OsdScrubs {
         taken.put(role, taken(role) - 1);
     }
 
-    /** Counts an object whose bad copy here was replaced by a good one. */
+    /** Counts an object whose damaged local copy was repaired. */
     public void repaired() {
         shardsRepaired++;
     }

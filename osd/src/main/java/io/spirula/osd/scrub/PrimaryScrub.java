@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The scrub of a group, on its primary. Reserves the replicas, then compares the objects range by range. A range must
- * not change while it is examined: a write to it waits until the copies have been compared. As long as the scrub can be
+ * The scrub of a PG, on its primary. Reserves the replicas, then compares the objects range by range. A range must not
+ * change while it is examined: a write to it waits until the copies have been compared. As long as the scrub can be
  * preempted, the write goes first instead, and a new, smaller range is chosen. The scrub ends by itself or with the
  * interval. Source: osd/scrub_machine.cc, osd/pg_scrubber.cc.
  */
@@ -76,7 +76,7 @@ final class PrimaryScrub {
         state = next;
     }
 
-    /** Returns a task that does nothing if the state has changed by the time it runs. */
+    /** Wraps a task so that it does nothing if the scrub's state has changed by the time it runs. */
     private Runnable inThisState(Runnable task) {
         ScrubState then = state;
         return () -> {
@@ -144,7 +144,7 @@ final class PrimaryScrub {
         }
     }
 
-    /** Ceph: PgScrubber::select_range. */
+    /** Selects the next range of objects to scrub, starting at {@code from}. Ceph: PgScrubber::select_range. */
     private void newChunk(ObjectId from) {
         int least = Math.max(LEAST_OBJECTS, settings.chunkMin() / divisor);
         int most = Math.max(least, settings.chunkMax() / divisor);
@@ -168,7 +168,7 @@ final class PrimaryScrub {
         }
     }
 
-    /** Continues after recovery, if nothing else is being recovered. */
+    /** Resumes a scrub that waits for recovery, if the PG is clean. */
     void recovered() {
         if (state instanceof ScrubState.WaitPushes s && pg.state() instanceof PeeringState.Clean) {
             EVersion version = pg.lastUpdate();
@@ -210,7 +210,7 @@ final class PrimaryScrub {
         }
     }
 
-    /** Handles a replica's map. Throws MalformedInput if it cannot be decoded. */
+    /** Handles a replica's scrub map. Throws MalformedInput if it cannot be decoded. */
     void mapArrived(OsdRepScrubMap message) {
         switch (state) {
             case ScrubState.BuildMap s -> keep(message, s.maps(), s.awaited());
@@ -272,8 +272,8 @@ final class PrimaryScrub {
     // Interruptions
 
     /**
-     * Returns whether a write to an object has to wait. If so, {@code again} runs once the object has been compared,
-     * after the operations with a lower {@code place}.
+     * Returns whether a write has to wait because its object is being scrubbed; it preempts the scrub instead while
+     * that is allowed. If it waits, {@code again} runs after the comparison, in the order of {@code place}.
      */
     boolean mustWait(ObjectId object, long place, Runnable again) {
         if (!holds(object)) {
@@ -308,7 +308,10 @@ final class PrimaryScrub {
         }
     }
 
-    /** Gives up the current range. When no map is outstanding, the scrub chooses another, or ends if {@code last}. */
+    /**
+     * Abandons the current range. Once all outstanding scrub maps have arrived, the scrub chooses another range, or
+     * ends if {@code last} is set.
+     */
     private void drain(boolean last) {
         cancelMap();
         ObjectId from = switch (state) {

@@ -9,8 +9,8 @@ import io.spirula.osd.pgcore.PgContext;
 import java.util.concurrent.Executor;
 
 /**
- * A replica's part in the scrub of a group: holds a reservation for the primary, and builds the maps that it requests,
- * one range at a time. Source: osd/pg_scrubber.cc, replica_scrub.
+ * A replica's part in the scrub of a PG: holds a reservation for the primary, and builds the scrub maps that it
+ * requests, one range at a time. Source: osd/pg_scrubber.cc, replica_scrub.
  */
 final class ReplicaScrub {
     /** The replica's states. Ceph's names: osd/scrub_machine.h. */
@@ -35,7 +35,7 @@ final class ReplicaScrub {
         this.turns = turns;
     }
 
-    /** Makes a reservation for the primary. Returns false if none is left. */
+    /** Takes a scrub reservation on this replica for the primary. Returns false if none is left. */
     boolean reserve() {
         if (!reserved) {
             reserved = scrubs.reserve(OsdScrubs.Role.REPLICA);
@@ -52,7 +52,10 @@ final class ReplicaScrub {
         }
     }
 
-    /** Builds a map of a range as of a version of the group for the primary. An earlier request is cancelled. */
+    /**
+     * Builds the scrub map that the primary requests, once this replica has the requested version. An earlier request
+     * is cancelled.
+     */
     void build(OsdRepScrub wanted) {
         if (!pg.isPrimary()) {
             cancel();
@@ -68,7 +71,7 @@ final class ReplicaScrub {
         state = new State.NotActive();
     }
 
-    /** Begins the requested map if the group has reached its version here. */
+    /** Starts building the requested scrub map if this replica's last_update has reached the requested version. */
     void updated() {
         if (state instanceof State.ReplicaWaitUpdates(OsdRepScrub wanted)
                 && pg.lastUpdate().compareTo(wanted.scrubTo()) >= 0) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares several OSDs' copies of a range of objects. The errors, their names and their texts are those of Ceph's
- * PGBackend::be_compare_scrubmaps. {@link CopyComparison#repair} decides which copy is right.
+ * PGBackend::be_compare_scrubmaps. {@link CopyComparison#repair} decides which copies are correct.
  *
  * @param self the primary, whose copy is preferred if nothing else decides
  * @param plan the kind of scrub
@@ -36,9 +36,9 @@ public record ScrubComparison(
         Function<ObjectId, @Nullable PgLogEntry> latest) {
 
     /**
-     * Compares a range, which has all clones of its objects.
+     * Compares the scrub maps of a range, which includes all clones of its objects, and returns the errors found.
      *
-     * @param maps the maps of all OSDs that should have the objects, including the primary's
+     * @param maps the scrub maps of all OSDs that should have the objects, including the primary's
      */
     public Findings compare(SortedMap<PgShard, ScrubMap> maps, Instant now) {
         Findings findings = new Findings();

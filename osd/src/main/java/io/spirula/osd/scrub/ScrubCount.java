@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the objects that a running scrub has compared, including changes to them since then. At the end of the scrub,
- * the numbers must match the group's statistics. Source: PrimaryLogScrub::_scrub_finish, stats_of_handled_objects.
+ * the numbers must match the PG's statistics. Source: PrimaryLogScrub::_scrub_finish, stats_of_handled_objects.
  */
 final class ScrubCount {
     private record Compared(Counter counter, String name) {}
@@ -61,7 +61,7 @@ final class ScrubCount {
     }
 
     /**
-     * Compares the counted numbers with the group's statistics. Returns the text of Ceph's log line if they differ, and
+     * Compares the counted numbers with the PG's statistics. Returns the text of Ceph's log line if they differ, and
      * otherwise null.
      */
     @Nullable

@@ -32,7 +32,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Controls a group's scrubs: the requested one, the {@link ScrubRun} that is running if this OSD is the primary, and a
+ * Controls a PG's scrubs: the requested one, the {@link ScrubRun} that is running if this OSD is the primary, and a
  * replica's part in its primary's scrub. Starts the repairs and the scrubs that follow from the results. Ceph:
  * PgScrubber.
  */
@@ -68,7 +68,7 @@ public final class ScrubDriver {
         repair = new ScrubRepair(pg, recovery);
     }
 
-    /** Runs a step of a scrub when the OSD's queue gives scrubs a turn. Returns before the step runs. */
+    /** Adds a step of a scrub to the op queue as best-effort work. Returns before the step runs. */
     void inTurn(Runnable step) {
         long bytes = scrubs.settings().reading().strideBytes();
         pg.osd().reactor().execute(() -> pg.enqueue(WorkClass.BACKGROUND_BEST_EFFORT, bytes, step));
@@ -114,7 +114,7 @@ public final class ScrubDriver {
         return pg.members().info().stats().stats().get(Counter.DEEP_SCRUB_ERRORS) > 0;
     }
 
-    /** Returns whether the group's state permits a scrub to begin. */
+    /** Returns whether the PG's state permits a scrub to begin. */
     public boolean isReady(Instant now) {
         return run == null && pg.isPrimary() && pg.isActive() && isWhole() && !notBefore.isAfter(now);
     }
@@ -147,7 +147,7 @@ public final class ScrubDriver {
     }
 
     /**
-     * Handles a change of the group's state: interrupts the scrub while objects are recovered, and continues it
+     * Handles a change of the PG's state: interrupts a running scrub while objects are recovered, and continues it
      * afterwards.
      */
     public void proceed() {
@@ -165,7 +165,7 @@ public final class ScrubDriver {
         }
     }
 
-    /** Handles a new map: aborts a scheduled scrub if the map's flags forbid it. */
+    /** Handles a new OSD map: aborts a scheduled scrub if the map's flags forbid it. */
     public void mapAdvanced() {
         PrimaryScrub current = run == null ? null : run.scrub();
         PgPool pool = pg.pool();
@@ -250,12 +250,12 @@ public final class ScrubDriver {
 
     // Writes and recovery
 
-    /** Notes that this replica has applied a write of the primary. */
+    /** Called after this replica has applied a write, so that a scrub map that waits for that version can be built. */
     public void updated() {
         replica.updated();
     }
 
-    /** Notes the change that an operation is about to make to an object. */
+    /** Adds an operation's change of an object to the counts of a running scrub. */
     public void changed(ObjectId object, StatDelta delta) {
         if (run != null) {
             run.count.changed(object, delta);
@@ -263,18 +263,19 @@ public final class ScrubDriver {
     }
 
     /**
-     * Returns whether a client's write has to wait until its object has been compared. If so, {@code again} runs then.
+     * Returns whether a client's write has to wait because its object is being scrubbed. If so, {@code again} runs
+     * then.
      */
     public boolean mustWait(ObjectId object, long place, Runnable again) {
         return run != null && run.scrub().mustWait(object, place, again);
     }
 
-    /** Returns whether an object is being compared, so that it must not change. */
+    /** Returns whether an object is in the range that is being scrubbed, so that it must not change. */
     public boolean holds(ObjectId object) {
         return run != null && run.scrub().holds(object);
     }
 
-    /** Returns the repair of bad copies, which other parts of the group find, too. */
+    /** Returns the PG's repair of damaged copies, which reads, writes and snap trimming use as well. */
     public ScrubRepair repair() {
         return repair;
     }
@@ -302,7 +303,7 @@ public final class ScrubDriver {
         }
     }
 
-    /** Returns the member {@code scrubber} of {@code pg query}. Source: PgScrubber::dump. */
+    /** Returns the JSON field {@code scrubber} of {@code pg query}. Source: PgScrubber::dump. */
     public Json dump() {
         ScrubRun active = run != null && run.scrub().isScrubbing() ? run : null;
         Json json = Json.object()
@@ -311,7 +312,7 @@ public final class ScrubDriver {
         return active == null ? json : active.dumpTo(json);
     }
 
-    /** Returns the group's statistics with the scrubs' figures, and the PG_STATE_* bits of scrubs and repairs. */
+    /** Returns the PG's statistics with the scrubs' figures, and the PG_STATE_* bits of scrubs and repairs. */
     public PgStats decorate(PgStats stats) {
         long bits = (recovery.isRepairing() ? PgState.REPAIR : 0) | (run == null ? 0 : run.stateBits());
         if (stats.stats().get(Counter.SCRUB_ERRORS) > 0) {

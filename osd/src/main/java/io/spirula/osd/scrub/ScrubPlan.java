@@ -21,7 +21,7 @@ public record ScrubPlan(boolean required, boolean deep, boolean repair, boolean 
         return new ScrubPlan(false, deep, false, autoRepair, false);
     }
 
-    /** Returns a plan that satisfies both. */
+    /** Merges two scrub requests: the result has every flag that either of them has. */
     public ScrubPlan with(ScrubPlan other) {
         return new ScrubPlan(
                 required || other.required,
@@ -31,7 +31,7 @@ public record ScrubPlan(boolean required, boolean deep, boolean repair, boolean 
                 checkRepair || other.checkRepair);
     }
 
-    /** Returns the mode's name in Ceph's log. */
+    /** Returns the scrub's mode as Ceph's log names it: scrub, deep-scrub or repair. */
     public String modeText() {
         return repair ? "repair" : deep ? "deep-scrub" : "scrub";
     }

@@ -24,8 +24,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Repairs copies of a group's objects. Marks a bad copy as missing, so that recovery replaces it. Must be called while
- * no operation writes to the object.
+ * Repairs copies of a PG's objects. Marks a bad copy as missing, so that recovery replaces it. Must be called while no
+ * operation writes to the object.
  */
 public final class ScrubRepair {
     private static final int RECENT = 1000;
@@ -56,7 +56,10 @@ public final class ScrubRepair {
         }
     }
 
-    /** Repairs an object as a scrub has found necessary. Recovery begins when {@link #go} is called. */
+    /**
+     * Marks the corrupt and absent copies that a scrub has found as missing, or removes a leftover object. Recovery
+     * begins when {@link #go} is called.
+     */
     void mend(Findings.Repair repair) {
         if (repair.isRemoval()) {
             repair.bad().forEach(shard -> remove(shard, repair.object()));
@@ -123,8 +126,8 @@ public final class ScrubRepair {
     }
 
     /**
-     * Marks a member's damaged copy of an object as missing, because the member could not write to it. The member has
-     * the log entry of the write, and gets the current object unless it has been deleted since.
+     * Marks a peer's damaged copy of an object as missing, after the peer failed to apply a write to it. The peer has
+     * the write's log entry, and receives the current object unless it has been deleted since.
      */
     public void mendThere(PgShard member, ObjectId object) {
         PgLogEntry latest = pg.log().latest(object);
@@ -160,7 +163,7 @@ public final class ScrubRepair {
                 && before.when.plus(AGAIN).isAfter(now.when);
     }
 
-    /** Marks a copy as missing, so that recovery replaces it with this version. */
+    /** Marks an OSD's copy of an object as missing, so that recovery replaces it with {@code version}. */
     private void lost(PgShard shard, ObjectId object, EVersion version) {
         pg.submit(transaction -> pg.members().forceMissing(shard, object, version, transaction));
         recovery.prioritize(object);

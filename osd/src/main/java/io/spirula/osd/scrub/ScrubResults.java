@@ -16,13 +16,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The inconsistent objects that a scrub found, stored in the omap of the group's own object, for clients that list them
- * page by page. They are valid for the interval in which they were found. Ceph: Scrub::Store.
+ * The inconsistent objects that a scrub found, stored in the omap of the pgmeta object, for clients that list them page
+ * by page. They are valid for the interval in which they were found. Ceph: Scrub::Store.
  */
 public final class ScrubResults {
     private static final Bytes OBJECTS = Bytes.of("scrub_obj_");
     private static final Bytes SNAP_SETS = Bytes.of("scrub_ss_");
-    private static final Bytes LAST = Bytes.of("scrub_ss`"); // the character behind the underscore
+    private static final Bytes LAST = Bytes.of("scrub_ss`"); // the character after the underscore
 
     private static final int MOST_AT_ONCE = 1000;
 
@@ -31,7 +31,11 @@ public final class ScrubResults {
     private final ObjectId object;
     private boolean known;
 
-    /** @param object the group's own object */
+    /**
+     * Creates the store for a PG's scrub results.
+     *
+     * @param object the pgmeta object, whose omap holds them
+     */
     public ScrubResults(ObjectStore store, CollectionId collection, ObjectId object) {
         this.store = store;
         this.collection = collection;
@@ -44,7 +48,7 @@ public final class ScrubResults {
         clear(transaction);
     }
 
-    /** Deletes the results, because the interval has ended. */
+    /** Deletes the stored scrub results, because the PG's interval has ended. */
     public void forget(Transaction transaction) {
         if (known) {
             known = false;
@@ -75,8 +79,8 @@ public final class ScrubResults {
     }
 
     /**
-     * Returns the position of an object in Ceph's order of the results: by the text of the snapshot's id, then by name.
-     * The part that differs by locator key follows it. Source: hobject_t::to_str.
+     * Returns the omap key prefix of an object's scrub result, which sorts as in Ceph: by the text of the snap id, then
+     * by name. The part that differs by locator key follows it. Source: hobject_t::to_str.
      */
     private static Bytes position(Bytes first, Bytes namespace, Bytes name, long snap) {
         String id = snap == ObjectId.HEAD ? "head" : Long.toHexString(snap);
@@ -101,7 +105,7 @@ public final class ScrubResults {
         return known;
     }
 
-    /** Returns one page of the results. */
+    /** Returns one page of the inconsistent objects or snap sets that the last scrub found. */
     public ScrubListing list(ScrubListing.Request request, int interval) {
         Bytes first = request.snapSets() ? SNAP_SETS : OBJECTS;
         Bytes after = first;

@@ -18,8 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One scrub on the group's primary. Repairs or stores the errors that its {@link PrimaryScrub} finds, and logs the
- * result. Ceph: PgScrubber.
+ * One scrub on the PG's primary. Repairs or stores the errors that its {@link PrimaryScrub} finds, and logs the result.
+ * Ceph: PgScrubber.
  */
 final class ScrubRun {
     /**
@@ -33,7 +33,7 @@ final class ScrubRun {
 
     private final PgContext pg;
     private final ScrubDriver driver;
-    /** Null if the pool is replicated. */
+    /** The repair of inconsistent erasure-coded shards; null if the pool is replicated. */
     private final @Nullable ShardRepairs shardRepairs;
 
     private final PrimaryScrub scrub;
@@ -63,17 +63,17 @@ final class ScrubRun {
         return scrub;
     }
 
-    /** Returns the number of objects that were compared so far. */
+    /** Returns the number of objects that were scrubbed so far. */
     long objects() {
         return count.counted().objects;
     }
 
-    /** Returns the time since the comparison has begun. */
+    /** Returns the time since the scrub got its reservations and started. */
     Duration elapsed() {
         return Duration.ofNanos(pg.osd().clock().nanoTime() - begunNanos);
     }
 
-    /** Returns the PG_STATE_* bits that the scrub adds to the group's state. */
+    /** Returns the PG_STATE_* bits that the scrub adds to the PG's state. */
     long stateBits() {
         if (!scrub.isScrubbing()) {
             return 0;
@@ -83,7 +83,7 @@ final class ScrubRun {
                 | (scrub.plan().repair() ? PgState.REPAIR : 0);
     }
 
-    /** Adds the scrub's state to the member {@code scrubber} of {@code pg query}. Source: PgScrubber::dump. */
+    /** Adds the scrub's state to the JSON field {@code scrubber} of {@code pg query}. Source: PgScrubber::dump. */
     Json dumpTo(Json json) {
         ScrubRange range = scrub.state() instanceof ScrubState.WithRange s
                 ? s.range()
@@ -109,7 +109,7 @@ final class ScrubRun {
                 .put("waiting_on_whom", Json.list(scrub.state().awaited(), PgShard::toString));
     }
 
-    /** Returns the pause between two ranges. */
+    /** Returns the time to sleep between two scrub chunks. */
     Duration pause() {
         return driver.scrubs.settings().pause(scrub.plan(), pg.osd().clock().now(), ZoneId.systemDefault());
     }
@@ -126,7 +126,10 @@ final class ScrubRun {
         pg.stateChanged();
     }
 
-    /** Called when the range before {@code end} has been compared. No write to it can happen during the call. */
+    /**
+     * Logs the findings for the range before {@code end}, and repairs or stores its inconsistencies. No write to the
+     * range can happen during the call.
+     */
     void compared(Findings findings, ObjectId end) {
         count.add(findings.counted, end);
         shallow += findings.shallow;
@@ -150,7 +153,7 @@ final class ScrubRun {
         }
     }
 
-    /** Counts an object with absent copies, with bad copies, or with both. */
+    /** Counts an inconsistent object for the scrub's summary line: as missing, as inconsistent, or as both. */
     private void count(Findings.Repair one) {
         if (one.isRemoval()) {
             return; // an object that should not exist has no right copy
@@ -192,7 +195,7 @@ final class ScrubRun {
     }
 
     /**
-     * Compares the counted objects with the group's statistics, unless these are being counted anew. A repairing scrub
+     * Compares the counted objects with the PG's statistics, unless these are being counted anew. A repairing scrub
      * corrects the statistics. Returns the number of corrected errors. Source: PrimaryLogScrub::_scrub_finish.
      */
     private int checkStatistics(ScrubPlan plan) {

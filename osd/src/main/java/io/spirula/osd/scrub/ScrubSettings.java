@@ -51,7 +51,11 @@ public record ScrubSettings(
         MapBuilder.Limits reading,
         ScrubTimes times) {
 
-    /** Reads the settings from the configuration. Throws ConfigException. */
+    /**
+     * Reads the scrub options from the configuration.
+     *
+     * @throws io.spirula.common.config.ConfigException if an option is invalid
+     */
     public static ScrubSettings of(Config config) {
         return new ScrubSettings(
                 config.get(OSD_MAX_SCRUBS).intValue(),
@@ -74,15 +78,15 @@ public record ScrubSettings(
     }
 
     /**
-     * Returns the pause between two ranges. A scrub that continues after the hours for scrubs may get a longer one.
-     * Source: OSD::scrub_sleep_time.
+     * Returns the time to sleep between two scrub chunks. A scheduled scrub that runs outside the permitted hours may
+     * sleep longer. Source: OSD::scrub_sleep_time.
      */
     public Duration pause(ScrubPlan plan, Instant now, ZoneId zone) {
         boolean late = !plan.required() && !times.permits(now, zone);
         return late && extendedSleep.compareTo(sleep) > 0 ? extendedSleep : sleep;
     }
 
-    /** Reads a time span. A negative one counts as zero. */
+    /** Reads a duration option, and returns zero if it is negative. */
     static Duration seconds(Config config, Setting<Duration> option) {
         Duration value = config.get(option);
         return value.isNegative() ? Duration.ZERO : value;

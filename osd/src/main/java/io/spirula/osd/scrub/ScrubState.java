@@ -20,7 +20,10 @@ public sealed interface ScrubState {
         return new TreeSet<>();
     }
 
-    /** A state with a chosen range. A client's write to the range waits, or makes the scrub choose another range. */
+    /**
+     * A scrub state in which a range of objects is selected. A client's write to the range waits, or preempts the
+     * scrub.
+     */
     sealed interface WithRange extends ScrubState {
         ScrubRange range();
     }
@@ -28,16 +31,16 @@ public sealed interface ScrubState {
     /** Waits for the replicas' reservations. */
     record ReservingReplicas(SortedSet<PgShard> awaited) implements ScrubState {}
 
-    /** Pauses before the next range, which begins at {@code from}. */
+    /** The scrub sleeps before its next range, which begins at {@code from}. */
     record PendingTimer(ObjectId from) implements ScrubState {}
 
-    /** Waits until no objects are being recovered. */
+    /** The scrub waits until none of the PG's objects are being recovered. */
     record WaitPushes(ScrubRange range) implements WithRange {}
 
-    /** Waits until all writes to the range that have begun are durable on all members. */
+    /** The scrub waits until all replicas have committed the writes in flight to its range. */
     record WaitLastUpdate(ScrubRange range, EVersion version) implements WithRange {}
 
-    /** Builds this OSD's map, while the replicas build theirs. */
+    /** The primary builds its scrub map, while the replicas build theirs. */
     record BuildMap(ScrubRange range, SortedMap<PgShard, ScrubMap> maps, SortedSet<PgShard> awaited)
             implements WithRange {}
 
@@ -45,8 +48,8 @@ public sealed interface ScrubState {
             implements WithRange {}
 
     /**
-     * Waits for the replicas' outstanding maps, which a write or a recovery has made useless. Then a new range is
-     * chosen, or the scrub ends if {@code last} is set.
+     * The scrub waits for the replicas' outstanding scrub maps, which a write or recovery has made obsolete. Then a new
+     * range is chosen, or the scrub ends if {@code last} is set.
      */
     record DrainReplMaps(ObjectId from, SortedSet<PgShard> awaited, boolean last) implements ScrubState {}
 

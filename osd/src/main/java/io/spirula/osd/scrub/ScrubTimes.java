@@ -24,8 +24,8 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 
 /**
- * The options that decide when scrubs may begin and when a group is due for one. The random part of a group's interval
- * depends on the group and the time of its last scrub, so that repeated calls return the same time. Source:
+ * The options that decide when scrubs may begin and when a PG is due for one. The random part of a PG's interval
+ * depends on the PG and the time of its last scrub, so that repeated calls return the same time. Source:
  * OSD::scrub_time_permit, OSDService::ScrubJob (osd/OSD.cc), PG::is_time_for_deep.
  *
  * @param beginHour osd_scrub_begin_hour, in local time; if it equals {@code endHour}, scrubs may begin at any hour
@@ -48,7 +48,7 @@ public record ScrubTimes(
         double deepRandomizeRatio) {
 
     /**
-     * The time of a group's next scrub.
+     * The time of a PG's next scrub.
      *
      * @param at the earliest time, if the hour and the load permit scrubs
      * @param deadline the time from which on the hour and the load do not matter
@@ -107,8 +107,7 @@ public record ScrubTimes(
     }
 
     /**
-     * Returns a pseudorandom number from 0 to 1 for a group and its last scrub. Each {@code question} has its own
-     * number.
+     * Returns a pseudorandom number from 0 to 1 for a PG and its last scrub. Each {@code question} has its own number.
      */
     private static double fraction(PgId pg, Instant last, int question) {
         long h = pg.pool() * 0x9e3779b97f4a7c15L + pg.seed() + last.getEpochSecond() * 31 + last.getNano() + question;

@@ -16,8 +16,8 @@ import java.util.TreeSet;
 
 /**
  * Repairs erasure-coded objects whose coding shards do not match the data, although all checksums are right: reads all
- * shards, finds out which are wrong, and has recovery replace them. If that cannot be told, the object remains as it
- * is.
+ * shards, finds out which are wrong, and marks them missing for recovery. If they cannot be identified, the object
+ * remains as it is.
  */
 final class ShardRepairs {
     private final PgContext pg;
@@ -27,7 +27,11 @@ final class ShardRepairs {
     private final ArrayDeque<ObjectId> left = new ArrayDeque<>();
     private int mended;
 
-    /** @param strideBytes how many bytes of each shard are read at once, osd_deep_scrub_stride */
+    /**
+     * Creates the shard repair for one scrub.
+     *
+     * @param strideBytes the size of each read of a shard, osd_deep_scrub_stride
+     */
     ShardRepairs(PgContext pg, ShardReads shards, ScrubRepair repair, long strideBytes) {
         this.strideBytes = strideBytes;
         this.pg = pg;
@@ -35,7 +39,7 @@ final class ShardRepairs {
         this.repair = repair;
     }
 
-    /** Adds an object to repair. */
+    /** Queues an object whose coding shards do not match its data shards. */
     void add(ObjectId object) {
         left.add(object);
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks one object's head and clones: each must match its own info, and the clones must be those of the head's snap
- * set. Counts the valid ones for the group's statistics. Source of the errors and their texts:
+ * set. Counts the valid ones for the PG's statistics. Source of the errors and their texts:
  * PrimaryLogScrub::scrub_snapshot_metadata.
  */
 final class SnapSetCheck {
@@ -46,7 +46,7 @@ final class SnapSetCheck {
     /**
      * Checks a range of objects, last object first as Ceph does, and adds the errors to the findings.
      *
-     * @param objects the right copy of each object, or the primary's if none is right
+     * @param objects the authoritative copy of each object, or the primary's if there is none
      */
     static void run(ScrubComparison scrub, NavigableMap<ObjectId, Findings.Right> objects, Findings findings) {
         SnapSetCheck check = null;

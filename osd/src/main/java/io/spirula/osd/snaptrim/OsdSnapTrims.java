@@ -6,12 +6,16 @@ import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.recovery.Reserver;
 import java.util.concurrent.Executor;
 
-/** Limits the number of an OSD's groups that remove snapshots at the same time. Ceph: OSDService::snap_reserver. */
+/** Limits the number of an OSD's PGs that trim snapshots at the same time. Ceph: OSDService::snap_reserver. */
 public final class OsdSnapTrims {
     private final Live<SnapTrimSettings> settings;
     private final Reserver<ShardPgId> turns;
 
-    /** @param later runs tasks after the running one has ended */
+    /**
+     * Creates an OSD's snap trim reservations.
+     *
+     * @param later runs the callbacks of granted reservations, after the current task
+     */
     public OsdSnapTrims(Config config, Executor later) {
         settings = Live.of(config, SnapTrimSettings::of);
         turns = new Reserver<>(later, settings.get().maxGroups());

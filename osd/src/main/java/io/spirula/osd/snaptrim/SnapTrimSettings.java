@@ -9,10 +9,10 @@ import io.spirula.common.config.Config;
 import java.time.Duration;
 
 /**
- * An OSD's options for the removal of snapshots. All can change at run time.
+ * An OSD's options for snap trimming. All can change at run time.
  *
  * @param maxGroups osd_max_trimming_pgs
- * @param maxObjects osd_pg_max_concurrent_snap_trims, the number of objects that a group trims at a time
+ * @param maxObjects osd_pg_max_concurrent_snap_trims, the number of objects that a PG trims at a time
  * @param cost osd_snap_trim_cost, the bytes that one object counts for in the queue of operations
  * @param pause osd_snap_trim_sleep, the time between two steps
  */

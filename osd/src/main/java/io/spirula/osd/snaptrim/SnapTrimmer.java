@@ -19,20 +19,23 @@ import java.util.Map;
 
 /**
  * Deletes the data of a placement group's removed snapshots, one snapshot after the other, a few objects at a time. It
- * works on the primary while the group is clean. The monitors learn which snapshots are done, and forget a snapshot
- * when all groups of the pool have reported it. Ceph: PrimaryLogPG::SnapTrimmer.
+ * works on the primary while the PG is clean. The monitors learn which snapshots are done, and forget a snapshot when
+ * all PGs of the pool have reported it. Ceph: PrimaryLogPG::SnapTrimmer.
  */
 public final class SnapTrimmer {
     private static final Duration AGAIN = Duration.ofMillis(200);
-    /** The number of snapshots without data that are passed in one turn of the reactor. */
+    /** The maximum number of snapshots without clones that are checked in one reactor task. */
     private static final int SNAPSHOTS_AT_ONCE = 64;
 
     private enum Phase {
         IDLE,
-        /** Waits for the OSD's permission. */
+        /** The PG waits for one of the OSD's snap trim reservations. */
         WAITING,
         TRIMMING,
-        /** Only snapshots are left of which an object's snap set is damaged everywhere. A new map starts again. */
+        /**
+         * Each remaining snapshot has an object whose snap set is damaged on all OSDs. The next OSD map triggers a
+         * retry.
+         */
         FAILED
     }
 
@@ -40,14 +43,14 @@ public final class SnapTrimmer {
     private final OsdSnapTrims trims;
     private final GroupWrites writes;
     private final ScrubDriver scrubs;
-    /** The removed snapshots of which the group has no data any more. */
+    /** The removed snapshots of which the PG has no data any more. */
     private IntervalSet purged = IntervalSet.EMPTY;
 
     /** The removed snapshots of which some data could not be deleted. */
     private IntervalSet failed = IntervalSet.EMPTY;
 
     private Phase phase = Phase.IDLE;
-    /** Whether the present pass over a snapshot's objects has left one out. */
+    /** Whether the current pass over a snapshot's objects has skipped one, so that another pass is needed. */
     private boolean incomplete;
     /** Whether the present pass has found an object whose snap set is damaged everywhere. */
     private boolean foundDamage;
@@ -63,7 +66,10 @@ public final class SnapTrimmer {
         this.scrubs = scrubs;
     }
 
-    /** Ends the interval. The next one starts again with all removed snapshots; those without data take little time. */
+    /**
+     * Stops trimming because the PG's interval has ended. The next interval starts again with all removed snapshots;
+     * trimmed ones take little time.
+     */
     public void reset() {
         stop(Phase.IDLE);
         purged = IntervalSet.EMPTY;
@@ -84,7 +90,7 @@ public final class SnapTrimmer {
         return pg.osd().map().removedSnapsQueue().getOrDefault(pg.id().pg().pool(), IntervalSet.EMPTY);
     }
 
-    /** Handles a new map: tries the snapshots again that have failed. */
+    /** Handles a new OSD map: retries the snapshots whose trimming failed, and starts trimming newly removed ones. */
     public void mapAdvanced() {
         if (phase == Phase.FAILED) {
             phase = Phase.IDLE;
@@ -93,7 +99,7 @@ public final class SnapTrimmer {
         proceed();
     }
 
-    /** Starts if there is something to do and the group's state permits it. */
+    /** Requests a snap trim reservation if there are snapshots to trim and the PG is active and clean. */
     public void proceed() {
         if (phase == Phase.IDLE && !removed().minus(purged).isEmpty() && mayTrim()) {
             phase = Phase.WAITING;
@@ -116,7 +122,12 @@ public final class SnapTrimmer {
         next();
     }
 
-    /** Snapshots without data, and the first one behind them that has some, or 0 if none was found. */
+    /**
+     * The result of searching the removed snapshots for clones.
+     *
+     * @param empty the snapshots that have no clones in this PG
+     * @param snapshot the next snapshot that has clones, or 0 if none was found
+     */
     private record Search(IntervalSet empty, long snapshot) {}
 
     /** Continues with the oldest snapshot that may still have data. */
@@ -209,7 +220,10 @@ public final class SnapTrimmer {
         pg.enqueue(WorkClass.BACKGROUND_BEST_EFFORT, trims.settings().cost(), pg.inThisInterval(task));
     }
 
-    /** Removes a snapshot from one object, and calls {@code done} when that is durable or has to wait. */
+    /**
+     * Trims a snapshot from one object. Calls {@code done} when that is committed, or when the object is skipped for a
+     * later pass.
+     */
     private void trim(ObjectId id, long snapshot, Runnable done) {
         ObjectContext head = pg.contexts().load(id);
         pg.whenLocked(head, () -> {
@@ -225,7 +239,10 @@ public final class SnapTrimmer {
         });
     }
 
-    /** Returns whether an object cannot be changed now. It is tried again later. */
+    /**
+     * Returns whether an object cannot be trimmed now, because it is degraded, being scrubbed or damaged. It is retried
+     * later.
+     */
     private boolean mustWait(ObjectContext object) {
         boolean wait = !mayTrim() || pg.members().isDegraded(object.id()) || scrubs.holds(object.id());
         if (!wait && (object.isDamaged() || !pg.isChangeable(object.id()))) {
@@ -261,7 +278,9 @@ public final class SnapTrimmer {
         writes.write(steps, finished);
     }
 
-    /** Returns a group's statistics with what monitors and operators see of the removal. */
+    /**
+     * Returns the PG's statistics with the snaptrim state bits, the trim queue length and the purged snaps filled in.
+     */
     public PgStats decorate(PgStats stats) {
         IntervalSet removed = removed();
         long state = stats.state()

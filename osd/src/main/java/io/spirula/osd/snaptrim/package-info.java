@@ -1,2 +1,2 @@
-/** Deletes the data of removed snapshots in the background. */
+/** Snap trimming: deletes the clones of removed snapshots in the background. */
 package io.spirula.osd.snaptrim;

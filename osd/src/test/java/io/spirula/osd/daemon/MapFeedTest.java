@@ -134,7 +134,7 @@ class MapFeedTest {
     }
 
     /**
-     * Seed 503457 of the simulator: a member had left and come back in the maps that were left out, so that its group
+     * Seed 503457 of the simulator: a member had left and come back in the maps that were left out, so that its PG
      * never began anew.
      */
     @Test

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Tests groups with two coding shards, whose logs have the entries 11 to 20. */
+/** Tests PGs with two coding shards, whose logs have the entries 11 to 20. */
 class CommonHeadTest {
     private static final long TAIL = 10;
 

@@ -71,8 +71,8 @@ class PgQueryTest {
         more.removeAll(stocks);
         more.removeIf(OF_CEPH_20.asPredicate());
         stocks.removeAll(ours);
-        assertThat(more).as("members that stock does not have").isEmpty();
-        assertThat(stocks).as("members that stock has").isEmpty();
+        assertThat(more).as("members that upstream Ceph does not have").isEmpty();
+        assertThat(stocks).as("members that upstream Ceph has").isEmpty();
     }
 
     /** Returns two OSDs, the second of which lacks writes that the first has. */

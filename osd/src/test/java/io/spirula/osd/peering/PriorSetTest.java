@@ -19,7 +19,7 @@ class PriorSetTest {
                     new TreeMap<>(Map.of("plugin", "jerasure", "technique", "reed_sol_van", "k", "2", "m", "2"))),
             4096);
 
-    /** Returns the prior set of a group whose last active interval had the OSDs 0 to 3, some of which are down now. */
+    /** Returns the prior set of a PG whose last active interval had the OSDs 0 to 3, some of which are down now. */
     private static PriorSet prior(Redundancy redundancy, int... down) {
         SimulatedMap plain = SimulatedMap.first(4, 4, 3);
         for (int osd : down) {

@@ -7,7 +7,7 @@ import java.util.Random;
 
 /**
  * Runs one placement group with writes, crashes, restarts and changes of placement at random moments. When they end,
- * the group must become clean.
+ * the PG must become clean.
  */
 final class RandomLife {
     private RandomLife() {}

@@ -14,11 +14,11 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests how a group gets its reservations for recovery and backfill. Each test records a script whose lines contain an
- * event, the states of the primary and of osd.2 after it, and the group's PG_STATE_* bits.
+ * Tests how a PG gets its reservations for recovery and backfill. Each test records a script whose lines contain an
+ * event, the states of the primary and of osd.2 after it, and the PG's PG_STATE_* bits.
  */
 class RecoveryScriptTest {
-    /** Another group, which holds the only reservation. */
+    /** Another PG, which holds the only reservation. */
     private static final ShardPgId OTHER = ShardPgId.replica(new PgId(1, 1));
 
     private static final Map<Long, String> BITS = new TreeMap<>(Map.of(
@@ -128,16 +128,16 @@ class RecoveryScriptTest {
         world.primary().handle(new RecoveryEvent.Force(false, true));
         note("an operator forces recovery");
         occupy(world.primary().local, 230);
-        settled("another group asks the primary");
+        settled("another PG asks the primary");
         replica().remote.cancel(OTHER);
-        settled("the other group is done");
+        settled("the other PG is done");
         assertScript("""
                 recovery begins: Recovering, RepRecovering, recovering
                 the replica's reservation is preempted: WaitRemoteRecoveryReserved, RepNotRecovering, recovery_wait
                 recovery waits: WaitRemoteRecoveryReserved, RepWaitRecoveryReserved, recovery_wait
                 an operator forces recovery: WaitRemoteRecoveryReserved, RepWaitRecoveryReserved, recovery_wait+forced_recovery
-                another group asks the primary: WaitRemoteRecoveryReserved, RepWaitRecoveryReserved, recovery_wait+forced_recovery
-                the other group is done: Clean, RepNotRecovering, clean
+                another PG asks the primary: WaitRemoteRecoveryReserved, RepWaitRecoveryReserved, recovery_wait+forced_recovery
+                the other PG is done: Clean, RepNotRecovering, clean
                 """);
     }
 
@@ -150,13 +150,13 @@ class RecoveryScriptTest {
         world.restart(2);
         until("the primary asks", () -> replica().pg().state() instanceof ReplicaState.RepWaitRecoveryReserved);
         occupy(replica().remote, 255);
-        settled("another group preempts the reservation");
+        settled("another PG preempts the reservation");
         replica().remote.cancel(OTHER);
-        settled("the other group is done");
+        settled("the other PG is done");
         assertScript("""
                 the primary asks: WaitRemoteRecoveryReserved, RepWaitRecoveryReserved, recovery_wait
-                another group preempts the reservation: WaitRemoteRecoveryReserved, RepWaitRecoveryReserved, recovery_wait
-                the other group is done: Clean, RepNotRecovering, clean
+                another PG preempts the reservation: WaitRemoteRecoveryReserved, RepWaitRecoveryReserved, recovery_wait
+                the other PG is done: Clean, RepNotRecovering, clean
                 """);
     }
 
@@ -177,12 +177,12 @@ class RecoveryScriptTest {
         occupy(replica().remote, 254);
         until("the target's reservation is preempted", () -> primaryIs(RecoveryState.WaitRemoteBackfillReserved.class));
         replica().remote.cancel(OTHER);
-        settled("the other group is done");
+        settled("the other PG is done");
         assertScript("""
                 the target is too full: NotBackfilling, RepNotRecovering, backfill_toofull
                 the target has space: Backfilling, RepRecovering, backfilling
                 the target's reservation is preempted: WaitRemoteBackfillReserved, RepNotRecovering, backfill_wait
-                the other group is done: Clean, RepNotRecovering, clean
+                the other PG is done: Clean, RepNotRecovering, clean
                 """);
     }
 }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The simulation's OSD map of a few OSDs and one group. Each change returns the map of the next epoch.
+ * The simulation's OSD map of a few OSDs and one PG. Each change returns the map of the next epoch.
  *
  * @param cutOff the OSD that runs although nobody hears it, or -1. All others that do not answer have crashed.
  */

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A group that cannot become active sends its clients backoffs, and releases them later. The pool has size 3 and
- * min_size 2.
+ * A PG that cannot become active sends its clients backoffs, and releases them later. The pool has size 3 and min_size
+ * 2.
  */
 class BackoffTest {
     private final ThreeOsds cluster = new ThreeOsds();

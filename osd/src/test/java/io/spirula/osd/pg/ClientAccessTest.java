@@ -344,7 +344,7 @@ class ClientAccessTest {
         assertThat(List.of(0, 1, 2, 3)).map(_ -> tryWhileFull(write)).containsOnly(0);
     }
 
-    /** Announces this space for the primary's peers. Returns how many of some writes the primary sends at once. */
+    /** Announces this space for the primary's peers. Returns how many writes the primary sends without waiting. */
     private int writesInFlight(OsdSpace space, ObjectOp write) {
         IntStream.range(0, 3).forEach(osd -> cluster.primary(pg).space.announced(osd, space));
         client.answers.clear();

@@ -128,7 +128,7 @@ class PartialRecoveryTest {
             return cluster.hosts.get(osd).store();
         }
 
-        /** Returns all that an OSD has of the group's objects. */
+        /** Returns all that an OSD has of the PG's objects. */
         private List<List<Object>> contents(int osd) {
             ObjectStore store = store(osd);
             return store.list(collection, ObjectId.MIN, ObjectId.MAX, 100).stream()

@@ -160,7 +160,7 @@ final class ThreeOsds {
         settle();
     }
 
-    /** The acting sets that the groups have requested from the monitors. */
+    /** The acting sets that the PGs have requested from the monitors. */
     private final TreeMap<PgId, List<Integer>> wantedActing = new TreeMap<>();
 
     /** Grants the requests to the monitors. Returns false if there are none. */
@@ -211,7 +211,7 @@ final class ThreeOsds {
         settle();
     }
 
-    /** The limits of the groups' logs. */
+    /** The limits of the PGs' logs. */
     PgLog.Limits logLimits = PgLog.Limits.DEFAULT;
 
     /** The reader of the OSDs' disks. */

@@ -21,7 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Notifications to watchers while connections and the group's interval change. */
+/** Notifications to watchers while connections and the PG's interval change. */
 class WatchesTest {
     private static final long COOKIE = 7;
 

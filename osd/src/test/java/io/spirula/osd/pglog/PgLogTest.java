@@ -234,7 +234,7 @@ class PgLogTest {
 
     @ParameterizedTest
     @CsvSource({
-        // total, minimum, maximum; groups; entries for each
+        // total, minimum, maximum; PGs; entries for each
         "300000, 250, 10000,    8, 10000",
         "300000, 250, 10000,  100,  3000",
         "300000, 250, 10000, 4000,   250",

@@ -116,8 +116,8 @@ class DmClockTest {
     }
 
     /**
-     * The values that stock 16.2.15 shows under each profile for an OSD with 5 shards and 315 operations a second,
-     * times 5.
+     * The values that upstream Ceph 16.2.15 shows under each profile for an OSD with 5 shards and 315 operations a
+     * second, times 5.
      */
     @ParameterizedTest
     @CsvSource({

@@ -17,7 +17,7 @@ import java.util.PriorityQueue;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
-/** Tests the throttle with groups whose objects take 10 ms each. Simulated time advances only when no task is due. */
+/** Tests the throttle with PGs whose objects take 10 ms each. Simulated time advances only when no task is due. */
 class RecoveryThrottleTest {
     private static final Duration OBJECT = Duration.ofMillis(10);
 
@@ -75,7 +75,7 @@ class RecoveryThrottleTest {
         }
     }
 
-    /** A group with some objects to recover. */
+    /** A PG with some objects to recover. */
     private final class Group implements RecoveryThrottle.Work {
         private final String name;
         private final long bytes;
@@ -156,7 +156,7 @@ class RecoveryThrottleTest {
     }
 
     /**
-     * Returns the time in milliseconds until at most {@code notThere} of the group's objects are still to be recovered.
+     * Returns the time in milliseconds until at most {@code notThere} of the PG's objects are still to be recovered.
      */
     private long millisUntil(Group group, int notThere) {
         long begin = time.nanos;
