@@ -105,7 +105,7 @@ public abstract sealed class Bucket permits UniformBucket, ListBucket, TreeBucke
         return IntStream.range(0, items.length).map(this::itemWeight).toArray();
     }
 
-    /** Returns a copy of this bucket with the same weights, in which it and its items have other ids. */
+    /** Returns a copy of this bucket with a new bucket id and new item ids. The weights stay the same. */
     abstract Bucket renumbered(int id, int[] items);
 
     /** Returns a copy of this bucket with an item appended. */

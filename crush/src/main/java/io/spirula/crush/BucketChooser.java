@@ -5,9 +5,12 @@ import io.spirula.crush.hash.CrushHashPair;
 import io.spirula.crush.hash.CrushLn;
 import java.util.Arrays;
 
-/** Chooses one item of a bucket for the input that is being mapped. Not thread-safe. */
+/** Chooses one item of a CRUSH bucket with the bucket's algorithm. Not thread-safe. Ceph: crush_bucket_choose. */
 final class BucketChooser {
-    /** Marks a permutation of which only the first element has been computed. Ceph uses the same value. */
+    /**
+     * The permutation length which means that only the first element of a bucket's permutation has been computed.
+     * Ceph's bucket_perm_choose uses the same value.
+     */
     private static final int ONLY_FIRST = 0xffff;
 
     private final FlatMap flat;
@@ -92,7 +95,8 @@ final class BucketChooser {
     }
 
     /**
-     * Computes the random number of each item. This is a loop of its own so that the processor can overlap the hashes.
+     * Hashes each item of a straw2 bucket into {@code draws}. This is a separate loop so that the CPU can overlap the
+     * hash computations.
      */
     private void draw(int b, int r, int[] ids, int from, int n) {
         if (flat.hash[b] != CrushHash.RJENKINS1) {

@@ -18,7 +18,7 @@ public record ChooseArg(int[][] weightSets, int[] ids) {
         return weightSets.length == 0 && ids.length == 0;
     }
 
-    /** Returns alternative weights that are the same at each position of the result. */
+    /** Returns a choose_arg whose weight sets are the same for each replica position. */
     static ChooseArg uniform(int positions, int[] weights) {
         int[][] sets = new int[positions][];
         Arrays.setAll(sets, p -> weights.clone());
@@ -40,7 +40,7 @@ public record ChooseArg(int[][] weightSets, int[] ids) {
                 eachSet(set -> Bucket.without(set, index)), ids.length == 0 ? ids : Bucket.without(ids, index));
     }
 
-    /** Returns a copy in which an item has a weight at all positions. */
+    /** Returns a copy in which the item at {@code index} has the given weight in all weight sets. */
     ChooseArg withWeights(int index, int weight) {
         return new ChooseArg(eachSet(set -> Bucket.replaced(set, index, weight)), ids);
     }
@@ -49,7 +49,7 @@ public record ChooseArg(int[][] weightSets, int[] ids) {
         return Arrays.stream(weightSets).map(change).toArray(int[][]::new);
     }
 
-    /** Returns the sum of the items' weights at each position. */
+    /** Returns the sum of the item weights in each weight set, by replica position. */
     int[] sums() {
         return Arrays.stream(weightSets)
                 .mapToInt(set -> Arrays.stream(set).sum())

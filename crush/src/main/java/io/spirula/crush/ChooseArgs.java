@@ -10,7 +10,10 @@ import java.util.function.UnaryOperator;
  * without a set of their own ({@link #DEFAULT}).
  */
 public final class ChooseArgs {
-    /** The key of the set that applies to pools without a set of their own. Ceph: DEFAULT_CHOOSE_ARGS. */
+    /**
+     * The key of the choose_args that apply to pools without their own (the compat weight set). Ceph:
+     * DEFAULT_CHOOSE_ARGS.
+     */
     public static final long DEFAULT = -1;
 
     static final ChooseArgs EMPTY = new ChooseArgs(new TreeMap<>());
@@ -33,8 +36,8 @@ public final class ChooseArgs {
     }
 
     /**
-     * Returns the number of result positions that have weights of their own, taken from the first bucket with a weight
-     * set.
+     * Returns the number of replica positions with separate weights, taken from the first bucket with a weight set, or
+     * 1 if no bucket has one.
      */
     public int positions() {
         for (ChooseArg arg : byIndex.values()) {

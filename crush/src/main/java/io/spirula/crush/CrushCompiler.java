@@ -98,8 +98,8 @@ public final class CrushCompiler {
     }
 
     /**
-     * Moves buckets behind the buckets that they contain. A bucket that is used before its definition changes places
-     * with the bucket that uses it. Ceph: adjust_bucket_item_place.
+     * Reorders bucket definitions so that each comes after those of its child buckets. A bucket that is used before its
+     * definition is swapped with the bucket that uses it. Ceph: adjust_bucket_item_place.
      */
     private static void orderBuckets(List<Statement> statements) {
         List<String> names = new ArrayList<>();
@@ -335,7 +335,10 @@ public final class CrushCompiler {
         }
     }
 
-    /** Returns what a name or an id stands for. Fails with a message if that is null. */
+    /**
+     * Returns the result of a lookup by name or id, or throws {@link CrushCompileException} with the message if it is
+     * null.
+     */
     private static <T> T defined(@Nullable T value, String message) {
         if (value == null) {
             throw new CrushCompileException(message);

@@ -31,7 +31,9 @@ public abstract sealed class CrushContent permits CrushMap, CrushEditor {
     final NavigableMap<Long, ChooseArgs> chooseArgs = new TreeMap<>();
     Tunables tunables;
     int maxDevices;
-    /** Whether the decoded map continued after the known tunables, with other bytes than zeros. */
+    /**
+     * Whether the encoded map had non-zero bytes after the last known tunable, such as fields of a newer Ceph release.
+     */
     boolean hasUnknownFields;
 
     private volatile @Nullable Map<String, Integer> idsByName;
@@ -57,7 +59,7 @@ public abstract sealed class CrushContent permits CrushMap, CrushEditor {
         this.tunables = tunables;
     }
 
-    /** Sets an item's name without checking it. The names of shadow buckets would not pass the check. */
+    /** Sets an item's name without validating it, which the names of shadow buckets ({@code bucket~class}) require. */
     void putName(int item, String name) {
         removeName(item);
         itemNames.put(item, name);
@@ -253,7 +255,7 @@ public abstract sealed class CrushContent permits CrushMap, CrushEditor {
     }
 
     /**
-     * An item of the hierarchy, and the device class that a rule restricts it to.
+     * A CRUSH item and an optional device class, as in {@code step take default class ssd}.
      *
      * @param item the original of a shadow bucket, or the item itself
      * @param classId the id of the device class, or -1 if there is no restriction
@@ -261,8 +263,9 @@ public abstract sealed class CrushContent permits CrushMap, CrushEditor {
     public record ClassifiedItem(int item, int classId) {}
 
     /**
-     * Returns the original bucket and the device class of a shadow bucket. Returns any other item itself, without a
-     * class. Returns null if the item has no name, or if no bucket or class has the names that its own name combines.
+     * Splits a shadow bucket ({@code bucket~class}) into its original bucket and device class; any other item is
+     * returned without a class. Returns null if the item has no name, or if the bucket or class in its name does not
+     * exist. Ceph: split_id_class.
      */
     public final @Nullable ClassifiedItem unshadowed(int item) {
         String name = itemName(item);
@@ -407,7 +410,7 @@ public abstract sealed class CrushContent permits CrushMap, CrushEditor {
         return path;
     }
 
-    /** Returns the devices below a bucket, in the order of the items. Returns a device itself. */
+    /** Returns the devices below a bucket, in item order. If {@code item} is a device, returns only that device. */
     public final List<Integer> leaves(int item) {
         List<Integer> leaves = new ArrayList<>();
         collectLeaves(item, leaves, buckets.size());
@@ -427,7 +430,7 @@ public abstract sealed class CrushContent permits CrushMap, CrushEditor {
         }
     }
 
-    /** Returns the items that any rule takes, in ascending order. */
+    /** Returns the items that the {@code take} steps of all rules name, in ascending order. */
     public final NavigableSet<Integer> takes() {
         NavigableSet<Integer> takes = new TreeSet<>();
         for (int i = 0; i < rules.size(); i++) {
@@ -436,7 +439,7 @@ public abstract sealed class CrushContent permits CrushMap, CrushEditor {
         return takes;
     }
 
-    /** Returns the items that a rule takes, in ascending order. */
+    /** Returns the items that the {@code take} steps of one rule name, in ascending order. */
     public final NavigableSet<Integer> takes(int ruleNumber) {
         NavigableSet<Integer> takes = new TreeSet<>();
         Rule rule = rule(ruleNumber);

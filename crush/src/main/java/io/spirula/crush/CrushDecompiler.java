@@ -56,7 +56,7 @@ public final class CrushDecompiler {
         out.append("\n# end crush map\n");
     }
 
-    /** Writes the tunables that differ from those of the oldest release. */
+    /** Writes the tunables that differ from the legacy (argonaut) values. */
     private void tunables() {
         Tunables t = map.tunables();
         Tunables legacy = Tunables.legacy();
@@ -198,7 +198,7 @@ public final class CrushDecompiler {
         return true;
     }
 
-    /** Writes a step that changes a setting. As in Ceph, writes nothing for an unknown step. */
+    /** Writes a {@code set_*} step of a rule. As in Ceph, writes nothing for an unknown step. */
     private void set(RuleStep step) {
         if (step.op() >= RuleStep.SET_CHOOSE_TRIES && step.op() <= RuleStep.SET_MSR_COLLISION_TRIES) {
             String name = Step.Set.NAMES.get(step.op() - RuleStep.SET_CHOOSE_TRIES);

@@ -14,7 +14,7 @@ public final class CrushDump {
         this.out = out;
     }
 
-    /** Writes the whole map, as members of the object that is open. */
+    /** Dumps the whole CRUSH map into the JSON object that is currently open in the sink. */
     public void all() {
         out.openArray("devices");
         for (int id = 0; id < map.maxDevices(); id++) {
@@ -83,7 +83,7 @@ public final class CrushDump {
         }
     }
 
-    /** Writes all rules, as elements of the array that is open. */
+    /** Dumps all CRUSH rules into the JSON array that is currently open in the sink. */
     public void rules() {
         for (int number = 0; number < map.maxRules(); number++) {
             if (map.rule(number) != null) {
@@ -144,7 +144,7 @@ public final class CrushDump {
         out.put("num", step.arg1());
     }
 
-    /** Writes the tunables, as members of the object that is open. */
+    /** Dumps the tunables into the JSON object that is currently open in the sink. */
     public void tunables() {
         Tunables t = map.tunables();
         out.put("choose_local_tries", t.chooseLocalTries());
@@ -181,7 +181,7 @@ public final class CrushDump {
         out.put(name, value ? 1 : 0);
     }
 
-    /** Writes the choose_args as an object of that name. */
+    /** Dumps the weight sets as an object named {@code choose_args}. */
     public void chooseArgs() {
         out.openObject("choose_args");
         map.chooseArgs.forEach((pool, args) -> {

@@ -20,7 +20,7 @@ public final class CrushEditException extends RuntimeException {
         return errno;
     }
 
-    /** The errors of edits, with the numbers of Linux and the texts of glibc. */
+    /** The errnos of failed CRUSH edits, with Linux's numbers and glibc's messages. */
     public enum Errno {
         ENOENT(2, "No such file or directory"),
         ECHILD(10, "No child processes"),
@@ -42,14 +42,14 @@ public final class CrushEditException extends RuntimeException {
             this.text = text;
         }
 
-        /** Refuses an edit with this error if a condition holds. */
+        /** Throws a {@link CrushEditException} with this errno if the condition is true. */
         void refuseIf(boolean condition, String message) {
             if (condition) {
                 throw new CrushEditException(this, message);
             }
         }
 
-        /** Returns the result of a search. Refuses the edit with this error if it is null. */
+        /** Returns {@code result}, or throws a {@link CrushEditException} with this errno if it is null. */
         <T> T require(@Nullable T result, String message) {
             if (result == null) {
                 throw new CrushEditException(this, message);

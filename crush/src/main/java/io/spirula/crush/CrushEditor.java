@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Edits a CRUSH map. It offers all edits of Ceph's CrushWrapper, with results that are equal to the byte. Create an
- * editor from a map, change it, and call {@link #build} to get the new map. An edit that Ceph refuses throws
+ * Edits a CRUSH map. It offers all edits of Ceph's CrushWrapper, with byte-identical results. Create an editor from a
+ * map, change it, and call {@link #build} to get the new map. An edit that Ceph refuses throws
  * {@link CrushEditException}. Discard the editor then, as it may have applied a part of the edit.
  *
  * <p>Weights are {@code float}s where Ceph's commands take floats, and are rounded as there. Elsewhere they are
@@ -117,8 +117,8 @@ public final class CrushEditor extends CrushContent {
     }
 
     /**
-     * Stores a bucket under an id, or under the first unused one if the id is 0. Doubles the number of bucket indexes
-     * as needed, as Ceph does. Ceph: crush_add_bucket.
+     * Stores a bucket under an id, or under the first unused one if the id is 0, and returns the id. Doubles
+     * max_buckets as needed. Ceph: crush_add_bucket.
      */
     int put(int wantedId, Bucket bucket) {
         int id = wantedId == 0 ? -1 - firstUnused(buckets) : wantedId;
@@ -209,7 +209,7 @@ public final class CrushEditor extends CrushContent {
         placement.move(id, new TreeMap<>(location));
     }
 
-    /** Adds a bucket at one more location, and keeps it at its others. */
+    /** Links a bucket at an additional CRUSH location, as {@code ceph osd crush link} does. */
     public void linkBucket(int id, Map<String, String> location) {
         placement.link(id, new TreeMap<>(location));
     }
@@ -238,7 +238,7 @@ public final class CrushEditor extends CrushContent {
     /**
      * Sets an item's weight in all buckets that contain it.
      *
-     * @return the number of changed places
+     * @return the number of buckets in which the weight was set
      */
     public int adjustItemWeight(int item, float weight, boolean updateWeightSets) {
         return weights.adjust(item, Weights.fixed(weight), updateWeightSets);
@@ -423,7 +423,7 @@ public final class CrushEditor extends CrushContent {
         ruleNames.put(ruleId(from), to);
     }
 
-    /** Sets the largest pool size that a rule is for. Ceph: set_rule_mask_max_size. */
+    /** Sets a rule's max_size, the largest pool size that may use it. Ceph: set_rule_mask_max_size. */
     public void setRuleMaxSize(int number, int size) {
         Rule rule = Errno.ENOENT.require(rule(number), "rule " + number + " does not exist");
         rules.set(number, new Rule(rule.ruleset(), rule.type(), rule.minSize(), size, rule.steps()));

@@ -11,7 +11,7 @@ public final class CrushFeatures {
     static final long INCARNATION_2 = 1L << 57;
     static final long SERVER_LUMINOUS = (1L << 21) | INCARNATION_2;
     static final long TUNABLES5 = 1L << 58;
-    /** Clients can map with multi-step retry rules. Ceph: CRUSH_MSR. */
+    /** The feature bit of clients that support multi-step retry (MSR) rules. Ceph: CRUSH_MSR. */
     public static final long MSR = (1L << 38) | INCARNATION_2;
 
     static final long ALL = -1L;
@@ -77,14 +77,14 @@ public final class CrushFeatures {
         return t.msrDescents() != Tunables.DEFAULT_MSR_TRIES || t.msrCollisionTries() != Tunables.DEFAULT_MSR_TRIES;
     }
 
-    /** Returns whether only clients since squid can map with the map. */
+    /** Returns whether the map uses MSR rules or tunables, which require squid or newer clients. */
     public static boolean requiresMsr(CrushContent map) {
         return hasMsrRules(map) || hasNondefaultTunablesMsr(map.tunables());
     }
 
     /**
-     * Names a part of the map that a rule depends on and that this library does not know, so that a newer release may
-     * map differently. Returns null if there is none.
+     * Describes an unknown tunable, rule type, step or bucket hash on which a rule depends, so that a newer Ceph
+     * release may compute other placements. Returns null if there is none.
      */
     public static @Nullable String unknown(CrushContent map, int ruleNumber) {
         if (map.hasUnknownFields) {

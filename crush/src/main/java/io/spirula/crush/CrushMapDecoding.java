@@ -114,7 +114,10 @@ final class CrushMapDecoding {
         return new Rule(ruleset, type, minSize, maxSize, steps);
     }
 
-    /** Decodes the tunables. Later releases appended more of them; those missing keep their legacy values. */
+    /**
+     * Decodes the tunables. Later releases appended more of them; tunables that the encoding lacks keep their legacy
+     * values.
+     */
     private void tunables() {
         if (!in.hasRemaining()) {
             return;
@@ -157,8 +160,8 @@ final class CrushMapDecoding {
     }
 
     /**
-     * Decodes a table of names. Early releases wrote keys of 64 bits. A zero where the length should be reveals them,
-     * for names are never empty.
+     * Decodes a map from ids to names. Early releases wrote 64-bit keys; these are recognized by a zero in place of the
+     * length, because names are never empty.
      */
     private NavigableMap<Integer, String> oldNames() {
         return table(() -> {
@@ -174,7 +177,7 @@ final class CrushMapDecoding {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
-    /** Decodes a table with numbers as its keys. */
+    /** Decodes a map with 32-bit integer keys. */
     private <V> NavigableMap<Integer, V> table(Supplier<V> value) {
         NavigableMap<Integer, V> table = new TreeMap<>();
         for (int n = count(8); n > 0; n--) {
@@ -226,7 +229,7 @@ final class CrushMapDecoding {
         return need(8).getLong();
     }
 
-    /** Returns the input, which has at least a number of bytes left. */
+    /** Returns the input buffer after checking that at least {@code bytes} bytes remain. */
     private ByteBuffer need(int bytes) {
         if (in.remaining() < bytes) {
             throw new MalformedCrushMap("the map ends early");

@@ -15,8 +15,8 @@ final class CrushMapEncoding {
     private final CrushContent map;
     private final long features;
     /**
-     * The weight set whose weights replace the buckets' own for clients that do not support choose_args. Empty for
-     * others.
+     * The compat weight set, which is encoded in place of the bucket weights for clients without choose_args support.
+     * Empty for other clients.
      */
     private final ChooseArgs shown;
 
@@ -175,7 +175,7 @@ final class CrushMapEncoding {
         room(8).putLong(value);
     }
 
-    /** Returns the output, which has room for a number of bytes. */
+    /** Returns the output buffer, grown if necessary so that {@code bytes} more bytes fit. */
     private ByteBuffer room(int bytes) {
         if (out.remaining() < bytes) {
             ByteBuffer larger =

@@ -17,7 +17,8 @@ public final class CrushTree {
     private CrushTree() {}
 
     /**
-     * An item of the hierarchy, at one of the places where it occurs.
+     * One occurrence of a bucket or device in the CRUSH tree. An item that is linked into several buckets occurs
+     * several times.
      *
      * @param parent the bucket that contains the item, or 0 for a root
      * @param weight the item's weight in that bucket
@@ -76,8 +77,8 @@ public final class CrushTree {
     }
 
     /**
-     * Writes the nodes of the hierarchy, and the devices that are in no bucket, as members of the object that is open.
-     * Ceph: CrushTreeFormattingDumper.
+     * Dumps the tree's nodes and the stray devices, as {@code ceph osd crush tree} does, into the JSON object that is
+     * currently open in the sink. Ceph: CrushTreeFormattingDumper.
      *
      * @param setNames returns the name of a pool's weight set
      */

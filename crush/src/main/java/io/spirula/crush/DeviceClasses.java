@@ -223,8 +223,8 @@ record DeviceClasses(CrushEditor map) {
         }
 
         /**
-         * Copies the weight sets of a bucket to its shadow bucket. Of the sums for the bucket above, only the last
-         * position's survives; Ceph has the same fault.
+         * Copies the weight sets of a bucket to its shadow bucket. Only the last replica position's sum is propagated
+         * to the parent bucket; Ceph has the same bug.
          */
         private void copyWeightSets(long pool, int original, Bucket shadow, List<Integer> positions) {
             ChooseArgs args = Objects.requireNonNull(map.chooseArgs.get(pool));

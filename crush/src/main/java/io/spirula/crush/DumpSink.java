@@ -1,8 +1,8 @@
 package io.spirula.crush;
 
 /**
- * Receives the structured dump of a map, for example to write it as JSON. Ignores the names of an array's elements.
- * Ceph: Formatter.
+ * Receives the structured dump of a CRUSH map, for example to write it as JSON. The names of array elements are
+ * ignored. Ceph: Formatter.
  */
 public interface DumpSink {
     void openObject(String name);

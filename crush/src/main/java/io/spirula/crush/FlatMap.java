@@ -37,8 +37,8 @@ final class FlatMap {
     final Tunables tunables;
 
     /**
-     * The numbers that straw2 buckets hash, and the weights that they divide by, for one position in the result. All
-     * arrays are indexed by item.
+     * The item ids that straw2 buckets hash, and the item weights, for one replica position. All arrays are indexed by
+     * item.
      *
      * @param inverse 1 / weight, so that most comparisons need no division
      */
@@ -102,8 +102,8 @@ final class FlatMap {
     }
 
     /**
-     * Returns the straws for each position in the result, with the weights and ids that the choose_args replace. A
-     * bucket with fewer positions repeats its last weight set.
+     * Returns the straw2 ids and weights for each replica position, with the choose_args applied. A bucket with fewer
+     * positions repeats its last weight set.
      */
     private Straws[] substituted(ChooseArgs args, int[] straw2) {
         int positions = 1;
@@ -130,7 +130,10 @@ final class FlatMap {
         return result;
     }
 
-    /** Returns the straws for each position in a pool's result. The last element applies to all further positions. */
+    /**
+     * Returns a pool's straw2 ids and weights for each replica position. The last element applies to all further
+     * positions.
+     */
     Straws[] strawsFor(long pool) {
         if (chooseArgsKeys.length == 0) {
             return straws;
@@ -142,7 +145,7 @@ final class FlatMap {
         return at < 0 ? straws : chooseArgs[at];
     }
 
-    /** Returns whether a bucket has an index, which must not be negative. */
+    /** Returns whether a bucket exists at index {@code b} (-1 - id), which must not be negative. */
     boolean exists(int b) {
         return b < bucketCount && algorithm[b] != ABSENT;
     }

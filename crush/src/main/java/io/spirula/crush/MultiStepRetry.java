@@ -22,16 +22,22 @@ import java.util.function.IntPredicate;
  */
 final class MultiStepRetry {
     private static final int UNDEFINED = Workspace.UNDEFINED;
-    /** The largest number of devices that a block may ask for. */
+    /** The maximum number of devices that one take..emit block of an MSR rule may request. */
     private static final int MAX_WIDTH = 1 << 24;
 
     private final FlatMap flat;
     private final BucketChooser chooser;
     private final IntPredicate isOut;
 
-    /** The items that each step of the block uses. Those of a stride are at the stride's positions, in any order. */
+    /**
+     * The items chosen so far by each choosemsr step. Each stride (the range of result positions of one chosen bucket)
+     * stores its items within its own range, in any order.
+     */
     private int[][] used = new int[0][];
-    /** The buckets of each step in which the current descent found no device, by the number of the stride. */
+    /**
+     * The buckets in which the current descent found no device, by choosemsr step and stride (range of result
+     * positions).
+     */
     private int[][] futile = new int[0][];
 
     private RuleStep[] steps = new RuleStep[0];
@@ -52,8 +58,8 @@ final class MultiStepRetry {
     }
 
     /**
-     * Maps the input that the chooser was started with. Returns the number of elements in the result: that of the
-     * devices for a firstn rule, {@code size} for an indep rule, and 0 if the rule has another form.
+     * Executes an MSR rule for the input last passed to {@link BucketChooser#start}. Returns the length of the result:
+     * the number of devices found for a firstn rule, {@code size} for an indep rule, or 0 if the rule is malformed.
      */
     int run(RuleStep[] steps, boolean firstn, int size, int[] result) {
         this.steps = steps;
@@ -91,8 +97,8 @@ final class MultiStepRetry {
     }
 
     /**
-     * Prepares the block that begins with a step. Returns the number of devices that it asks for, or -1 if the steps
-     * are no valid block.
+     * Prepares the take..emit block that starts at step {@code take}. Returns the number of devices that it requests,
+     * or -1 if the block is malformed.
      */
     private int startBlock(int take) {
         firstStep = take + 1;
@@ -125,7 +131,10 @@ final class MultiStepRetry {
         return step.arg1() == 0 ? size : step.arg1();
     }
 
-    /** Fills the positions of the current block, as far as there are devices. */
+    /**
+     * Fills the result positions of the current take..emit block, descending repeatedly until all have a device or
+     * {@code descents} is reached.
+     */
     private void fill(int taken, int width, int from, int to, int descents) {
         if (taken >= 0) {
             if (from < to) {
@@ -149,8 +158,8 @@ final class MultiStepRetry {
     }
 
     /**
-     * Executes a step and those after it once, for the free positions between {@code from} and {@code to}. Returns the
-     * number of devices found.
+     * Executes a choosemsr step and the following ones once, for the unfilled result positions between {@code from} and
+     * {@code to}. Returns the number of devices found.
      *
      * @param width the number of devices that the steps ask for, which can be more than there are positions
      */
@@ -186,7 +195,7 @@ final class MultiStepRetry {
         return devices;
     }
 
-    /** Returns whether all positions of a stride have a device. */
+    /** Returns whether all result positions from {@code start} to {@code end} have a device. */
     private boolean isFull(int start, int end) {
         int[] devices = used[emitStep - firstStep - 1];
         for (int i = start; i < end; i++) {
@@ -197,7 +206,10 @@ final class MultiStepRetry {
         return true;
     }
 
-    /** Uses a device for a position if it is not out and the step is the last one. Returns whether it does. */
+    /**
+     * Puts a device at a result position, unless it is out or this is not the last choosemsr step. Returns whether the
+     * device was accepted.
+     */
     private boolean take(int device, int step, int position, int stride) {
         if (stride != 1 || step + 1 != emitStep || isOut.test(device)) {
             return false;
@@ -208,7 +220,8 @@ final class MultiStepRetry {
     }
 
     /**
-     * Chooses an item of the step's type that no other stride uses. Returns {@link #UNDEFINED} if none was found.
+     * Chooses an item of the step's bucket type that does not collide with the item of another stride (range of result
+     * positions). Returns {@link #UNDEFINED} if all tries collide.
      *
      * @param index the number of the stride among those between {@code from} and {@code to}
      */
@@ -249,7 +262,10 @@ final class MultiStepRetry {
         return false;
     }
 
-    /** Adds an item to those of a stride. Returns false if the stride already has it. */
+    /**
+     * Adds an item to the range {@code start} to {@code end} of the array. Returns false if the range already contains
+     * it or is full.
+     */
     private static boolean add(int[] items, int start, int end, int item) {
         for (int i = start; i < end && items[i] != item; i++) {
             if (items[i] == UNDEFINED) {

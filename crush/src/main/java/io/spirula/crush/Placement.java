@@ -28,8 +28,8 @@ record Placement(CrushEditor map, Weights weights) {
     }
 
     /**
-     * Creates the missing buckets of a location from the lowest up, and adds the last one to the first bucket that
-     * exists. The new items have a weight of 0.
+     * Creates the missing buckets of a CRUSH location bottom-up, and links the topmost new one into the first bucket
+     * that exists. The new items have a weight of 0.
      */
     private void createPath(int item, SortedMap<String, String> location) {
         int current = item;

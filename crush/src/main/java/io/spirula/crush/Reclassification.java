@@ -13,14 +13,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a map that separates kinds of devices by trees of their own into a map with device classes. The rules choose
- * the same devices as before. Ceph: CrushWrapper::reclassify.
+ * Converts a legacy map with a separate hierarchy for each kind of device into a map with device classes, as
+ * {@code crushtool --reclassify} does. The rules choose the same devices as before. Ceph: CrushWrapper::reclassify.
  */
 public final class Reclassification {
     private final CrushEditor map;
     private final Consumer<String> log;
 
-    /** The buckets to empty, each with the bucket that receives its items. */
+    /**
+     * Maps each bucket that matches a {@code --reclassify-bucket} pattern to the base bucket that receives its items.
+     */
     private final SortedMap<Integer, Integer> targets = new TreeMap<>();
 
     private final SortedMap<Integer, SortedMap<Integer, Integer>> shadows = new TreeMap<>();
@@ -112,7 +114,9 @@ public final class Reclassification {
         return moved;
     }
 
-    /** Adds a bucket under the first unused id. Unlike {@link CrushEditor#addBucket}, adds at most one bucket index. */
+    /**
+     * Adds a bucket under the first unused id. Unlike {@link CrushEditor#addBucket}, grows max_buckets by at most one.
+     */
     private int add(Bucket bucket) {
         int index = map.buckets.indexOf(null);
         if (index < 0) {

@@ -27,7 +27,10 @@ public record Rule(int ruleset, int type, int minSize, int maxSize, List<RuleSte
         maxSize &= 0xff;
     }
 
-    /** Returns whether the rule retries all its choosemsr steps if it finds a device that is out. */
+    /**
+     * Returns whether this is a multi-step retry (MSR) rule, which retries all its choosemsr steps if it finds a device
+     * that is out.
+     */
     public boolean isMsr() {
         return type == MSR_FIRSTN || type == MSR_INDEP;
     }

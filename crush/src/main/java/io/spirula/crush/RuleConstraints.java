@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * devices in each of them.
  */
 public final class RuleConstraints {
-    /** The limit for counts of devices, more than any pool's size. */
+    /** The cap on computed device counts, which prevents overflow. It exceeds any pool's size. */
     private static final int MAX_COUNT = 1 << 12;
 
     /**
@@ -39,8 +39,8 @@ public final class RuleConstraints {
     private record Block(
             List<Level> levels, int count, @Nullable Set<Integer> below) {
         /**
-         * Returns the part of a list, from a position on, that these steps can have chosen. The part is shorter than
-         * {@code count} if CRUSH found fewer devices.
+         * Returns the devices, from position {@code from} on, that this take..emit block could have chosen. There are
+         * fewer than {@code count} if CRUSH found fewer devices.
          */
         List<Integer> chosen(List<Integer> devices, int from) {
             int to = from;
@@ -127,8 +127,8 @@ public final class RuleConstraints {
     }
 
     /**
-     * Adds the devices with a weight below an item that a rule takes. Adds all devices if none has a weight, for CRUSH
-     * then chooses among all of them.
+     * Adds the devices with a non-zero weight below a {@code take} item to {@code weighted}. Adds all devices if all
+     * weights are zero, because CRUSH then chooses among all of them.
      */
     private void addWeighted(int take) {
         Set<Integer> found = devices(take, false);
@@ -159,15 +159,14 @@ public final class RuleConstraints {
         return devices;
     }
 
-    /** Returns whether a device is below a bucket that the rule takes, and has a weight there. */
+    /** Returns whether a device has a non-zero CRUSH weight below a bucket that the rule takes. */
     public boolean hasWeight(int device) {
         return weighted.contains(device);
     }
 
     /**
      * Describes the constraint that a list of devices violates, or returns null if it violates none. The devices are in
-     * the order of a placement group's members. The list may be shorter than the pool's size, as when CRUSH finds too
-     * few devices.
+     * the order of a PG's up set. The list may be shorter than the pool's size, as when CRUSH finds too few devices.
      */
     public @Nullable String violation(List<Integer> devices) {
         int from = 0;

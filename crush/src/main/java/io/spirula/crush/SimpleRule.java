@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.NavigableMap;
 
 /**
- * A rule that spreads devices over different buckets of one type below a root.
+ * The parameters of a CRUSH rule that spreads replicas or shards over failure domains of one type below a root.
  *
  * @param type the name of the failure domain's type; empty for devices
  * @param deviceClass empty for devices of all classes

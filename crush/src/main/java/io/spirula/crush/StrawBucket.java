@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StrawBucket extends Bucket {
     final int[] itemWeights;
-    /** The lengths of the straws; null with straw2. */
+    /** The straw length of each item; null for a straw2 bucket. */
     final int @Nullable [] straws;
 
     StrawBucket(int id, int type, int hash, int weight, int[] items, int[] itemWeights, int @Nullable [] straws) {

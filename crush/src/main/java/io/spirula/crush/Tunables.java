@@ -40,10 +40,10 @@ public record Tunables(
         int msrCollisionTries) {
     static final int LEGACY_ALGS = UNIFORM.bit() | LIST.bit() | STRAW.bit();
     private static final int STRAW2_ALGS = LEGACY_ALGS | STRAW2.bit();
-    /** The value of both msr tunables in all profiles, and in maps of releases without them. */
+    /** The value of msr_descents and msr_collision_tries in all profiles, and in maps of releases without them. */
     static final int DEFAULT_MSR_TRIES = 100;
 
-    /** Names one tunable. */
+    /** The names of the CRUSH tunables. */
     public enum Name {
         CHOOSE_LOCAL_TRIES,
         CHOOSE_LOCAL_FALLBACK_TRIES,
@@ -111,7 +111,7 @@ public record Tunables(
         };
     }
 
-    /** Returns these tunables with another value for one of them, reduced to the range that Ceph keeps. */
+    /** Returns a copy with one tunable changed. The value is truncated to the width of Ceph's field. */
     public Tunables with(Name name, int n) {
         return new Tunables(
                 name == Name.CHOOSE_LOCAL_TRIES ? n : chooseLocalTries,

@@ -19,7 +19,7 @@ record Weights(CrushEditor map) {
         return (int) scaled;
     }
 
-    /** Sets an item's weight in all buckets that contain it. Returns the number of changed places. */
+    /** Sets an item's weight in all buckets that contain it. Returns the number of these buckets. */
     int adjust(int item, int weight, boolean updateWeightSets) {
         int changed = adjustEverywhere(item, weight, updateWeightSets);
         Errno.ENOENT.refuseIf(changed == 0, "item " + item + " is in no bucket");
@@ -108,7 +108,7 @@ record Weights(CrushEditor map) {
     /**
      * Changes an item's weights in a pool's weight set, and updates the weights of the buckets above it.
      *
-     * @return the number of changed places
+     * @return the number of weight set entries that were set or created
      */
     int adjustChooseArgs(long pool, int item, int[] weights) {
         int changed = 0;

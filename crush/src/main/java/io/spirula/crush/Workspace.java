@@ -40,7 +40,7 @@ public final class Workspace {
         this.multiStepRetry = new MultiStepRetry(flat, chooser, this::isOut);
     }
 
-    /** Starts to count the retries of each choice. */
+    /** Starts to record a histogram of the retries of each choice, for {@code crushtool --show-choose-tries}. */
     public void startTriesHistogram() {
         triesHistogram = new int[flat.tunables.chooseTotalTries() + 1];
     }

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
-/** Reads the test resources: random CRUSH maps, and the output of stock crushtool for each. */
+/** Reads the test resources: random CRUSH maps, and the output of upstream crushtool for each. */
 final class Corpus {
     private Corpus() {}
 

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Compares edits of random maps with those of stock crushtool. Each case has a map, crushtool's options and exit code,
- * and the SHA-256 of the changed map.
+ * Compares edits of random maps with those of upstream crushtool. Each case has a map, crushtool's options and exit
+ * code, and the SHA-256 of the changed map.
  */
 class CrushEditorGoldenTest {
     static List<String> cases() {

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares all mappings of the corpus' maps with those of stock crushtool. */
+/** Compares all mappings of the corpus' maps with those of upstream crushtool. */
 class CrushMapperCorpusTest {
     @ParameterizedTest
     @MethodSource({"io.spirula.crush.Corpus#names", "io.spirula.crush.Corpus#msrNames"})

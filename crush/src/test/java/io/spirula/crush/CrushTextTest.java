@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares the compiler and the decompiler of the text form with stock crushtool. */
+/** Compares the compiler and the decompiler of the text form with upstream crushtool. */
 class CrushTextTest {
     @ParameterizedTest
     @MethodSource("io.spirula.crush.Corpus#names")
@@ -23,7 +23,7 @@ class CrushTextTest {
     void aTextIsCompiledAsStockDoes(String name) {
         CrushMap compiled = CrushCompiler.compile(Corpus.text("/corpus/" + name + ".txt.gz"), "map.txt");
         assertThat(CrushDecompiler.decompile(compiled)).isEqualTo(Corpus.text("/corpus/" + name + ".decompiled.gz"));
-        // Stock crushtool does not initialize the unused first node of a tree bucket that grew item by item.
+        // Upstream crushtool does not initialize the unused first node of a tree bucket that grew item by item.
         if (!CrushDecompiler.decompile(compiled).contains("alg tree")) {
             assertThat(compiled.encode()).isEqualTo(Corpus.binary(name));
         }

@@ -1,4 +1,4 @@
-/** Tests of the CRUSH library, most of them against what stock Ceph computed. */
+/** Tests of the CRUSH library, most of them against what upstream Ceph computed. */
 @NullMarked
 package io.spirula.crush;
 

@@ -1,14 +1,17 @@
 package io.spirula.erasure;
 
-/** Multiplies matrices by chunks: the chunks are vectors of elements of a finite field. */
+/**
+ * The Galois field arithmetic of an erasure code: multiplies a coding matrix by chunks, which are vectors of field
+ * elements.
+ */
 interface Arithmetic {
-    /** The size in bytes of the smallest part of a chunk that consists of words and can be coded alone. */
+    /** The coding granularity in bytes of codes that work on words (such as Reed-Solomon) and not on packets. */
     int WORDS_PIECE = 16;
 
     /** Computes {@code targets} = matrix * {@code sources}. */
     interface Multiplication {
         /**
-         * Multiplies.
+         * Multiplies the matrix by the source chunks and overwrites the target chunks with the product.
          *
          * @param length the number of bytes of each chunk to process, a multiple of {@link Arithmetic#pieceSize}
          */
@@ -32,8 +35,8 @@ interface Arithmetic {
     Multiplication by(Matrix matrix);
 
     /**
-     * Returns the fastest arithmetic for words that are elements of a field. Vector instructions need the module
-     * {@code jdk.incubator.vector}, which the JVM's option {@code --add-modules} adds.
+     * Returns the fastest available implementation for chunks of GF(2^w) words. The SIMD one needs {@code --add-modules
+     * jdk.incubator.vector}.
      */
     static Arithmetic ofWords(GaloisField field) {
         boolean hasVectors =

@@ -15,7 +15,7 @@ final class CauchyMatrices {
         return Matrix.of(field, codingChunks, dataChunks, (r, c) -> field.inverse(r ^ codingChunks + c));
     }
 
-    /** Returns a matrix that needs fewer XORs than the original one. */
+    /** Returns the matrix of {@code cauchy_good}, which needs fewer XORs than that of {@code cauchy_orig}. */
     static Matrix good(GaloisField field, int dataChunks, int codingChunks) {
         if (codingChunks == 2 && field.bits() <= LARGEST_TABLE) {
             return cheapest(field, dataChunks);
@@ -30,7 +30,10 @@ final class CauchyMatrices {
         return matrix;
     }
 
-    /** Returns the matrix for two coding chunks: a row of ones, and a row of the elements with the lowest costs. */
+    /**
+     * Returns the {@code cauchy_good} matrix for m = 2: a row of ones, and a row of the field elements that need the
+     * fewest XORs.
+     */
     private static Matrix cheapest(GaloisField field, int dataChunks) {
         int[] elements = IntStream.range(1, 1 << field.bits())
                 .boxed()
@@ -41,7 +44,10 @@ final class CauchyMatrices {
         return Matrix.of(field, 2, dataChunks, (r, c) -> r == 0 ? 1 : elements[c]);
     }
 
-    /** Returns the factor that makes the row cheapest among those that turn one of its elements into 1. */
+    /**
+     * Returns the factor by which to multiply a row so that it needs the fewest XORs. The candidates are 1 and the
+     * inverses of the row's elements.
+     */
     private static int cheapestFactor(Matrix matrix, int row) {
         int best = 1;
         int lowest = cost(matrix, row, 1);
@@ -62,7 +68,7 @@ final class CauchyMatrices {
                 .sum();
     }
 
-    /** Returns the number of ones in the matrix that multiplies packets by the element. */
+    /** Returns the XOR cost of a field element: the number of ones in its w x w bit matrix. */
     private static int cost(GaloisField field, int element) {
         int ones = 0;
         int column = element;

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 
 /**
- * A profile that its plugin accepted.
+ * An erasure code profile that its plugin has validated, with the resulting code.
  *
  * @param settings the given settings, completed with the plugin's defaults as Ceph stores them
  * @param code the code that the profile describes
@@ -16,7 +16,7 @@ public record CheckedProfile(NavigableMap<String, String> settings, ErasureCode 
     private static final int EIO = 5;
 
     /**
-     * Checks a profile.
+     * Validates an erasure code profile and fills in the plugin's defaults.
      *
      * @throws InvalidProfileException if the plugin does not exist or refuses a setting
      */

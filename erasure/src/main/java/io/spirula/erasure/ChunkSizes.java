@@ -1,15 +1,18 @@
 package io.spirula.erasure;
 
-/** Computes the sizes of chunks. */
+/** Computes the padded size of erasure-coded chunks from the size of an object. */
 final class ChunkSizes {
     private ChunkSizes() {}
 
-    /** Divides the object and rounds each chunk up to a multiple of {@code alignment}. */
+    /** Returns the chunk size in bytes: the object size divided by k, rounded up to a multiple of {@code alignment}. */
     static int aligned(int objectSize, int dataChunks, int alignment) {
         return roundUp(Math.ceilDiv(objectSize, dataChunks), alignment);
     }
 
-    /** Rounds the object up to a multiple of {@code alignment}, which is a multiple of the number of data chunks. */
+    /**
+     * Returns the chunk size in bytes: the object size rounded up to a multiple of {@code alignment}, divided by k. The
+     * alignment must be a multiple of k.
+     */
     static int ofAlignedObject(int objectSize, int dataChunks, int alignment) {
         return roundUp(objectSize, alignment) / dataChunks;
     }

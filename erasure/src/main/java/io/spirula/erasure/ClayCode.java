@@ -94,7 +94,7 @@ record ClayCode(CoupledGrid grid, ErasureCode planeCode, ErasureCode pairCode) i
             return false;
         }
         int lost = wanted.iterator().next();
-        // For a virtual node, Ceph looks at a data chunk of another row.
+        // For a virtual node, Ceph checks a data chunk of another row.
         return rowOf(grid.node(lost))
                 .map(node -> node < dataChunks() ? node : node - grid.virtualNodes())
                 .allMatch(chunk -> chunk == lost || available.contains(chunk));
@@ -130,7 +130,10 @@ record ClayCode(CoupledGrid grid, ErasureCode planeCode, ErasureCode pairCode) i
         }
     }
 
-    /** Returns the nodes of the unavailable chunks, and of so many coding chunks that there are m nodes. */
+    /**
+     * Returns the grid nodes to treat as erased: those of the unavailable chunks, padded with coding chunks up to m
+     * nodes.
+     */
     private Set<Integer> lostNodes(Set<Integer> available) {
         Set<Integer> lost = new TreeSet<>();
         for (int i = 0; i < chunks(); i++) {

@@ -46,7 +46,10 @@ final class ClayPlugin {
         return ErasureCode.of(complete);
     }
 
-    /** Returns the plugin and the technique of the codes inside this code. Returns an empty map if they are invalid. */
+    /**
+     * Returns the profile (plugin and technique) of the scalar MDS codes on which the Clay code builds, or an empty map
+     * if it is invalid.
+     */
     private static Map<String, String> innerProfile(Profile profile) {
         String plugin = nonEmpty(profile.get("scalar_mds"), "jerasure");
         List<String> techniques = TECHNIQUES.get(plugin);

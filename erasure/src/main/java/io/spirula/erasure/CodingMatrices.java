@@ -38,7 +38,7 @@ final class CodingMatrices {
         return matrix;
     }
 
-    /** Makes a row of the matrix the same row of the identity matrix by operations on columns. */
+    /** Applies column operations until the given row equals that row of the identity matrix. */
     private static void makeUnitRow(Matrix matrix, int row) {
         int pivot = row;
         while (matrix.get(pivot, row) == 0) {

@@ -42,7 +42,7 @@ record CoupledGrid(int dataChunks, int codingChunks, int width, int rows) {
         return chunk < dataChunks ? chunk : chunk + virtualNodes();
     }
 
-    /** Returns the chunk of a node, or -1 if the node is virtual. */
+    /** Returns the chunk index of a node of the Clay grid, or -1 if the node is virtual (zero padding). */
     int chunk(int node) {
         return node < dataChunks ? node : node < dataChunks + virtualNodes() ? -1 : node - virtualNodes();
     }
@@ -51,18 +51,27 @@ record CoupledGrid(int dataChunks, int codingChunks, int width, int rows) {
         return (int) Math.pow(width, rows - 1 - row);
     }
 
-    /** Returns the node that a plane marks in the row of {@code node}. */
+    /**
+     * Returns the node of the Clay grid, in the same row as {@code node}, whose sub-chunk is not coupled in the given
+     * plane.
+     */
     int marked(int plane, int node) {
         int row = node / width;
         return row * width + plane / digitValue(row) % width;
     }
 
-    /** Returns the plane that marks {@code node} and otherwise marks the same nodes as {@code plane}. */
+    /**
+     * Returns the Clay plane that contains the coupled partner of a node's sub-chunk in {@code plane}. Its index
+     * differs only in the digit of the node's row.
+     */
     int planeMarking(int plane, int node) {
         return plane + (node - marked(plane, node)) * digitValue(node / width);
     }
 
-    /** Returns the planes that mark a node. */
+    /**
+     * Returns the Clay planes (sub-chunk ranges) in which a node's sub-chunk is not coupled. A repair of that node
+     * reads these from the helper chunks.
+     */
     List<SubChunks> planesMarking(int node) {
         int count = digitValue(node / width);
         List<SubChunks> ranges = new ArrayList<>();

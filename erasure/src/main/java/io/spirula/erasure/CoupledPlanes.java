@@ -10,15 +10,15 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The sub-chunks of all nodes of a coupled-layer code while some of them are restored. */
+/** Decodes a Clay (coupled-layer) code, and holds the coupled and uncoupled sub-chunks of all nodes meanwhile. */
 final class CoupledPlanes {
     private final CoupledGrid grid;
     private final ErasureCode planeCode;
     private final ErasureCode pairCode;
     private final int subChunkSize;
-    /** The sub-chunks as chunks store them, by node and plane. Null if not known. */
+    /** The coupled sub-chunks, which are the stored form, by node and plane. Null where not known yet. */
     private final byte[][][] coupled;
-    /** The sub-chunks that the code of a plane relates. Null if not known. */
+    /** The uncoupled sub-chunks, on which the scalar MDS code works, by node and plane. Null where not known yet. */
     private final byte[][][] uncoupled;
 
     CoupledPlanes(CoupledGrid grid, ErasureCode planeCode, ErasureCode pairCode, int subChunkSize) {
@@ -36,7 +36,7 @@ final class CoupledPlanes {
         }
     }
 
-    /** Stores sub-chunks of a node that follow each other in {@code bytes}. */
+    /** Sets the given sub-chunk ranges of a node from {@code bytes}, where they are concatenated. */
     void put(int node, List<SubChunks> ranges, byte[] bytes) {
         int at = 0;
         for (SubChunks range : ranges) {
@@ -56,7 +56,7 @@ final class CoupledPlanes {
     }
 
     /**
-     * Restores nodes from all others.
+     * Decodes the chunks of the lost nodes from the whole chunks of all other nodes.
      *
      * @param lost as many nodes as there are coding chunks
      */
@@ -76,7 +76,7 @@ final class CoupledPlanes {
     }
 
     /**
-     * Restores one node from the planes that mark it.
+     * Repairs one lost node from a part of each helper chunk: the sub-chunks of {@link CoupledGrid#planesMarking}.
      *
      * @param unread nodes whose chunks were not read
      */
@@ -102,8 +102,8 @@ final class CoupledPlanes {
     }
 
     /**
-     * Orders planes by the number of {@code unknown} nodes that they mark: what is unknown in a plane is coupled with
-     * planes that mark fewer.
+     * Sorts Clay planes into decoding order, by intersection score: the number of {@code unknown} nodes whose sub-chunk
+     * is not coupled in the plane. Decoding a plane depends on planes with a lower score.
      */
     private int[] inOrder(IntStream planes, Set<Integer> unknown) {
         return planes.boxed()
@@ -162,7 +162,7 @@ final class CoupledPlanes {
     }
 
     /**
-     * Computes one of the four sub-chunks of a pair from two others.
+     * Applies Clay's pairwise transform: of two coupled and two uncoupled sub-chunks, computes one from two others.
      *
      * @param higher whether the first node has a higher number than the second
      * @param wanted 0 for the first node's coupled sub-chunk, 1 for the second node's, 2 and 3 for the uncoupled ones

@@ -15,7 +15,7 @@ public record CrushStep(boolean leaves, String type, int count) {
     /**
      * Parses a setting such as {@code [["choose", "rack", 2], ["chooseleaf", "host", 5]]}.
      *
-     * @throws InvalidProfileException if the text is something else
+     * @throws InvalidProfileException if the text is not a JSON array of such steps
      */
     public static List<CrushStep> parse(String text) {
         List<?> steps = LrcError.array("crush-steps", text);

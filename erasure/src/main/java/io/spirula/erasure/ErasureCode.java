@@ -31,7 +31,7 @@ public interface ErasureCode {
     /** Returns the number of data chunks. Ceph: k. */
     int dataChunks();
 
-    /** Returns the number of all chunks. */
+    /** Returns the total number of data and coding chunks. */
     int chunks();
 
     /**
@@ -60,7 +60,8 @@ public interface ErasureCode {
     }
 
     /**
-     * Returns the chunks to read to obtain {@code wanted}: few, and as Ceph's plugin chooses them.
+     * Returns a small set of chunks to read in order to decode {@code wanted}, the same as Ceph's plugin chooses. Ceph:
+     * minimum_to_decode.
      *
      * @param available the chunks that can be read
      * @return null if the available chunks do not suffice
@@ -73,7 +74,7 @@ public interface ErasureCode {
         return 1;
     }
 
-    /** Some of the sub-chunks of a chunk, of equal size and numbered from 0. */
+    /** A range of the sub-chunks of a chunk, which are of equal size and numbered from 0. */
     record SubChunks(int first, int count) {}
 
     /**
@@ -94,7 +95,7 @@ public interface ErasureCode {
     }
 
     /**
-     * Restores chunks from what {@link #readsToDecode} returned.
+     * Decodes missing chunks from the sub-chunks that {@link #readsToDecode} selected.
      *
      * @param reads all chunks by position: for the chunks that were read, the sub-chunks one after the other; for
      *     missing wanted chunks, an array of at least {@code length} bytes, which is overwritten; others may be null
@@ -116,7 +117,7 @@ public interface ErasureCode {
     void encode(byte[][] chunks, int length);
 
     /**
-     * Restores chunks.
+     * Decodes the wanted chunks that are missing from the available ones.
      *
      * @param chunks all chunks by position, each an array of at least {@code length} bytes. Those in {@code wanted}
      *     that are not available are overwritten. Chunks that are neither available nor wanted may be null.
@@ -126,8 +127,8 @@ public interface ErasureCode {
     void decode(byte[][] chunks, Set<Integer> wanted, Set<Integer> available, int length);
 
     /**
-     * Computes what a change of one data chunk changes in the coding chunks. A coding chunk's new content is the XOR of
-     * its old content and its difference.
+     * Computes the parity delta for a change of one data chunk. A coding chunk's new content is the XOR of its old
+     * content and its delta.
      *
      * @param position the data chunk's position
      * @param difference the XOR of the data chunk's old and new content

@@ -1,6 +1,6 @@
 package io.spirula.erasure;
 
-/** A profile that an erasure code plugin refuses. The message is Ceph's, and may have several lines. */
+/** Thrown when an erasure code plugin rejects a profile. The message is Ceph's, and may have several lines. */
 public final class InvalidProfileException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 

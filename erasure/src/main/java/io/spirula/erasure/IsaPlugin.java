@@ -1,6 +1,6 @@
 package io.spirula.erasure;
 
-/** The codes of the library ISA-L. Source: ErasureCodeIsa.cc. */
+/** Creates the erasure codes of the {@code isa} plugin (Intel's ISA-L). Source: ErasureCodeIsa.cc. */
 final class IsaPlugin {
     /** The size of every chunk is a multiple of this number of bytes. */
     private static final int ALIGNMENT = 32;
@@ -30,7 +30,10 @@ final class IsaPlugin {
         return new LinearCode(matrix, Arithmetic.ofWords(FIELD), size -> ChunkSizes.aligned(size, k, ALIGNMENT));
     }
 
-    /** Checks that any k chunks restore the others, which is not so for each matrix of powers. */
+    /**
+     * Checks that k and m are within the limits for which ISA-L's Vandermonde matrix is MDS, so that any k chunks
+     * decode the others.
+     */
     private static void checkPowers(Profile profile, int k, int m) {
         int checked = Math.min(k, 32);
         profile.require(k <= 32, "Vandermonde: m=" + m + " should be less/equal than 32 : revert to k=32");

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
-/** The codes of the library jerasure. Source: ErasureCodeJerasure.cc. */
+/** Creates the erasure codes of the {@code jerasure} plugin. Source: ErasureCodeJerasure.cc. */
 record JerasurePlugin(Profile profile, String technique) {
     private static final List<String> TECHNIQUES = List.of(
             "reed_sol_van", "reed_sol_r6_op", "cauchy_orig", "cauchy_good", "liberation", "blaum_roth", "liber8tion");
@@ -56,7 +56,7 @@ record JerasurePlugin(Profile profile, String technique) {
         profile.check();
         counts.checkField();
         int piece = counts.w * packetSize;
-        // Stock Ceph writes beyond the end of such chunks.
+        // Upstream Ceph writes beyond the end of such chunks.
         if (packetSize <= 0 || perChunk && piece % VECTOR != 0) {
             throw new InvalidProfileException(Profile.EINVAL, "packetsize=" + packetSize + " is not usable");
         }
@@ -125,7 +125,7 @@ record JerasurePlugin(Profile profile, String technique) {
     }
 
     private record Counts(int k, int m, int w) {
-        /** Checks that the field has an element for each chunk. */
+        /** Checks that w is 1 to 32, and that GF(2^w) has at least k + m elements. */
         void checkField() {
             if (w < 1 || w > 32 || w < 31 && k + m > 1 << w) {
                 throw new InvalidProfileException(Profile.EINVAL, "w=" + w + " does not allow k+m=" + (k + m));
@@ -145,7 +145,8 @@ record JerasurePlugin(Profile profile, String technique) {
     }
 
     /**
-     * Returns the rule that aligns the object, so that the pieces of each chunk are aligned for vector instructions.
+     * Returns a function from object size to chunk size that pads the object so that each chunk is aligned for SIMD
+     * instructions.
      */
     private static IntUnaryOperator objectAlignedTo(int piece, int k) {
         int ints = piece * Integer.BYTES;

@@ -9,12 +9,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A code of several layers, each a code for some of the chunks. The data chunks of a layer may be coding chunks of
- * earlier layers. A layer of few chunks restores one of them without reading all others. Source: ErasureCodeLrc.cc.
+ * A locally repairable code (LRC): several layers, each an erasure code over a subset of the chunks. The data chunks of
+ * a layer may be coding chunks of earlier layers. A small layer repairs one of its chunks without reading all other
+ * chunks. Source: ErasureCodeLrc.cc.
  */
 record LayeredCode(List<Integer> dataPositions, int chunks, List<Layer> layers) implements ErasureCode {
     /**
-     * A layer.
+     * One layer of an LRC: an erasure code over a subset of the chunks.
      *
      * @param chunks the positions of the layer's data chunks, and then of its coding chunks
      */
@@ -72,7 +73,10 @@ record LayeredCode(List<Integer> dataPositions, int chunks, List<Layer> layers) 
         return Collections.disjoint(lost, dataPositions) ? new TreeSet<>(available) : null;
     }
 
-    /** Tries to restore the wanted chunks by only those layers that have some of them, the smallest layers first. */
+    /**
+     * Returns the chunks to read if only the layers that contain missing wanted chunks are decoded, local layers first.
+     * Returns null if these layers do not suffice.
+     */
     private @Nullable SortedSet<Integer> fewToDecode(Set<Integer> wanted, Set<Integer> available) {
         Set<Integer> lost = lost(available);
         Set<Integer> missing = new HashSet<>(wanted);
@@ -134,7 +138,7 @@ record LayeredCode(List<Integer> dataPositions, int chunks, List<Layer> layers) 
         if (!Collections.disjoint(lost, dataPositions)) {
             throw new IllegalArgumentException("Chunks " + available + " do not suffice to restore " + missing);
         }
-        // A layer that had lost too much had its turn before other layers restored the data.
+        // A layer with too many erasures was skipped before other layers decoded the data: encode it again.
         for (int i = 0; i < all.length; i++) {
             if (!missing.contains(i) && !dataPositions.contains(i)) {
                 all[i] = new byte[length];

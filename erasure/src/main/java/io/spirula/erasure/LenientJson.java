@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * are List, Map, String, Boolean, Long, Double or null. Source: json_spirit_reader_template.h.
  */
 final class LenientJson {
-    /** Text that is not JSON. The message has json_spirit's reason. */
+    /** Thrown when the text is not valid JSON. The message is json_spirit's. */
     static final class SyntaxException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -107,7 +107,10 @@ final class LenientJson {
         return members;
     }
 
-    /** Skips the commas before an element, of which only the first has none. Skips the end if no element follows. */
+    /**
+     * Advances to the next element of an array or object, skipping commas. If none follows, consumes the closing
+     * bracket and returns false.
+     */
     private boolean hasElement(boolean first, char end, String reason) throws SyntaxException {
         if (next() != end && first == (next() == ',')) {
             throw error(reason);

@@ -12,13 +12,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A code that multiplies the data chunks by a matrix. The first {@link #dataChunks} available chunks restore all
- * others.
+ * An erasure code, such as Reed-Solomon, that computes the coding chunks by multiplying the data chunks by a matrix. It
+ * decodes from the first {@link #dataChunks} available chunks.
  */
 class LinearCode implements ErasureCode {
     private final int dataChunks;
     private final int chunks;
-    /** The rows of all chunks: first the identity matrix for the data chunks, then those of the coding chunks. */
+    /** The generator matrix: the identity matrix for the data chunks, followed by the rows of the coding chunks. */
     private final Matrix rows;
 
     private final Multiplication coding;
@@ -28,7 +28,9 @@ class LinearCode implements ErasureCode {
     private final Arithmetic arithmetic;
     private final IntUnaryOperator chunkSize;
 
-    /** The last recovery plan. Most plans are used again, for the other objects of the same placement group. */
+    /**
+     * The cached last decoding plan. The other objects of a PG usually miss the same chunks, so most plans are reused.
+     */
     private volatile @Nullable Recovery lastRecovery;
 
     /**
@@ -112,7 +114,7 @@ class LinearCode implements ErasureCode {
         return recovery;
     }
 
-    /** Returns the chunks from which to restore the others in ascending order, or null if there are too few. */
+    /** Returns the chunks to decode from, in ascending order, or null if too few are available. */
     @Nullable
     List<Integer> sources(Set<Integer> wanted, Set<Integer> available) {
         return available.size() < dataChunks

@@ -5,9 +5,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Loops that add and double the words of chunks, as many at a time as a long has. The JVM compiles them to vector
- * instructions by itself, provided that they are short, have no branch and no multiplication, and use the same index
- * for all arrays. So there is one loop for each number of sources.
+ * Galois field loops that add (XOR) chunks and multiply them by 2, on 64 bits at a time. The JIT auto-vectorizes them,
+ * provided that they are short, have no branch and no multiplication, and use the same index for all arrays. So there
+ * is one loop for each number of sources.
  *
  * <p>All arrays are processed from the byte {@code from} to the byte {@code to}; the difference is a multiple of 8. The
  * target may also be a source.
@@ -15,9 +15,9 @@ import java.nio.ByteOrder;
 final class LongKernels {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /** The number of a word's highest bit. */
+    /** The index of the highest bit of a field element: w - 1. */
     private final int top;
-    /** The highest bit of each word in a long. */
+    /** A mask with the highest bit of each field element that is packed into a long. */
     private final long tops;
     /** The field's polynomial without its highest term, in each word of a long. */
     private final long polynomials;
@@ -38,7 +38,10 @@ final class LongKernels {
         LONGS.set(bytes, at, words);
     }
 
-    /** Doubles each word. A word that overflows is reduced by the polynomial, which never has the highest bit. */
+    /**
+     * Multiplies each field element that is packed into the long by 2. An element that overflows is reduced by the
+     * field's polynomial, whose highest bit is never set.
+     */
     private long twice(long words) {
         long overflows = words & tops;
         return ((words ^ overflows) << 1) ^ ((overflows - (overflows >>> top)) & polynomials);

@@ -11,17 +11,20 @@ import java.util.stream.IntStream;
  * sources whose factors have the bit (Horner's method).
  */
 final class LongMultiplication implements Arithmetic.Multiplication {
-    /** The number of bytes of each chunk processed at a time, so that they stay in the processor's first cache. */
+    /** The number of bytes of each chunk processed at a time, so that they stay in the L1 cache. */
     private static final int BLOCK = 4096;
 
-    /** The largest number of sources that a loop adds. */
+    /** The maximum number of source chunks that one loop of {@link LongKernels} adds to the result. */
     private static final int MOST_ADDED = 3;
 
-    /** One loop over a block: it doubles the result so far or not, and then adds these sources. */
+    /**
+     * One step of Horner's method: optionally multiplies the result so far by 2, then adds (XORs) the source chunks in
+     * {@code added}.
+     */
     private record Pass(boolean doubles, int[] added) {}
 
     /**
-     * The computation of one target.
+     * The plan that computes one target chunk, for one row of the matrix.
      *
      * @param first the source that is the result before the first pass, or -1 if all factors are zero
      */
@@ -78,7 +81,7 @@ final class LongMultiplication implements Arithmetic.Multiplication {
         }
     }
 
-    /** Computes a part of the target of one row of the matrix. */
+    /** Computes the bytes {@code from} to {@code to} of the target chunk of one matrix row. */
     void computeRow(int index, byte[][] sources, byte[] target, int from, int to) {
         Row row = rows.get(index);
         if (row.first < 0) {

@@ -63,8 +63,8 @@ final class LrcPlugin {
     }
 
     /**
-     * Returns the description of a layer for all chunks but the local parities, and of one layer for each group of
-     * chunks.
+     * Generates the {@code layers} setting for k, m and l: a global layer over all chunks but the local parities, and
+     * one layer for each locality group.
      */
     private static String layers(String data, int coding, int groups) {
         List<String> maps = new ArrayList<>(List.of((data + "c".repeat(coding) + "_").repeat(groups)));

@@ -45,7 +45,7 @@ final class Matrix {
         values[row][column] = value;
     }
 
-    /** Returns some of the columns. */
+    /** Returns the submatrix of {@code count} columns that starts at column {@code first}. */
     Matrix columns(int first, int count) {
         return of(field, rows(), count, (r, c) -> get(r, first + c));
     }
@@ -81,10 +81,7 @@ final class Matrix {
         }
     }
 
-    /**
-     * Returns the matrix X with X * this = {@code product}, or null if there is none: it shows how the rows of the
-     * product are sums of multiples of this matrix's rows.
-     */
+    /** Solves X * this = {@code product} for X by Gaussian elimination. Returns null if there is no solution. */
     @Nullable
     Matrix factorOf(Matrix product) {
         Matrix reduced = of(field, rows(), columns(), this::get);
@@ -107,7 +104,8 @@ final class Matrix {
     }
 
     /**
-     * Makes the column zero in all rows after {@code row}, and 1 in that row. Does the same steps with another matrix.
+     * Performs one step of Gaussian elimination: makes the column 1 in {@code row} and 0 in all rows below. Applies the
+     * same row operations to {@code steps}.
      *
      * @return false if the column is zero in all rows from {@code row} on
      */

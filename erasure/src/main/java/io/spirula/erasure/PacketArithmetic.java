@@ -3,8 +3,8 @@ package io.spirula.erasure;
 import java.util.Arrays;
 
 /**
- * Arithmetic of chunks that consist of packets, the elements of the field {0, 1}: each packet of a coding chunk is the
- * XOR of some packets of the data chunks.
+ * The arithmetic of jerasure's bit matrix techniques. Chunks are divided into packets, and each packet of a coding
+ * chunk is the XOR of some packets of the data chunks.
  *
  * @param packets the number of packets of a chunk that are coded together. Ceph: w.
  * @param packetSize the size of a packet in bytes
@@ -45,7 +45,8 @@ record PacketArithmetic(int packets, int packetSize) implements Arithmetic {
     }
 
     /**
-     * Adds one packet to another. The JVM uses no vector instructions for a loop whose arrays have different indexes.
+     * XORs one packet into another, a long at a time, because the JIT does not vectorize a loop whose arrays have
+     * different indexes.
      */
     private void add(byte[] source, int from, byte[] target, int to) {
         int whole = packetSize - packetSize % Long.BYTES;

@@ -3,24 +3,26 @@ package io.spirula.erasure;
 import java.util.function.IntBinaryOperator;
 
 /**
- * The matrices of zeros and ones that compute the packets of coding chunks: w rows for each coding chunk, w columns for
- * each data chunk. The first coding chunk is the XOR of the data chunks in all matrices but {@link #of}. Source:
- * liberation.c of jerasure.
+ * The bit matrices that compute the packets of coding chunks: w rows for each coding chunk, w columns for each data
+ * chunk. The first coding chunk is the XOR of the data chunks in all matrices but {@link #of}. Source: liberation.c of
+ * jerasure.
  */
 final class PacketMatrices {
     private static final GaloisField BITS = new GaloisField(1);
 
-    /** For each data chunk of liber8tion, the columns of the ones in rows 0 to 7. */
+    /** The liber8tion bit matrix: for each data chunk, the column of the 1 bit in each of the rows 0 to 7. */
     private static final String[] LIBER8TION = {
         "01234567", "73026154", "62407315", "25760341", "56172430", "12345670", "30651742", "47153206"
     };
 
-    /** For each data chunk of liber8tion but the first, the row and the column of one more one. */
+    /**
+     * The row and column of the one extra 1 bit that the liber8tion bit matrix has for each data chunk but the first.
+     */
     private static final String[] LIBER8TION_MORE = {"", "47", "13", "54", "20", "72", "65", "31"};
 
     private PacketMatrices() {}
 
-    /** Returns the matrix that does for packets what a matrix over a larger field does for words. */
+    /** Converts a matrix over GF(2^w) to the equivalent bit matrix. jerasure: jerasure_matrix_to_bitmatrix. */
     static Matrix of(Matrix matrix) {
         GaloisField field = matrix.field();
         int w = field.bits();

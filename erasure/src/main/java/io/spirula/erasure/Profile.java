@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of an erasure code while its plugin checks them: reading a missing or empty one sets it to its default.
- * Complaints are collected, as Ceph reports all of them at once. Source: ErasureCode.cc.
+ * Parses an erasure code profile for a plugin. Reading a missing or empty setting stores its default. Errors are
+ * collected, because Ceph reports all of them together. Source: ErasureCode.cc.
  */
 final class Profile {
     static final int EINVAL = 22;
@@ -73,7 +73,7 @@ final class Profile {
         complaints.append(line).append('\n');
     }
 
-    /** Complains unless a condition holds, and returns whether it does. */
+    /** Records a validation error unless the condition holds. Returns the condition. */
     boolean require(boolean holds, String complaint) {
         if (!holds) {
             complain(complaint);
@@ -81,12 +81,12 @@ final class Profile {
         return holds;
     }
 
-    /** Returns all complaints, each as a line. */
+    /** Returns the validation errors recorded so far, one per line. */
     String complaints() {
         return complaints.toString();
     }
 
-    /** Throws an exception if there were complaints. */
+    /** Throws {@link InvalidProfileException} if any validation errors were recorded. */
     void check() {
         if (!complaints.isEmpty()) {
             throw new InvalidProfileException(EINVAL, complaints.substring(0, complaints.length() - 1));
@@ -94,7 +94,7 @@ final class Profile {
     }
 
     /**
-     * Checks the setting {@code mapping}, which only the lrc plugin needs. Stock Ceph accepts any mapping with other
+     * Checks the setting {@code mapping}, which only the lrc plugin needs. Upstream Ceph accepts any mapping with other
      * plugins, and then loses the data of chunks whose positions are not the first ones.
      */
     private void checkMapping(int chunks) {

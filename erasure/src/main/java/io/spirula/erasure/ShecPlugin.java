@@ -49,14 +49,14 @@ final class ShecPlugin {
         profile.check();
     }
 
-    /** Returns the size of words. As in Ceph, it is 8 if the setting is invalid. */
+    /** Returns the word size w in bits. As in Ceph, it is 8 if the setting is invalid. */
     private static int wordBits(Profile profile) {
         String w = String.valueOf(profile.get("w"));
         return w.equals("16") || w.equals("32") ? Integer.parseInt(w) : 8;
     }
 
     /**
-     * Some coding chunks. Each depends on a range of the data chunks, which may continue with the first one.
+     * A set of SHEC coding chunks. Each depends on a range of the data chunks, which may wrap around.
      *
      * @param rows the number of coding chunks
      * @param overlap the number of coding chunks that depend on each data chunk
@@ -79,7 +79,10 @@ final class ShecPlugin {
             }
         }
 
-        /** Adds up what restoring each coding chunk costs, and lowers the cost of each data chunk where it can. */
+        /**
+         * Returns the total number of chunks read to repair each of these coding chunks. Lowers each data chunk's
+         * repair cost in {@code dataCosts} if one of them offers a cheaper repair.
+         */
         int cost(int[] dataCosts) {
             int cost = 0;
             for (int row = 0; row < rows; row++) {

@@ -9,7 +9,7 @@ import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A code whose coding chunks depend on some of the data chunks each, as shingles of a roof overlap. Lost chunks are
+ * A shingled erasure code (SHEC): the coding chunks depend on overlapping ranges of the data chunks. Lost chunks are
  * restored from fewer chunks than there are data chunks, but not from every set of that size. Source:
  * ErasureCodeShec.cc.
  */
@@ -40,7 +40,8 @@ final class ShingledCode extends LinearCode {
     }
 
     /**
-     * Tries all sets of available coding chunks. Such a set restores as many data chunks as it has members.
+     * Searches all subsets of the available coding chunks for the cheapest way to decode. A subset of n coding chunks
+     * can decode n data chunks.
      *
      * @return the chunks to read for the set that needs the fewest, or null if no set restores the needed data chunks
      */

@@ -13,8 +13,8 @@ import jdk.incubator.vector.ByteVector;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * Loops with vector instructions over bytes that are elements of the field with 256 elements. One instruction looks up
- * 16 or 64 half bytes in a table of their products with a factor.
+ * SIMD loops for GF(2^8) arithmetic on chunks. One instruction looks up 16 or 64 nibbles in a table of their products
+ * with a factor.
  *
  * <p>The JVM must compile each loop without creating objects: otherwise it is a hundred times slower. So loops are
  * small, and call no methods but those of vectors, which are always inlined. All arrays are processed from the byte
@@ -32,8 +32,8 @@ final class VectorKernels {
     private VectorKernels() {}
 
     /**
-     * Returns whether one instruction looks up 64 bytes, which needs AVX-512 with VBMI. Other processors with wide
-     * vectors need more instructions for that than for four lookups of 16 bytes. The JVM does not tell them apart.
+     * Returns whether the CPU can do a 64-byte table lookup in one instruction (AVX-512 VBMI). On other CPUs with wide
+     * vectors, four 16-byte lookups are cheaper. The Vector API does not expose the difference.
      */
     private static boolean hasWideLookups() {
         if (ByteVector.SPECIES_PREFERRED.length() < ByteVector.SPECIES_512.length()) {
@@ -47,8 +47,8 @@ final class VectorKernels {
     }
 
     /**
-     * Returns two tables for each factor: its products with 0 to 15, and those with 16 times 0 to 15. Each is repeated
-     * until it fills a vector.
+     * Returns two nibble lookup tables for each factor: its products with the 16 low nibbles, and with the 16 high
+     * nibbles. Each table is repeated to fill a SIMD vector.
      */
     static byte[] tables(GaloisField field, int... factors) {
         byte[] tables = new byte[factors.length * 2 * STEP];
@@ -59,7 +59,7 @@ final class VectorKernels {
         return tables;
     }
 
-    /** Sets a target to a multiple of the source. */
+    /** Computes target = f * source in GF(2^8), where {@code tables} holds the factor f. */
     static void set(byte[] target, byte[] source, byte[] tables, int from, int to) {
         ByteVector lowTable = ByteVector.fromArray(SPECIES, tables, 0);
         ByteVector highTable = ByteVector.fromArray(SPECIES, tables, STEP);
@@ -75,7 +75,7 @@ final class VectorKernels {
         }
     }
 
-    /** Sets a target to the source, and another one to a multiple of it. */
+    /** Computes sum = source and target = f * source in GF(2^8), where {@code tables} holds the factor f. */
     static void setWithSum(byte[] sum, byte[] target, byte[] source, byte[] tables, int from, int to) {
         ByteVector lowTable = ByteVector.fromArray(SPECIES, tables, 0);
         ByteVector highTable = ByteVector.fromArray(SPECIES, tables, STEP);
@@ -92,7 +92,7 @@ final class VectorKernels {
         }
     }
 
-    /** Sets two targets to multiples of the source. */
+    /** Computes x = f * source and y = g * source in GF(2^8), where {@code tables} holds the factors f and g. */
     static void setBoth(byte[] x, byte[] y, byte[] source, byte[] tables, int from, int to) {
         ByteVector lowX = ByteVector.fromArray(SPECIES, tables, 0);
         ByteVector highX = ByteVector.fromArray(SPECIES, tables, STEP);
@@ -111,7 +111,10 @@ final class VectorKernels {
         }
     }
 
-    /** Sets a target to the source, and two others to multiples of it. */
+    /**
+     * Computes sum = source, x = f * source and y = g * source in GF(2^8), where {@code tables} holds the factors f and
+     * g.
+     */
     static void setBothWithSum(byte[] sum, byte[] x, byte[] y, byte[] source, byte[] tables, int from, int to) {
         ByteVector lowX = ByteVector.fromArray(SPECIES, tables, 0);
         ByteVector highX = ByteVector.fromArray(SPECIES, tables, STEP);
@@ -131,7 +134,7 @@ final class VectorKernels {
         }
     }
 
-    /** Adds multiples of two sources to a target. */
+    /** Computes target += f * a + g * b in GF(2^8), where {@code tables} holds the factors f and g. */
     static void add(byte[] target, byte[] a, byte[] b, byte[] tables, int from, int to) {
         ByteVector lowTableA = ByteVector.fromArray(SPECIES, tables, 0);
         ByteVector highTableA = ByteVector.fromArray(SPECIES, tables, STEP);
@@ -158,7 +161,7 @@ final class VectorKernels {
         }
     }
 
-    /** Adds two sources to one target, and multiples of them to another one. */
+    /** Computes sum += a + b and target += f * a + g * b in GF(2^8), where {@code tables} holds the factors f and g. */
     static void addWithSum(byte[] sum, byte[] target, byte[] a, byte[] b, byte[] tables, int from, int to) {
         ByteVector lowTableA = ByteVector.fromArray(SPECIES, tables, 0);
         ByteVector highTableA = ByteVector.fromArray(SPECIES, tables, STEP);
@@ -189,7 +192,10 @@ final class VectorKernels {
         }
     }
 
-    /** Adds multiples of two sources to two targets. */
+    /**
+     * Computes x += f * a + g * b and y += h * a + i * b in GF(2^8), where {@code tables} holds the factors f, g, h and
+     * i.
+     */
     static void addToBoth(byte[] x, byte[] y, byte[] a, byte[] b, byte[] tables, int from, int to) {
         ByteVector lowAx = ByteVector.fromArray(SPECIES, tables, 0);
         ByteVector highAx = ByteVector.fromArray(SPECIES, tables, STEP);

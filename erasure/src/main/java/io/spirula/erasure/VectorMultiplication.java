@@ -4,19 +4,24 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * A multiplication by a matrix over the field with 256 elements, with vector instructions. Rows of ones are computed by
- * XOR alone; the others two at a time, and from two sources at a time.
+ * Multiplies a GF(2^8) matrix by chunks with SIMD instructions. Rows of ones are computed by XOR alone; the other rows
+ * two at a time, from two source chunks at a time.
  */
 final class VectorMultiplication implements Arithmetic.Multiplication {
-    /** The number of bytes of each chunk processed at a time, so that they stay in the processor's first cache. */
+    /** The number of bytes of each chunk processed at a time, so that they stay in the L1 cache. */
     private static final int BLOCK = 4096;
 
     private final int[] sums;
     private final int[] others;
-    /** The tables of the factors of each pair of other rows, for each pair of sources. */
+    /**
+     * The nibble lookup tables for the matrix rows that are not all ones, by pair of rows and pair of source chunks.
+     */
     private final byte[][][] tables;
 
-    /** Computes the rows of ones, and the last bytes of chunks if they do not fill a vector. */
+    /**
+     * The fallback without the Vector API, for matrix rows of ones (plain XOR) and for the tail of a chunk that does
+     * not fill a SIMD vector.
+     */
     private final LongMultiplication withLongs;
 
     VectorMultiplication(Matrix matrix) {
@@ -32,7 +37,10 @@ final class VectorMultiplication implements Arithmetic.Multiplication {
                 .toArray(byte[][][]::new);
     }
 
-    /** Returns the tables of the factors of some rows. If the number of sources is odd, the first is alone. */
+    /**
+     * Returns the nibble lookup tables of the given matrix rows, for each pair of source chunks. If the number of
+     * sources is odd, the first one is not paired.
+     */
     private static byte[][] tables(Matrix matrix, int[] rows) {
         int odd = matrix.columns() % 2;
         return IntStream.iterate(-odd, first -> first < matrix.columns(), first -> first + 2)
@@ -83,7 +91,10 @@ final class VectorMultiplication implements Arithmetic.Multiplication {
         }
     }
 
-    /** Computes a sum and another target: the coding chunks of a code with two of them. */
+    /**
+     * Computes both coding chunks of a code with m = 2 in one pass: {@code sum} is the XOR of the sources,
+     * {@code target} their linear combination.
+     */
     private static void multiplyAndSum(byte[][] tables, byte[][] sources, byte[] sum, byte[] target, int from, int to) {
         int odd = sources.length % 2;
         if (odd == 1) {
@@ -97,7 +108,7 @@ final class VectorMultiplication implements Arithmetic.Multiplication {
         }
     }
 
-    /** Computes one target. */
+    /** Computes one target chunk as a linear combination of the source chunks, with the factors in {@code tables}. */
     private static void multiply(byte[][] tables, byte[][] sources, byte[] target, int from, int to) {
         int odd = sources.length % 2;
         if (odd == 1) {
@@ -110,7 +121,10 @@ final class VectorMultiplication implements Arithmetic.Multiplication {
         }
     }
 
-    /** Computes two targets. */
+    /**
+     * Computes two target chunks in one pass, each a linear combination of the source chunks with the factors in
+     * {@code tables}.
+     */
     private static void multiply(byte[][] tables, byte[][] sources, byte[] x, byte[] y, int from, int to) {
         int odd = sources.length % 2;
         if (odd == 1) {

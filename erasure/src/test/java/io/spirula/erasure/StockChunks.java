@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * An example of what stock Ceph's plugins compute.
+ * An example of what upstream Ceph's plugins compute.
  *
  * @param hashes the beginning of the SHA-256 of each chunk, in hexadecimal
  */

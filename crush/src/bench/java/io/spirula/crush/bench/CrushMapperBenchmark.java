@@ -21,7 +21,7 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Measures mappings per second on one core: three replicas in different hosts, on 1,000 devices in 10 racks of 10 hosts
- * of 10 devices. The same measurement with stock Ceph: {@code crushtool --build --num_osds 1000 host straw2 10 rack
+ * of 10 devices. The same measurement with upstream Ceph: {@code crushtool --build --num_osds 1000 host straw2 10 rack
  * straw2 10 root straw2 0 -o MAP} and {@code time crushtool -i MAP --test --num-rep 3 --min-x 0 --max-x 999999
  * --show-statistics}.
  */

@@ -1,8 +1,8 @@
 package io.spirula.crush.hash;
 
 /**
- * Computes two hashes of three integers at once, which differ in the second integer. The steps of one hash depend on
- * each other, so the processor computes two interleaved hashes in nearly the time of one.
+ * Computes two rjenkins1 hashes of three integers in one pass; the inputs differ in the second integer. The steps of
+ * one hash depend on each other, so the CPU computes two interleaved hashes in nearly the time of one.
  */
 public final class CrushHashPair {
     private CrushHashPair() {}

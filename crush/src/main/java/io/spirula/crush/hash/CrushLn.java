@@ -1,8 +1,7 @@
 package io.spirula.crush.hash;
 
 /**
- * Ceph's fixed-point binary logarithm, equal to the last bit (crush_ln in src/crush/mapper.c, tables of
- * crush_ln_table.h).
+ * Ceph's fixed-point binary logarithm, bit for bit (crush_ln in src/crush/mapper.c, tables of crush_ln_table.h).
  *
  * <p>Ceph describes the fine table as a rounded logarithm, but some entries deviate from it. Placement depends on these
  * deviations, so the table is copied and not computed.
@@ -137,7 +136,10 @@ public final class CrushLn {
         return ((long) exponent << 44) + ((COARSE[coarse] + FINE[fine]) >>> 4);
     }
 
-    /** Returns 2^48 - ln(u), which is at least 0: the negated logarithm of u as a fraction of its range. */
+    /**
+     * Returns 2^48 - {@code ln(u)}, which is never negative: the negated fixed-point logarithm of a 16-bit hash, which
+     * straw2 divides by the item's weight.
+     */
     public static long belowOne(int u) {
         return 0x1000000000000L - ln(u);
     }

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Parses the text form of a map, in which {@link CrushSource} has left no comments and only single spaces. Follows the
  * grammar of Ceph's src/crush/grammar.h. Each method consumes the input that it matches, or throws {@link Mismatch};
- * the combinators then go back. No space is required between words.
+ * the combinators then backtrack. No space is required between words.
  */
 final class CrushGrammar {
     private static final Pattern RULE_TYPE = Pattern.compile("replicated|erasure|msr_firstn|msr_indep");
-    /** The sizes of pools that a multi-step retry rule is for if the text does not give them, as in newer releases. */
+    /** The default min_size and max_size of an MSR rule, which the text maps of newer releases omit. */
     private static final String MSR_MIN_SIZE = "1";
 
     private static final String MSR_MAX_SIZE = "100";
@@ -39,7 +39,7 @@ final class CrushGrammar {
      */
     private static final Pattern REAL = Pattern.compile("[-+]?(?>\\d+\\.?\\d*|\\.\\d+)(?:[eE][-+]?\\d+|(?![eE]))");
 
-    /** Thrown if the text at the current position is not what a method parses. */
+    /** Thrown to backtrack when the input at the current position does not match a grammar rule. */
     private static final class Mismatch extends RuntimeException {
         Mismatch() {
             super(null, null, false, false);
@@ -53,7 +53,7 @@ final class CrushGrammar {
         this.text = text;
     }
 
-    /** Parses statements up to the first invalid one. {@link #position} then tells whether the text ended there. */
+    /** Parses statements up to the first invalid one. {@link #position} then returns where parsing stopped. */
     List<Statement> statements() {
         List<Statement> all = new ArrayList<>();
         all.addAll(many(() -> first(this::tunable, this::device, this::type)));
@@ -164,7 +164,7 @@ final class CrushGrammar {
         return matcher.group();
     }
 
-    /** Consumes the first of some words that comes next, and returns it. */
+    /** Consumes and returns the first of the given keywords that matches the input, or throws {@link Mismatch}. */
     private String expect(String... words) {
         return Stream.of(words).filter(this::word).findFirst().orElseThrow(Mismatch::new);
     }
@@ -196,7 +196,7 @@ final class CrushGrammar {
         return result;
     }
 
-    /** Returns the result of a parser, or consumes nothing and returns null. */
+    /** Runs a parser and returns its result. If the input does not match, backtracks and returns null. */
     private <T> @Nullable T attempt(Supplier<T> parser) {
         int start = at;
         try {

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The text form of a map, joined to one line without comments and redundant space. Finds the original lines for error
- * messages.
+ * The source text of a CRUSH map, joined into one line without comments and redundant white space. Maps positions back
+ * to the original lines for error messages.
  */
 public final class CrushSource {
     private static final Pattern SPACE = Pattern.compile("\\s+");

@@ -35,7 +35,7 @@ public sealed interface Statement {
         record Take(String item, @Nullable String deviceClass) implements Step {}
 
         record Set(String what, String value) implements Step {
-            /** The names of the settings, in the order of their operations' numbers, which are consecutive. */
+            /** The names of the {@code set_*} rule steps, in the order of their consecutive op codes. */
             public static final List<String> NAMES = List.of(
                     "set_choose_tries",
                     "set_chooseleaf_tries",
