@@ -7,8 +7,8 @@ import static io.spirula.common.config.OsdConf.OSD_BACKOFF_ON_UNFOUND;
 import io.spirula.common.config.Config;
 
 /**
- * The requests for which clients are sent backoffs, in addition to those for groups that are down, incomplete or too
- * small to be active.
+ * The cases in which the OSD sends a client a backoff instead of queueing its request. PGs that are down, incomplete or
+ * below min_size always send backoffs.
  *
  * @param onUnfound requests for an unfound object: osd_backoff_on_unfound
  * @param onDegraded requests that wait for the recovery of an object: osd_backoff_on_degraded

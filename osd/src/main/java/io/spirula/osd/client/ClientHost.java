@@ -15,10 +15,10 @@ public interface ClientHost extends OsdServices {
 
     AuditLog audit();
 
-    /** Returns the limit of the lines that requests cause in the log of this OSD. */
+    /** Returns the rate limiter for log lines that client requests cause. */
     LogLimit logLimit();
 
-    /** Sends a client the maps that it does not have. */
+    /** Sends a client the OSD maps that it does not have yet. */
     void shareMap(Connection client);
 
     /** Returns a client's capabilities on this OSD. */
@@ -35,6 +35,6 @@ public interface ClientHost extends OsdServices {
     /** Closes a client's connection, so that the client sends its unanswered requests again. */
     void disconnect(Connection client);
 
-    /** Counts a request that was answered. */
+    /** Updates the OSD's performance counters for a client request that has been answered. */
     void answered(ClientOp op, OsdOpReply reply);
 }

@@ -47,7 +47,10 @@ public final class ClientOp {
 
     private static final long LONGEST_REPLY_BYTES = 128L << 20;
 
-    /** Keeps the sum of the estimates within an int. A vector fails long before it has generated this much. */
+    /**
+     * The cap on the estimated data of one WRITESAME, which keeps the sum of the estimates within an int. A request
+     * fails long before it generates this much.
+     */
     private static final long MAX_GENERATED_BYTES = 1L << 30;
 
     private static final int SHOWN_OPS_MAX = 64;
@@ -62,27 +65,32 @@ public final class ClientOp {
     @Nullable
     OpTraits traits;
     /**
-     * Set when this OSD gives up the request, because the interval has ended or a backoff covers it. Code that still
-     * executes the request must stop.
+     * Set when the OSD drops the request, because the PG's interval has ended or a backoff covers it. Code that is
+     * still executing the request must stop.
      */
     boolean dropped;
 
-    /** The last measurement of the write, if space is short. */
+    /** The net space that this write was last measured to need. Only measured when the pool or an OSD is full. */
     SpaceCheck.@Nullable Growth growth;
 
-    /** Set when the pool's hooks have allowed the request. */
+    /**
+     * Set once all {@code ObjectHook}s of the pool have allowed this write, so that a retry does not ask them again.
+     */
     boolean allowed;
 
     private int heldBytes;
     private RequestCost cost = RequestCost.FREE;
     private final EntityAddr socket;
 
-    /** The position in the order in which the group began its requests, however often this one has to wait. */
+    /**
+     * The sequence number with which the PG started this request. It keeps requests in order, however often they are
+     * requeued.
+     */
     long place;
 
     /**
-     * Creates the record of a request that is being dispatched. The message, its reply and the data that it generates
-     * count as held in memory until {@link #done}.
+     * Creates the tracked op for a client message. The estimated memory for the message, its reply and the data that it
+     * generates is charged to the connection until {@link #done}.
      */
     public ClientOp(Connection connection, OsdOp message, Clock clock, OpLimits limits) {
         this(
@@ -98,11 +106,11 @@ public final class ClientOp {
         this.message = message;
         this.heldBytes = heldBytes;
         socket = connection.socketAddr();
-        // The id in the message is for requests that cache tiers pass on. A client could act as another one with it.
+        // The message's reqid is for ops proxied by cache tiers. Ignore it: a client could impersonate another.
         reqid = new ReqId(connection.peerId(), message.tid(), message.clientIncarnation());
     }
 
-    /** Returns the length of the request's data. */
+    /** Returns the total input data of the request's ops, in bytes. */
     public int inputBytes() {
         int total = 0;
         for (ObjectOp one : message.ops()) {
@@ -127,7 +135,10 @@ public final class ClientOp {
         return (int) Math.min(LONGEST_REPLY_BYTES, bytes);
     }
 
-    /** Returns the data that a request is expected to buffer without carrying it. */
+    /**
+     * Estimates the bytes that a request buffers beyond its payload: the source data of COPY_FROM and the expanded
+     * pattern of WRITESAME.
+     */
     private static int generatedBytes(OsdOp message, OpLimits limits) {
         long bytes = 0;
         for (ObjectOp one : message.ops()) {
@@ -140,20 +151,23 @@ public final class ClientOp {
         return (int) Math.min(bytes, limits.maxChangedBytes());
     }
 
-    /** Returns about the memory that a request with many operations, or with snapshots, takes when it is decoded. */
+    /** Estimates the heap bytes of the decoded request's op vector and snap context. */
     private static int decodedBytes(OsdOp message) {
         return 512 * Math.max(0, message.ops().size() - 1)
                 + 32 * message.snaps().snaps().size();
     }
 
-    /** Returns the account for a new execution of the request. */
+    /**
+     * Releases the memory charged for the previous attempt to execute this request, and returns a new cost account for
+     * the next attempt.
+     */
     RequestCost newCost() {
         releaseCost();
         cost = connection.newRequestCost();
         return cost;
     }
 
-    /** Releases the memory of the last execution. */
+    /** Releases the memory that the last attempt to execute this request charged to the client. */
     void releaseCost() {
         cost.release();
     }
@@ -181,13 +195,16 @@ public final class ClientOp {
         timeline.mark(event);
     }
 
-    /** Gives up the request without a reply. The client sends it again. */
+    /** Drops the request without a reply. The client will resend it. */
     void drop() {
         dropped = true;
         done();
     }
 
-    /** Drops this request and returns a copy of it, which starts from the beginning. */
+    /**
+     * Marks this op as dropped and returns a fresh op for the same message, to be requeued. The memory charge moves to
+     * the new op.
+     */
     ClientOp again() {
         releaseCost();
         int bytes = heldBytes;
@@ -246,7 +263,7 @@ public final class ClientOp {
         return peer == null ? reqid.name().toString() : peer.name().toString();
     }
 
-    /** Returns the description for lists of operations. */
+    /** Returns the op's description as {@code dump_ops_in_flight} shows it. */
     public String describe() {
         return "osd_op(" + this + " e" + message.epoch() + ")";
     }

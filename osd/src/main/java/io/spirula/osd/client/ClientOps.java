@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The clients' requests to one placement group of which this OSD is the primary. A request is in exactly one place:
- * held back by the client after a backoff, waiting here for the group to become active, or in {@link OpProgress}. When
- * the interval ends, all unanswered requests start again in the order of their arrival.
+ * The clients' requests to one placement group of which this OSD is the primary. A request is in exactly one state:
+ * held back by the client after a backoff, waiting here for the PG to become active, or in {@link OpProgress}. When the
+ * interval ends, all unanswered requests start again in the order of their arrival.
  */
 public final class ClientOps {
     /**
@@ -25,7 +25,7 @@ public final class ClientOps {
      */
     private static final int MAX_HELD = 20_000;
 
-    /** The parts of the group that clients' operations use. */
+    /** The components of a PG that client requests use. */
     public record Parts(GroupWrites writes, Watches watches, RecoveryDriver recovery, ScrubDriver scrubs) {}
 
     private final PgContext pg;
@@ -54,7 +54,7 @@ public final class ClientOps {
         return progress.held() + waitingForActive.size();
     }
 
-    /** Sends a request back to its client, which repeats it at the primary. */
+    /** Fails a request with EAGAIN, so that the client resends it to the primary. */
     public static void bounce(ClientHost osd, ClientOp op) {
         op.done();
         if (!op.connection().isClosed()) {
@@ -62,7 +62,7 @@ public final class ClientOps {
         }
     }
 
-    /** Handles a request that belongs to this group in the current map. */
+    /** Handles a request that belongs to this PG in the current map. */
     public void handle(ClientOp op) {
         if (op.connection().isClosed() || backoffs.covers(op)) {
             op.done();
@@ -86,14 +86,17 @@ public final class ClientOps {
     }
 
     /**
-     * Returns whether earlier requests still wait for the group or for the primary's lease. Later requests must not
+     * Returns whether earlier requests still wait for the PG or for the primary's read lease. Later requests must not
      * overtake them.
      */
     private boolean isAnyHeldUp() {
         return !waitingForActive.isEmpty() || progress.isAnyWaitingForLease();
     }
 
-    /** Returns whether the group may not become active for a long time. Source: PrimaryLogPG::do_request. */
+    /**
+     * Returns whether the PG may stay inactive for a long time (for example down or incomplete), so that clients should
+     * get backoffs. Source: PrimaryLogPG::do_request.
+     */
     private boolean isFarFromActive() {
         return switch (pg.state()) {
             case PeeringState.Down _, PeeringState.Incomplete _ -> true;
@@ -105,8 +108,8 @@ public final class ClientOps {
     }
 
     /**
-     * Handles a possible change of the group's state. If the group may not become active for a long time, the clients
-     * of waiting requests are sent backoffs.
+     * Handles a change of the peering state. If the PG may stay inactive for a long time, drops the waiting requests
+     * and sends their clients backoffs.
      */
     public void stateChanged() {
         if (waitingForActive.isEmpty() || !isFarFromActive()) {
@@ -122,8 +125,8 @@ public final class ClientOps {
     }
 
     /**
-     * Handles the activation of the group or the renewal of the lease. Waiting requests begin in their order, before
-     * the clients send those that they held back.
+     * Handles the activation of the PG or the renewal of its read lease: restarts the waiting requests in order, then
+     * releases all client backoffs.
      */
     public void activated() {
         progress.leaseRenewed();
@@ -133,14 +136,13 @@ public final class ClientOps {
         backoffs.releaseAll();
     }
 
-    /** Returns the backoffs that clients have for the group. */
+    /** Returns the backoffs that clients have for the PG. */
     public GroupBackoffs backoffs() {
         return backoffs;
     }
 
     /**
-     * Handles a closed connection: drops the requests that wait for the group to become active, and the client's
-     * backoffs.
+     * Handles a closed connection: drops the requests that wait for the PG to become active, and the client's backoffs.
      */
     public void closed(Connection connection) {
         waitingForActive.removeIf(op -> op.isGone(connection));
@@ -148,7 +150,10 @@ public final class ClientOps {
         parts.watches.closed(connection);
     }
 
-    /** Ends the interval. If this OSD is the next interval's primary, the unanswered requests wait for it. */
+    /**
+     * Handles an interval change. Requeues the unanswered requests if this OSD remains the primary, and otherwise drops
+     * them.
+     */
     public void reset(boolean primary) {
         List<ClientOp> unanswered = progress.reset();
         unanswered.addAll(waitingForActive);

@@ -26,15 +26,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Clients' writes from their execution until they are durable. Each write has a log entry, by which a repeated request
- * is recognized: it gets the first reply and is not carried out twice.
+ * Tracks a PG's client writes from execution to commit. Each write has a PG log entry, by which a resent request is
+ * detected as a duplicate: it gets the original reply and is not executed twice.
  */
 final class ClientWrites {
     private final PgContext pg;
     private final OpProgress progress;
     private final EventLog events;
     private final ClientOps.Parts parts;
-    /** The writes that are not durable yet, with the repeats of them that arrived meanwhile. */
+    /** The uncommitted writes by request id, each with the duplicates (client resends) that wait for its commit. */
     private final Map<ReqId, List<ClientOp>> underWay = new HashMap<>();
 
     ClientWrites(PgContext pg, OpProgress progress, EventLog events, ClientOps.Parts parts) {
@@ -49,8 +49,8 @@ final class ClientWrites {
     }
 
     /**
-     * Returns whether the request repeats an earlier write. The repeat is answered from the log once that write is
-     * durable.
+     * Returns whether the request is a duplicate of an earlier write. If so, it is answered from the PG log once that
+     * write has committed.
      */
     boolean isRepeat(ClientOp op) {
         List<ClientOp> repeats = underWay.get(op.reqid());
@@ -70,19 +70,27 @@ final class ClientWrites {
         return true;
     }
 
-    /** Returns whether a write adds an event to the group's event objects. */
+    /** Returns whether a write appends an event to the PG's event log ({@link EventLog}). */
     boolean hasEvent(ClientOp op, OpExecution execution) {
         return pg.hooks().events() > 0
                 && isTold(op, execution)
                 && pg.environment().supportsOmap();
     }
 
-    /** Returns whether hooks and readers of events are told about a write. */
+    /**
+     * Returns whether a write is reported to hooks and the event log: it must change user-visible content, and not be
+     * on an event object.
+     */
     private static boolean isTold(ClientOp op, OpExecution execution) {
         return execution.changesContents() && !OpProgress.isOnEvents(op);
     }
 
-    /** @param stored runs once the write is durable on all members */
+    /**
+     * Assigns an executed write its version and PG log entries, submits it to the backend, and replies to the client
+     * after the commit.
+     *
+     * @param stored runs once the write is committed on all replicas or shards
+     */
     void submit(
             ClientOp op,
             OpExecution execution,
@@ -131,7 +139,11 @@ final class ClientWrites {
         });
     }
 
-    /** @param existed whether the object existed before the write */
+    /**
+     * Creates the create, modify or delete event that describes a client's write.
+     *
+     * @param existed whether the object existed before the write
+     */
     private static ObjectEvent event(ClientOp op, ObjectContext context, boolean existed, PgLogEntry entry) {
         ObjectId id = context.id();
         ObjectEvent.Kind kind = !context.exists()
@@ -150,7 +162,7 @@ final class ClientWrites {
     }
 
     /**
-     * Adds a write that failed or changed nothing to the log. If other clients write before it is repeated, the repeat
+     * Adds a write that failed or changed nothing to the log. If other clients write before it is resent, the duplicate
      * must still get the same reply and change nothing. Ceph: PrimaryLogPG::record_write_error.
      */
     void recordUnchanged(ClientOp op, ObjectContext context, int result, OsdOpReply reply) {
@@ -162,8 +174,8 @@ final class ClientWrites {
     }
 
     /**
-     * Makes entries and their changes durable on all members. Runs {@code durable} then, and {@code answered} once the
-     * client may be told.
+     * Submits log entries and their changes to all replicas or shards. Runs {@code durable} after the commit, and
+     * {@code answered} once the reply may be sent.
      */
     private void log(
             ClientOp op,
@@ -183,8 +195,8 @@ final class ClientWrites {
     }
 
     /**
-     * Answers a durable write. If a member has only the log entry, because its copy of the object is damaged, the reply
-     * waits until the member has the object.
+     * Replies to a committed write. If a replica stored only the log entry, because its object is damaged, the reply
+     * waits until the object is recovered there.
      */
     private void finish(ClientOp op, ObjectContext context, Runnable answered) {
         ObjectId object = context.id();
@@ -197,7 +209,7 @@ final class ClientWrites {
         if (pg.members().isDegraded(object)) {
             progress.refuse(op, Errno.EIO);
         } else if (pg.log().answerTo(op.reqid()) == null) {
-            progress.restart(op); // an operator has given up this write's version
+            progress.restart(op); // mark_unfound_lost has discarded this write's version
         } else {
             answered.run();
             op.message().ops().forEach(one -> LentBuffer.release(one.input()));

@@ -19,16 +19,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds events of clients' writes to the placement group's event objects. An event belongs to the transaction of its
- * write, so both are durable or neither is.
+ * Appends an event for each client write to the PG's event objects: RADOS objects whose omap holds the pool's change
+ * feed. An event is part of its write's transaction, so both commit or neither does.
  *
- * <p>Clients' writes never wait for an event object that is being read or copied, or that a member lacks: the next
- * event starts a new one instead. Readers hold the object's lock, so they see only durable events.
+ * <p>Clients' writes never wait for an event object that is being read or copied, or that is degraded: the next event
+ * starts a new one instead. Readers hold the object's lock, so they see only durable events.
  *
  * <p>Event objects belong to no snapshot: all their writes have an empty snap context, so they never have clones.
  */
 final class EventLog {
-    /** The number of events after which a new event object is started. */
+    /** The number of events after which the PG's event log rolls over to a new RADOS object. */
     private static final int EVENTS_PER_OBJECT = 1000;
 
     private final PgContext pg;
@@ -45,19 +45,25 @@ final class EventLog {
         retention = new EventRetention(pg, parts);
     }
 
-    /** Ends the interval. The next one starts with a new event object. */
+    /** Handles an interval change. The event log continues in a new object in the next interval. */
     void reset() {
         locator = null;
         newest = null;
         retention.forgetCount();
     }
 
-    /** Notes that a client removes an event object, which is how it acknowledges events. */
+    /**
+     * Invalidates the cached event count, because a client deletes an object of the event log to acknowledge its
+     * events.
+     */
     void removedByClient() {
         retention.forgetCount();
     }
 
-    /** Returns the object for the event of the next write, which exists already or will be created. */
+    /**
+     * Returns the event log object that receives the next event. Rolls over to a new object if the current one is full,
+     * locked or degraded.
+     */
     ObjectId next() {
         ObjectId known = newest;
         return known != null && events < EVENTS_PER_OBJECT && isUsable(known) ? known : start();
@@ -89,7 +95,7 @@ final class EventLog {
         return object;
     }
 
-    /** Skips the names that clients have asked for in advance. */
+    /** Creates the context of a new event log object. Skips object names that a client request has already used. */
     private ObjectId createUnused(PgPool pool, Bytes key) {
         while (true) {
             ObjectId object = EventObjects.object(pool, pg.id().pg().pool(), key, pg.nextVersion(), ++started);
@@ -99,7 +105,7 @@ final class EventLog {
         }
     }
 
-    /** The change that stores an event, and the lock that must be released when it is durable. */
+    /** The change that appends an event to the event log, and the object lock to release after its commit. */
     record Appended(LoggedChange change, ObjectContext lock) {}
 
     /** Returns the change that stores an event. Its log entry gets the version {@code at}. */

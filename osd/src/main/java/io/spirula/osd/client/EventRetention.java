@@ -21,16 +21,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the oldest event objects of a placement group that has more events than the pool keeps. The omap header of
- * the next event object gets the key of the last removed event, by which readers notice the gap.
+ * Trims a PG's event log: deletes its oldest objects while it holds more events than the pool retains. The key of the
+ * last trimmed event goes into the omap header of the next object, so that readers can detect the gap.
  */
 final class EventRetention {
-    /** The name in the store of the attribute with the number of events in an event object. */
+    /** The xattr that holds the number of events in an object of the event log. */
     static final Bytes COUNT = Bytes.of("_events");
 
     private static final Logger LOG = LoggerFactory.getLogger(EventRetention.class);
 
-    /** The number of versions that a write takes: its own, and that of its event. */
+    /** The number of PG log versions that a client write consumes: one for the write, and one for its event. */
     private static final int VERSIONS_PER_WRITE = 2;
 
     private static final int PAGE = 1000;
@@ -46,27 +46,34 @@ final class EventRetention {
     }
 
     /**
-     * The progress of counting the group's events.
+     * The partial result of counting the events in the PG's event log.
      *
      * @param events the number of events in the event objects after {@code oldest}, up to and including {@code last}
      */
     private record Count(ObjectId oldest, ObjectId last, long events) {}
 
-    /** The two oldest event objects, and the key of the last event in the first. */
+    /** The event log object to delete, its successor, and the key of the last event that is deleted. */
     private record Oldest(ObjectId first, ObjectId second, Bytes lastKey) {}
 
-    /** A removal, or none if more objects were counted, and the count after it. */
+    /**
+     * One step of trimming the event log: the object to delete (null if the step only counted events), and the event
+     * count afterwards.
+     */
     private record Step(@Nullable Oldest removal, Count count) {}
 
-    /** Makes the next trim count from the start, because counted event objects may be gone. */
+    /**
+     * Discards the cached event count, because counted objects may have been deleted. The next trim counts from the
+     * start.
+     */
     void forgetCount() {
         counted = null;
     }
 
     /**
-     * Removes event objects until the group has no surplus. If one is in use, it remains until the next call.
+     * Deletes the oldest objects of the event log until it is within the pool's retention. An object that is in use
+     * remains until the next call.
      *
-     * @param newest one of the group's event objects; the older ones get no more events
+     * @param newest one of the PG's event objects; the older ones get no more events
      */
     void trim(ObjectId newest) {
         pg.store().lookUp(() -> find(newest), found -> found.ifPresent(step -> take(step, newest)));
@@ -88,7 +95,10 @@ final class EventRetention {
         }
     }
 
-    /** Returns the removal of the oldest event object if the events in the others are enough, or else counts on. */
+    /**
+     * Returns the next trim step: deleting the oldest object of the event log if the others hold enough events, or else
+     * counting further. Returns empty if there is nothing to do.
+     */
     private Optional<Step> nextStep(ObjectId newest) {
         List<ObjectId> objects = pg.store().list(pg.collection(), EventObjects.begin(newest), newest, 2);
         long kept = pg.hooks().events();
@@ -106,7 +116,10 @@ final class EventRetention {
         return Optional.of(new Step(new Oldest(first, second, lastKey(first)), rest));
     }
 
-    /** Returns an upper limit that needs no reads. Failed writes, watches and others take versions without events. */
+    /**
+     * Returns an upper bound for the number of events since the object's first one, computed from PG log versions
+     * without I/O. Failed writes and watches also consume versions, so the true number may be lower.
+     */
     private long mostEventsSince(ObjectId object) {
         return (pg.lastUpdate().version() - EventObjects.first(object).version()) / VERSIONS_PER_WRITE;
     }

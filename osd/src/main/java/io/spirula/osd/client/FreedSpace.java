@@ -19,18 +19,20 @@ import java.util.TreeSet;
 
 /**
  * Measures the stored bytes that a write removes or replaces, in the units of {@link OpExecution#storedBytes}. The
- * result errs on the low side, and is negative if a cut of compressed data may take space.
+ * result errs on the low side, and is negative if partly overwriting compressed data may take space.
  */
 final class FreedSpace {
     private static final int BLOCK_BYTES = 4096;
     private static final int PAIR_BYTES = 2 * Integer.BYTES;
 
-    /** The limits for the old omap values that are read. */
+    /** The maximum bytes of old omap values that are read to measure the space that a write frees. */
     private static final long VALUES_BYTES_MAX = 8 << 20;
 
     private static final int RANGE_PAIRS_MAX = 1024;
 
-    /** The number of an object's extents that count. The time for their set grows with the square of their number. */
+    /**
+     * The maximum number of an object's extents that are examined. Building their interval set takes quadratic time.
+     */
     private static final int EXTENTS_MAX = 1024;
 
     private final PgContext pg;
@@ -54,7 +56,10 @@ final class FreedSpace {
                 > 0;
     }
 
-    /** Must be called in a look-up of the store. */
+    /**
+     * Returns the bytes that a write frees, or 0 if the store cannot read the object. Must be called within
+     * {@link ObjectStore#lookUp}, because it may need disk reads.
+     */
     static long of(PgContext pg, OpExecution write) {
         return write.context().exists()
                 ? StoreException.unlessFailed(new FreedSpace(pg, write)::measure)
@@ -87,7 +92,10 @@ final class FreedSpace {
         return bytes + oldPairs() + oldRecord();
     }
 
-    /** Returns the ranges whose space is freed when they are overwritten, which shared or compressed ones are not. */
+    /**
+     * Returns the object's extents whose space an overwrite frees. Returns none if they may be compressed or shared
+     * with clones.
+     */
     private IntervalSet ownData() {
         IntervalSet own = IntervalSet.EMPTY;
         if (!write.context().snapSet().hasClones() && !write.clones() && !mayBeCompressed) {

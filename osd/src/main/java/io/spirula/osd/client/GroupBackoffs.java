@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * The backoffs that clients have for one group's objects. Requests that a client sent before it received a backoff are
+ * The backoffs that clients have for one PG's objects. Requests that a client sent before it received a backoff are
  * dropped, and the client sends them again, in order, after the release. So requests that wait for an OSD that is down
  * take no memory from requests that can be served.
  *
@@ -25,7 +25,7 @@ import java.util.function.Predicate;
  * <p>Source: Ceph's dev/osd_internals/backoff, PG::add_backoff and release_backoffs, Session::check_backoff.
  */
 public final class GroupBackoffs {
-    /** The limit of backoffs for one client in one group. Further requests wait on this OSD. */
+    /** The maximum number of backoffs for one client in one PG. Further requests are queued on the OSD instead. */
     private static final int MAX_PER_CLIENT = 1000;
 
     private enum State {
@@ -72,8 +72,8 @@ public final class GroupBackoffs {
     }
 
     /**
-     * Sends the request's client a backoff for the whole group. Returns false if the client does not support backoffs
-     * or has too many.
+     * Sends the request's client a backoff for the whole PG. Returns false if the client does not support backoffs or
+     * has too many.
      */
     boolean blockGroup(ClientOp op) {
         PgPool pool = pg.pool();
@@ -124,7 +124,7 @@ public final class GroupBackoffs {
         release(backoff -> backoff.begin.equals(object) && backoff.end.equals(object));
     }
 
-    /** Releases all backoffs, because the group is active again or the interval has ended. */
+    /** Releases all backoffs, because the PG is active again or the interval has ended. */
     void releaseAll() {
         release(backoff -> true);
     }

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Calls the pool's hooks. A hook that fails or does not answer fails its write and nothing else. */
+/**
+ * Invokes a pool's {@link ObjectHook}s before and after client writes. A hook that throws or times out fails only the
+ * write concerned.
+ */
 record HookCalls(PgContext pg, ClientHost osd) {
     private static final Logger LOG = LoggerFactory.getLogger(HookCalls.class);
 
@@ -42,7 +45,7 @@ record HookCalls(PgContext pg, ClientHost osd) {
         new Decision(write, decided).ask(pool);
     }
 
-    /** Tells the hooks that a write is durable. */
+    /** Notifies the pool's hooks that a write has committed. Exceptions of hooks are logged and ignored. */
     void committed(PoolHooks pool, ObjectEvent event) {
         for (ObjectHook hook : pool.hooks()) {
             try {
@@ -57,7 +60,10 @@ record HookCalls(PgContext pg, ClientHost osd) {
         osd.logLimit().log(pg.id().pg().pool(), text -> LOG.warn(text, cause), () -> line);
     }
 
-    /** The hooks' decision on one write. Its state belongs to the reactor. */
+    /**
+     * Collects the allow or refuse answers of a pool's hooks for one write, with a timeout. Accessed only on the
+     * reactor thread.
+     */
     private final class Decision {
         private final ClientWrite write;
         private final IntConsumer decided;
@@ -83,7 +89,7 @@ record HookCalls(PgContext pg, ClientHost osd) {
             }
         }
 
-        /** Returns the receiver of a hook's answer, which any thread may call. */
+        /** Returns the callback through which a hook allows or refuses the write. Any thread may call it. */
         private ObjectHook.Answer answerOf(ObjectHook hook) {
             return new ObjectHook.Answer() {
                 @Override

@@ -17,7 +17,10 @@ import java.util.regex.Pattern;
 public final class ImageCounters {
     private static final Bytes PREFIX = Bytes.of("rbd_data.");
 
-    /** The name of a data object. In a separate data pool, the id of the image's own pool precedes the image's id. */
+    /**
+     * Matches the name of an rbd data object. In a separate data pool, the id of the image's own pool precedes the
+     * image's id.
+     */
     private static final Pattern NAME = Pattern.compile("rbd_data\\.(?:([0-9]{1,18})\\.)?([^.]{1,64})\\.[^.]+");
 
     private static final int NAMESPACE_BYTES_MAX = 256;
@@ -30,7 +33,7 @@ public final class ImageCounters {
         pools = ids;
     }
 
-    /** Counts a request that was answered after {@code nanos}. */
+    /** Adds a completed request with a latency of {@code nanos} to the counters of its rbd image, if it has one. */
     public void answered(ClientOp op, OsdOpReply reply, long nanos) {
         if (pools.isEmpty()) {
             return;
@@ -57,7 +60,7 @@ public final class ImageCounters {
         }
     }
 
-    /** Returns what was counted since the last call. */
+    /** Returns the I/O counters of each rbd image since the last call, and resets them. */
     public List<ImageLoad> take() {
         List<ImageLoad> taken = List.copyOf(loads.values());
         loads.clear();

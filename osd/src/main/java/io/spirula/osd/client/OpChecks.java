@@ -19,8 +19,8 @@ import io.spirula.osd.pgcore.PgContext;
 import java.util.List;
 
 /**
- * The checks that decide, whatever the state of the object, whether a client's request is carried out, refused or
- * dropped. Source of the order: PrimaryLogPG::do_op.
+ * Validates a client request independently of the object's state (caps, blocklist, size limits, full flags), and
+ * decides whether it is executed, refused or dropped. Source of the order: PrimaryLogPG::do_op.
  */
 record OpChecks(PgContext pg, ClientHost osd) {
     private static final OsdCaps.Needs READ = new OsdCaps.Needs(true, false, List.of());
@@ -100,8 +100,8 @@ record OpChecks(PgContext pg, ClientHost osd) {
     }
 
     /**
-     * Returns whether the client may access all objects in the scopes of its operations. Ceph:
-     * PG::op_has_sufficient_caps.
+     * Returns whether the client's caps cover all objects that the request accesses, including copy sources and listed
+     * namespaces. Ceph: PG::op_has_sufficient_caps.
      */
     private boolean allowed(ClientOp op, OpTraits traits) {
         OsdCaps caps = osd.capsOf(op.connection());
@@ -135,7 +135,11 @@ record OpChecks(PgContext pg, ClientHost osd) {
         }
     }
 
-    /** @param key an object's locator key or name; empty for all objects, which no grant with a prefix covers */
+    /**
+     * Returns whether the caps grant the required access to an object, or to a whole namespace.
+     *
+     * @param key an object's locator key or name; empty for all objects, which no grant with a prefix covers
+     */
     private boolean allows(OsdCaps caps, long poolId, Bytes namespace, Bytes key, OsdCaps.Needs needs) {
         String name = osd.map().poolName(poolId);
         PgPool pool = osd.map().pool(poolId);

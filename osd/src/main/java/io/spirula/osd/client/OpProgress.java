@@ -34,13 +34,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out clients' requests in an active group. Each request waits until its object is recovered and unlocked, is
- * executed, and is answered; writes go through {@link ClientWrites}. Source: PrimaryLogPG::do_op and execute_ctx.
+ * Executes client requests in an active PG. Each request waits until its object is recovered and unlocked, then is
+ * executed and answered; writes go through {@link ClientWrites}. Source: PrimaryLogPG::do_op and execute_ctx.
  */
 final class OpProgress {
     private static final Logger LOG = LoggerFactory.getLogger(OpProgress.class);
 
-    /** The memory that is charged for a page of a listing before its size is known. */
+    /** The bytes of memory charged to the client for one page of an object listing (PGLS), before its size is known. */
     private static final int LISTING_BYTES = 4 << 20;
 
     private final PgContext pg;
@@ -54,7 +54,7 @@ final class OpProgress {
     private final EventLog events;
     private final LinkedHashSet<ClientOp> live = new LinkedHashSet<>();
     private long lastPlace;
-    /** The continuations of the requests that wait for the renewal of the primary's lease. */
+    /** The continuations of the requests that wait for the renewal of the primary's read lease. */
     private final ArrayDeque<Runnable> waitingForLease = new ArrayDeque<>();
 
     OpProgress(PgContext pg, ClientHost osd, GroupBackoffs backoffs, ClientOps.Parts parts) {
@@ -111,7 +111,7 @@ final class OpProgress {
             return;
         }
         if (traits.writes() && osd.map().has(OsdMapFlag.PAUSEWR)) {
-            LOG.debug("{} takes a write whose client did not know of the pause", pg.id());
+            LOG.debug("{} accepts a write that its client sent before it saw the pausewr flag", pg.id());
         }
         op.place = ++lastPlace;
         live.add(op);
@@ -122,7 +122,7 @@ final class OpProgress {
         }
     }
 
-    /** Continues a request whose reason to wait may be gone. */
+    /** Retries a blocked request, because the condition that blocked it may have cleared. */
     void restart(ClientOp op) {
         if (!op.dropped && live.contains(op)) {
             if (pg.isActive()) {
@@ -142,20 +142,23 @@ final class OpProgress {
         return !waitingForLease.isEmpty();
     }
 
-    /** Continues the requests that waited for the lease. */
+    /** Resumes the requests that waited for the renewal of the PG's read lease. */
     void leaseRenewed() {
         List<Runnable> waiting = new ArrayList<>(waitingForLease);
         waitingForLease.clear();
         waiting.forEach(Runnable::run);
     }
 
-    /** Executes a request, or lets it wait. Called again after each wait. */
+    /** Executes a request, or blocks it until its object is available. Called again after each wait. */
     private void proceed(ClientOp op) {
         op.releaseCost();
         proceed(op, op.message().object().withSnap(ObjectId.HEAD));
     }
 
-    /** Executes a request on an object's head, which comes first, or on one of its clones. */
+    /**
+     * Locks an object and executes a request on it, unless it must wait for recovery or scrub. Called for the head
+     * first, and then for a clone if the request reads a snapshot.
+     */
     private void proceed(ClientOp op, ObjectId object) {
         OpTraits traits = op.traits();
         if (waitsForRecovery(op, object)
@@ -189,7 +192,7 @@ final class OpProgress {
         boolean missing = pg.members().isMissing(head);
         BackoffPolicy policy = osd.backoffPolicy();
         boolean holdBack = policy.onDegraded() || policy.onUnfound() && missing && pg.isUnfound(head);
-        // Stock clients would not repeat a request for a clone: they compare a backoff's range with the head's id.
+        // Upstream clients would not resend a request for a clone: they compare a backoff's range with the head's id.
         if (holdBack && head.snap() == ObjectId.HEAD && backoffs.blockObject(op, head)) {
             live.remove(op);
             op.drop();
@@ -210,15 +213,15 @@ final class OpProgress {
     }
 
     private void granted(ClientOp op, ObjectContext context) {
-        // While this request waited for the lock, a repeat of it may have begun.
+        // While this request waited for the lock, a duplicate of it may have started.
         if (op.dropped || op.traits().writes() && writes.isRepeat(op)) {
             context.release();
         } else if (!pg.isActive()) {
             waitForLease(op, () -> restart(op));
             context.release();
         } else if (waitsForRecovery(op, context.id())) {
-            LOG.debug("a request for {} has got its lock, and waits for recovery", context.id());
-            context.release(); // a copy of the object turned out to be damaged
+            LOG.debug("a request for {} acquired the object lock and waits for recovery", context.id());
+            context.release(); // a replica of the object turned out to be damaged
         } else {
             execute(op, context);
         }
@@ -235,7 +238,7 @@ final class OpProgress {
         }
         if (context.isDamaged()) {
             if (parts.scrubs().repair().mendHere(context.id())) {
-                proceed(op); // waits for a good copy, ahead of the requests that wait for the object
+                proceed(op); // waits for the repair, ahead of the requests that wait for the object
             } else {
                 refuse(op, Errno.EIO);
             }
@@ -275,12 +278,18 @@ final class OpProgress {
         return op.traits().writes() && !op.allowed && !(pool.hooks().isEmpty() && pool.complete()) && !isOnEvents(op);
     }
 
-    /** Returns whether a request is on an event object. Such requests have no hooks and no events. */
+    /**
+     * Returns whether a request targets an object of the {@link EventLog}. Such requests invoke no hooks and generate
+     * no events.
+     */
     static boolean isOnEvents(ClientOp op) {
         return op.message().object().namespace().equals(EventObjects.NAMESPACE);
     }
 
-    /** Handles the hooks' decision on a write, which holds the object's lock. */
+    /**
+     * Executes a write that the pool's hooks have allowed (errno 0), or else fails it. The write holds the object's
+     * lock.
+     */
     private void decided(ClientOp op, ObjectContext context, int errno) {
         if (op.dropped) {
             context.release();
@@ -315,11 +324,14 @@ final class OpProgress {
             context.open(execution);
         });
         if (!execution.hasEnded() && !op.traits().reads()) {
-            context.close(execution); // it waits for the object's record, and the lock would let other writes in
+            context.close(execution); // it waits for the onode, and the lock would admit other writes
         }
     }
 
-    /** Returns the errno for a write whose snapshots are not valid or not the newest ones, or 0. */
+    /**
+     * Checks a write's snap context. Returns EINVAL if it is invalid, ERESTART (EOLDSNAPC) if it is stale and the write
+     * has ORDERSNAP, or 0.
+     */
     private static int refusal(OsdOp request, SnapContext snaps, ObjectContext context) {
         if (!snaps.isValid()) {
             return Errno.EINVAL;
@@ -329,8 +341,8 @@ final class OpProgress {
     }
 
     /**
-     * Returns whether a request on an object's head is for one of its clones, or has to wait for one that it restores.
-     * The request continues by itself then.
+     * Redirects a snapshot read from the head to the right clone, and blocks a rollback whose source clone needs
+     * recovery. Returns true if the request was handled so, and must not be executed on the head now.
      */
     private boolean isForOther(ClientOp op, ObjectContext context) {
         long snapshot = op.message().object().snap();
@@ -354,7 +366,7 @@ final class OpProgress {
         return true;
     }
 
-    /** Returns whether a request has to wait for the recovery of a clone from which it restores the object. */
+    /** Returns whether a rollback has to wait for the recovery of its source clone. */
     private boolean waitsForRestored(ClientOp op, ObjectContext context) {
         for (ObjectOp one : op.message().ops()) {
             ObjectId from = one.op() == OsdOpCode.ROLLBACK ? Snapshots.restored(pg.environment(), context, one) : null;
@@ -385,7 +397,11 @@ final class OpProgress {
         });
     }
 
-    /** @param prepared what the backend needs for a write */
+    /**
+     * Completes an executed request: submits its changes to the backend, or sends the reply of a read or a failure.
+     *
+     * @param prepared the result of the backend's preparation of the write
+     */
     private void executed(ClientOp op, OpExecution execution, PgBackend.Prepared prepared) {
         ObjectContext context = execution.context();
         if (op.dropped) {
@@ -394,7 +410,7 @@ final class OpProgress {
         }
         ObjectId damaged = execution.damagedObject();
         if (damaged != null && parts.scrubs().repair().mendHere(damaged)) {
-            proceed(op); // waits for a good copy, ahead of the requests that wait for the lock
+            proceed(op); // waits for the repair, ahead of the requests that wait for the lock
             context.release();
             return;
         }
@@ -454,7 +470,8 @@ final class OpProgress {
     }
 
     /**
-     * Returns whether a write fits now. Otherwise it is refused, or waits ahead of the later requests on its object.
+     * Returns whether there is space to submit a write now. Otherwise the write is refused, dropped, or waits and
+     * blocks later requests on its object.
      */
     private boolean hasSpace(ClientOp op, OpExecution execution, PgBackend.Prepared prepared) {
         ObjectContext context = execution.context();

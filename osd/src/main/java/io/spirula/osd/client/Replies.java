@@ -12,7 +12,10 @@ import io.spirula.osd.pglog.PgLog;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Answers to clients' requests, with versions and flags as Ceph gives them. Source: Ceph's messages/MOSDOpReply.h. */
+/**
+ * Builds the replies to client requests, with the same versions and flags as Ceph. Source: Ceph's
+ * messages/MOSDOpReply.h.
+ */
 final class Replies {
     private static final int DONE = OsdOp.FLAG_ACK | OsdOp.FLAG_ONDISK;
     private static final int KINDS_OF_DONE = DONE | OsdOp.FLAG_ONNVRAM;
@@ -42,7 +45,7 @@ final class Replies {
         return build(op, result, epoch, outcomes, version, bad, userVersion);
     }
 
-    /** Returns the reply to a repeated write. */
+    /** Returns the reply to a duplicate write, from the result that the PG log recorded for the original. */
     static OsdOpReply repeated(ClientOp op, int epoch, PgLog.Answer first) {
         List<Outcome> outcomes = first.opReturns().stream()
                 .map(r -> new Outcome(r.result(), r.output()))

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Counts the clients' requests that are older than the complaint time. Ceph: OSD::get_health_metrics. */
+/** Counts the clients' requests that are older than osd_op_complaint_time. Ceph: OSD::get_health_metrics. */
 public final class SlowOps implements Consumer<ClientOp> {
     private final long nowNanos;
     private final long complaintNanos;
@@ -32,7 +32,7 @@ public final class SlowOps implements Consumer<ClientOp> {
         }
     }
 
-    /** Returns the message for the cluster log. */
+    /** Returns the "slow requests" warning for the cluster log. */
     public String describe(OsdMap map) {
         StringBuilder types = new StringBuilder();
         stages.forEach((stage, n) ->

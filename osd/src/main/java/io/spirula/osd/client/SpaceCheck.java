@@ -21,13 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a placement group has space for a write. While its pool or one of its members is full, the group
- * accepts only what clients need in order to delete:
+ * Decides whether a placement group has space for a write. While its pool or one of its OSDs is full, the PG accepts
+ * only what clients need in order to delete:
  *
  * <ul>
  *   <li>writes that store nothing, such as removals;
- *   <li>writes with FULL_TRY or FULL_FORCE that add no bytes or objects to the statistics. They may add omap pairs and
- *       attributes, fill holes and make clones. What they store beyond what they free draws on a small allowance;
+ *   <li>writes with FULL_TRY or FULL_FORCE that add no bytes or objects to the statistics. They may add omap entries
+ *       and attributes, fill holes and make clones. What they store beyond what they free draws on a small allowance;
  *   <li>the writes of metadata servers, which refuse to create files themselves.
  * </ul>
  */
@@ -42,10 +42,13 @@ final class SpaceCheck {
     /** The object to which librbd moves an image before it removes it. It may not exist yet. */
     private static final Bytes RBD_TRASH = Bytes.of("rbd_trash");
 
-    /** The space that an executed write takes, less that which it frees. */
+    /** The net bytes that an executed write needs: the space that it allocates minus the space that it frees. */
     record Growth(OpExecution of, long bytes) {}
 
-    /** The writes of a client that have to stay in order. */
+    /**
+     * Identifies a stream of writes that must stay in order: those of one connection, either with or without
+     * FULL_FORCE.
+     */
     private record Sender(Connection connection, boolean forces) {
         static Sender of(ClientOp op) {
             return new Sender(op.connection(), op.message().hasFlag(OsdOp.FLAG_FULL_FORCE));
@@ -66,7 +69,10 @@ final class SpaceCheck {
         ledger = osd.space();
     }
 
-    /** Ends the writes in flight, because the interval has ended. The next members may have space. */
+    /**
+     * Handles an interval change: releases the space reserved for in-flight writes, and makes clients resend dropped
+     * writes, because the new acting set may have space.
+     */
     void reset() {
         ledger.end(inFlight);
         inFlight = SpaceNeed.NONE;
@@ -74,7 +80,7 @@ final class SpaceCheck {
         dropped.clear();
     }
 
-    /** Returns whether a request would overtake a write of its client that was dropped. */
+    /** Returns whether a request would overtake a write of the same client that was dropped for lack of space. */
     boolean followsDropped(ClientOp op) {
         OsdOp m = op.message();
         return !dropped.isEmpty()
@@ -84,7 +90,8 @@ final class SpaceCheck {
     }
 
     /**
-     * Returns whether a write may be submitted. After {@link Room#NOW} it must be, with the task from {@link #begin}.
+     * Decides whether there is space to submit a write. After {@link Room#NOW}, the caller must submit it and call
+     * {@link #begin}.
      *
      * @param again runs after {@link Room#LATER}, when the write should be checked again
      */
@@ -116,14 +123,20 @@ final class SpaceCheck {
         return room;
     }
 
-    /** Returns whether the pool is full, and the write does not force its way with a key that may do so. */
+    /**
+     * Returns whether the pool's FULL flag blocks a write. FULL_FORCE overrides the flag only for an MDS or a client
+     * with all caps.
+     */
     private boolean isStoppedByPool(ClientOp op) {
         return poolHas(PoolFlag.FULL)
                 && !(op.message().hasFlag(OsdOp.FLAG_FULL_FORCE)
                         && (isMds(op) || osd.capsOf(op.connection()).allowsAll()));
     }
 
-    /** Counts a write as in flight. Returns the task that must run when it is durable. */
+    /**
+     * Reserves space for an in-flight write. Returns the callback that releases the reservation, which must run after
+     * the commit.
+     */
     Runnable begin(OpExecution execution) {
         SpaceNeed need = WriteSpace.of(pg.pool(), execution);
         inFlight = inFlight.plus(need);
@@ -145,7 +158,10 @@ final class SpaceCheck {
                         && !execution.context().id().name().equals(RBD_TRASH);
     }
 
-    /** Measures the write's growth, unless it is known. Returns false if that waits for the disk. */
+    /**
+     * Computes the net space that a write needs, unless it is cached in the op. Returns false if this needs a disk
+     * read; {@code again} runs after it.
+     */
     private boolean isMeasured(ClientOp op, OpExecution execution, Runnable again) {
         boolean[] waits = {false};
         if (op.growth == null || op.growth.of != execution) {
@@ -162,7 +178,10 @@ final class SpaceCheck {
         return !waits[0];
     }
 
-    /** Returns whether a write that may belong to a deletion fits. If it does so now, charges its growth. */
+    /**
+     * Decides whether a full PG accepts a write that may be part of a deletion. If it is accepted now, charges its net
+     * growth to the PG's allowance for such writes.
+     */
     private Room roomToDelete(OpExecution execution, SpaceNeed need, long growth, boolean isOfMds) {
         long now = osd.clock().nanoTime();
         if (usedBytes == 0 || now - firstUseNanos > RENEWAL_NANOS) {
@@ -196,8 +215,8 @@ final class SpaceCheck {
     }
 
     /**
-     * Makes a client send its dropped writes again. A client does so after it has seen the pool full. If the map does
-     * not mark the pool, only the loss of the connection has this effect.
+     * Makes a client resend the writes that were dropped for lack of space. A client resends by itself after it has
+     * seen the pool's FULL flag; without that flag, its connection is closed once there is space.
      */
     private void resendLater(Sender sender, SpaceNeed need, Limit limit) {
         pg.later(RETRY, () -> {
@@ -219,8 +238,8 @@ final class SpaceCheck {
     }
 
     /**
-     * Returns the errno for a refused write, or 0 if it is repeated once there is space. Clients do not repeat a write
-     * with FULL_TRY or FULL_FORCE when a pool is no longer full.
+     * Returns ENOSPC or EDQUOT for a write that does not fit, or 0 if it is dropped and resent once there is space.
+     * Clients do not resend a write with FULL_TRY or FULL_FORCE when a pool is no longer full.
      */
     int errno(ClientOp op) {
         OsdOp m = op.message();

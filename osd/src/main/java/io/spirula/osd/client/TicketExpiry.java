@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Closes the connections whose tickets have expired, so that removed keys and capabilities lose their effect. A client
- * reconnects with its current ticket and repeats its requests. Connections stay open while the monitors are
+ * Closes the connections whose cephx tickets have expired, so that removed keys and capabilities lose their effect. A
+ * client reconnects with its current ticket and repeats its requests. Connections stay open while the monitors are
  * unreachable, because no client can renew its ticket then.
  */
 public final class TicketExpiry {
@@ -22,14 +22,18 @@ public final class TicketExpiry {
     private final Consumer<Connection> closed;
     private final Map<Connection, Reactor.Timer> timers = new HashMap<>();
 
-    /** @param closed called with each connection that this class has closed */
+    /**
+     * Creates the timers that close client connections when their cephx tickets expire.
+     *
+     * @param closed called with each connection that this class has closed
+     */
     public TicketExpiry(Reactor reactor, BooleanSupplier hasMonitors, Consumer<Connection> closed) {
         this.reactor = reactor;
         this.hasMonitors = hasMonitors;
         this.closed = closed;
     }
 
-    /** Handles a connection that a client has opened. */
+    /** Schedules the closing of a new client connection for the time when its cephx ticket expires. */
     public void accepted(Connection client) {
         AuthenticatedPeer peer = client.authenticated();
         if (peer != null && peer.expires() != null) {
@@ -38,7 +42,7 @@ public final class TicketExpiry {
         }
     }
 
-    /** Forgets a connection that has ended. */
+    /** Cancels the ticket expiry timer of a closed connection. */
     public void forget(Connection client) {
         Reactor.Timer timer = timers.remove(client);
         if (timer != null) {

@@ -6,18 +6,21 @@ import io.spirula.osd.pgcore.SpaceNeed;
 import io.spirula.osd.store.ObjectChange;
 import org.jspecify.annotations.Nullable;
 
-/** Estimates the most space that a write takes in the store of any member, without a read. */
+/**
+ * Computes an upper estimate of the space that a write needs on any OSD of the acting set, without reading from the
+ * store.
+ */
 final class WriteSpace {
-    /** The space of a write's log entry and of its object's record. */
+    /** The estimated bytes of a write's PG log entry and its object's onode. */
     static final long OVERHEAD_BYTES = 1024;
 
-    /** The most data that a store compresses as a whole. */
+    /** The size in bytes of the largest unit that the store compresses. */
     private static final int UNIT_BYTES = 64 << 10;
 
-    /** Data of up to this length may go to the database: as a small object, or as old data for a rollback. */
+    /** Writes of up to this many bytes may go to RocksDB: as an inline object, or as old data kept for a rollback. */
     private static final int SMALL_BYTES = 64 << 10;
 
-    /** Extents and checksums take less than one byte for so many bytes of data. */
+    /** The bytes of object data for which extent maps and checksums need at most one byte of metadata. */
     private static final int DATA_PER_EXTENT_BYTE = 512;
 
     private final boolean isErasure;
@@ -49,7 +52,10 @@ final class WriteSpace {
         return new SpaceNeed(bytes, Math.max(0, bytes - largeBytes) + largeBytes / DATA_PER_EXTENT_BYTE, cutBytes);
     }
 
-    /** Returns the old data of the unit that a change cuts at a position. The units of shards begin anywhere. */
+    /**
+     * Returns the bytes of old data that may be rewritten if a change starts or ends at this offset, inside a
+     * compression unit. In erasure-coded pools, every offset but 0 may be inside a unit.
+     */
     private long at(long position) {
         long unit = position / UNIT_BYTES;
         if (position == 0 || !isErasure && (position % UNIT_BYTES == 0 || unit == lastCutUnit)) {

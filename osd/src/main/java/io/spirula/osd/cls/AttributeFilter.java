@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 
 /**
- * Selects the objects whose attribute has a value. Ceph: PGLSPlainFilter.
+ * A PGLS filter that selects the objects whose xattr has a given value. Ceph: PGLSPlainFilter.
  *
  * @param attribute the attribute's name in the store
  */

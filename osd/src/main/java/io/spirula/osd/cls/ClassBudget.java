@@ -6,8 +6,8 @@ import java.time.Duration;
  * The resources that one run of a class method may use. The OSD serves no other client meanwhile, so a method that
  * exceeds its budget ends at its next use of the {@link ClassContext}, and its call fails.
  *
- * @param reads the most reads of the object
- * @param writes the most changes of the object
+ * @param reads the maximum number of reads of the object
+ * @param writes the maximum number of changes of the object
  */
 public record ClassBudget(int reads, int writes, Duration time) {
     public static final ClassBudget DEFAULT = new ClassBudget(10_000, 10_000, Duration.ofSeconds(1));

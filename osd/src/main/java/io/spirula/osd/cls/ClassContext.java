@@ -39,7 +39,9 @@ public interface ClassContext {
     /** Returns the version of the object before the client's request. */
     long version();
 
-    /** Ends the method if it has used up its time. A method that computes for long calls this now and then. */
+    /**
+     * Aborts the class method if it has exceeded its time limit. A long-running method should call this periodically.
+     */
     void checkTime();
 
     boolean exists();
@@ -53,17 +55,18 @@ public interface ClassContext {
     Instant modified();
 
     /**
-     * Returns the newest snapshot that the object knows, or 0. The result is empty if neither the object nor a clone of
-     * it exists. Ceph: cls_get_snapset_seq.
+     * Returns the sequence number of the object's SnapSet, or 0. The result is empty if neither the object nor a clone
+     * of it exists. Ceph: cls_get_snapset_seq.
      */
     OptionalLong snapSequence();
 
-    /** Returns whether a client watches the object. The kind of its address does not matter. */
+    /** Returns whether a client has a watch on the object. The address type (v1, v2, any) is ignored. */
     boolean isWatchedBy(EntityId client, EntityAddr address);
 
     /**
      * Reads up to {@code length} bytes, fewer if the object ends before. A length of 0 reads up to the object's end.
-     * Throws ClassException with EOPNOTSUPP in an erasure-coded pool.
+     *
+     * @throws ClassException with EOPNOTSUPP in an erasure-coded pool
      */
     Bytes read(long offset, long length);
 
@@ -75,18 +78,22 @@ public interface ClassContext {
     Bytes omapHeader();
 
     /**
-     * Returns the first pairs whose keys are greater than {@code after} and start with {@code prefix}. Returns at most
-     * {@code max} pairs, or fewer if the OSD limits the number or size of pairs in one operation.
+     * Returns the first omap entries whose keys are greater than {@code after} and start with {@code prefix}: at most
+     * {@code max}, or fewer if the OSD's limits for one operation are reached.
      */
     OmapPage omap(Bytes after, Bytes prefix, int max);
 
-    /** Returns the pairs of those {@code keys} that exist. */
+    /** Returns the omap entries with the given keys. Missing keys are omitted. */
     SortedMap<Bytes, Bytes> omapValues(Collection<Bytes> keys);
 
-    /** Creates the object if it does not exist. Other changes do so, too. */
+    /** Creates the object if it does not exist. Other writes also create it implicitly. */
     void create();
 
-    /** Removes the object. Throws ClassException with ENOENT if it does not exist. */
+    /**
+     * Removes the object.
+     *
+     * @throws ClassException with ENOENT if it does not exist
+     */
     void remove();
 
     /** Replaces the object's data. */
@@ -104,14 +111,18 @@ public interface ClassContext {
 
     void removeOmap(Collection<Bytes> keys);
 
-    /** Removes the pairs with keys from {@code from} (inclusive) to {@code to} (exclusive). */
+    /** Removes the omap entries with keys from {@code from} (inclusive) to {@code to} (exclusive). */
     void removeOmapRange(Bytes from, Bytes to);
 
     void clearOmap();
 
     void setOmapHeader(Bytes header);
 
-    /** Decodes a value that the class has stored. Throws ClassException with EIO if it is malformed. */
+    /**
+     * Decodes a value that an object class stored earlier in an xattr, the omap or the data.
+     *
+     * @throws ClassException with EIO if the value is malformed
+     */
     static <T> T stored(Codec<T> codec, Bytes value) {
         try {
             return codec.fromBytes(value);
@@ -121,9 +132,10 @@ public interface ClassContext {
     }
 
     /**
-     * Announces memory that the method is about to fill, other than with its input or what it reads.
+     * Charges memory that the class method is about to allocate to the request. The method's input and the data that it
+     * reads are charged automatically.
      *
-     * @throws ClassException with EMSGSIZE if that is too much for the OSD
+     * @throws ClassException with EMSGSIZE if the request's memory limit is exceeded
      */
     void reserve(long bytes);
 }

@@ -2,7 +2,7 @@ package io.spirula.osd.cls;
 
 import io.spirula.common.types.Errno;
 
-/** Ends a class method with an error for the client. */
+/** Thrown by a method of an object class to fail the call with an errno. */
 public final class ClassException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

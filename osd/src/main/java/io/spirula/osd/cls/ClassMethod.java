@@ -7,9 +7,9 @@ import java.util.Set;
 /** One method of an object class. */
 public record ClassMethod(String name, Set<Flag> flags, Body body) {
     /**
-     * The accesses of a method to its object. They determine the capabilities that a caller needs, and the method's
-     * order among other operations. An access that is not declared fails with EIO. Ceph: CLS_METHOD_RD, CLS_METHOD_WR,
-     * CLS_METHOD_PROMOTE.
+     * Declares whether a class method reads or writes its object. The flags determine the caps that a caller needs, and
+     * how the call is ordered with other operations. An undeclared access fails with EIO. Ceph: CLS_METHOD_RD,
+     * CLS_METHOD_WR, CLS_METHOD_PROMOTE.
      */
     public enum Flag {
         READ,
@@ -18,7 +18,7 @@ public record ClassMethod(String name, Set<Flag> flags, Body body) {
         PROMOTE
     }
 
-    /** The code of a method. */
+    /** The implementation of a method of an object class. */
     public interface Body {
         /**
          * Runs the method on an object, to which {@code object} is the only access. Returns before any change is
@@ -26,14 +26,16 @@ public record ClassMethod(String name, Set<Flag> flags, Body body) {
          * ends the method, and it runs again from its start once the data has been read. So a method must have no
          * effects other than those through the context, and must not catch exceptions that it does not know.
          *
-         * <p>Throws {@link ClassException} to fail the call with an error, and MalformedInput for undecodable input,
-         * which the client sees as EINVAL. Any other exception fails the call with EIO.
+         * <p>Any exception other than the two below fails the call with EIO.
+         *
+         * @throws ClassException to fail the call with an errno
+         * @throws io.spirula.common.encoding.MalformedInput if the input cannot be decoded; the client gets EINVAL
          */
         Result call(ClassContext object, Bytes input);
     }
 
     /**
-     * The result of a call.
+     * The return code and output data of a class method.
      *
      * @param code 0 or more, or a negative errno; a failed call changes nothing
      * @param output the data for the client; a successful call that changes the object returns data only to clients

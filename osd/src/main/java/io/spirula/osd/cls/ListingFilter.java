@@ -8,15 +8,22 @@ import org.jspecify.annotations.Nullable;
 public interface ListingFilter {
     boolean selects(Bytes name, Attributes attributes);
 
-    /** The attributes of one object by their names in the store: those of clients have an underscore in front. */
+    /**
+     * Gives a listing filter access to an object's xattrs by their stored names, in which user xattrs have a leading
+     * underscore.
+     */
     interface Attributes {
         @Nullable
         Bytes get(Bytes stored);
     }
 
-    /** Creates the filters of one kind. */
+    /** Creates a PGLS filter of one type from the parameters in a client's request. */
     interface Factory {
-        /** Decodes the parameters of a listing's filter. Throws MalformedInput, which the client sees as EINVAL. */
+        /**
+         * Decodes the parameters of a listing's filter.
+         *
+         * @throws io.spirula.common.encoding.MalformedInput if they cannot be decoded; the client gets EINVAL
+         */
         ListingFilter decode(Decoder in);
     }
 }

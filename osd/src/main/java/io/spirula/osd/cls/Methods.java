@@ -12,16 +12,19 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Creates class methods from code that decodes its input, and reports errors as {@link ClassException}. */
+/**
+ * Helpers for writing object classes: factories that wrap a lambda as a {@link ClassMethod}, and checks that throw
+ * {@link ClassException}.
+ */
 public final class Methods {
     private Methods() {}
 
-    /** A method that returns data and changes nothing. */
+    /** The body of a read-only class method, which decodes its input and encodes its output. */
     public interface Query {
         void answer(ClassContext object, Decoder in, Encoder out);
     }
 
-    /** A method that changes the object and returns no data. */
+    /** The body of a class method that modifies the object and returns no data. */
     public interface Change {
         void apply(ClassContext object, Decoder in);
     }
@@ -45,7 +48,10 @@ public final class Methods {
         });
     }
 
-    /** Returns a change whose input is a structure of version 1. {@code change} decodes the structure's fields. */
+    /**
+     * Wraps a method body whose input is a versioned struct (ENCODE_START, version 1), so that {@code change} decodes
+     * only the fields.
+     */
     public static Change inStruct(Change change) {
         return (object, in) -> in.struct(1, (fields, version) -> {
             change.apply(object, fields);
@@ -53,14 +59,22 @@ public final class Methods {
         });
     }
 
-    /** Throws ClassException with {@code errno} unless a condition holds. */
+    /**
+     * Fails the class method unless a condition holds.
+     *
+     * @throws ClassException with {@code errno} if {@code holds} is false
+     */
     public static void require(boolean holds, int errno) {
         if (!holds) {
             throw new ClassException(errno);
         }
     }
 
-    /** Returns a value. Throws ClassException with {@code errno} if it is null. */
+    /**
+     * Returns {@code value} after checking that it is not null.
+     *
+     * @throws ClassException with {@code errno} if it is null
+     */
     public static <T> T found(@Nullable T value, int errno) {
         if (value == null) {
             throw new ClassException(errno);

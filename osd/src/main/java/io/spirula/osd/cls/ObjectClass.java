@@ -14,7 +14,7 @@ public interface ObjectClass {
 
     List<ClassMethod> methods();
 
-    /** Returns the class's filters by their names. Clients request a filter as {@code class.filter}. */
+    /** Returns the object class's PGLS filters by name. Clients request a filter as {@code class.filter}. */
     default Map<String, ListingFilter.Factory> filters() {
         return Map.of();
     }

@@ -42,12 +42,20 @@ public final class ObjectClasses {
         this.budget = budget;
     }
 
-    /** Returns the classes on this program's class path. Throws ServiceConfigurationError if one cannot be loaded. */
+    /**
+     * Returns the object classes that {@link ServiceLoader} finds on the class path.
+     *
+     * @throws java.util.ServiceConfigurationError if one cannot be loaded
+     */
     public static ObjectClasses installed() {
         return of(ServiceLoader.load(ObjectClass.class));
     }
 
-    /** Throws IllegalStateException if two classes, or two methods of a class, have the same name. */
+    /**
+     * Creates a registry of the given object classes.
+     *
+     * @throws IllegalStateException if two classes, or two methods of a class, have the same name
+     */
     public static ObjectClasses of(Iterable<ObjectClass> classes) {
         Map<String, Members> byName = new HashMap<>();
         for (ObjectClass one : classes) {
@@ -69,7 +77,10 @@ public final class ObjectClasses {
         return Set.copyOf(Arrays.asList(config.get(OSD_CLASS_LOAD_LIST).split("[\\s,;]+", -1)));
     }
 
-    /** Returns these classes without those of Ceph that the current list does not name. Other classes need no entry. */
+    /**
+     * Returns a registry that hides Ceph's standard classes unless {@code names} (osd_class_load_list) contains them.
+     * Third-party classes need no entry.
+     */
     public ObjectClasses withLoadList(Supplier<Set<String>> names) {
         return new ObjectClasses(classes, budget, names);
     }
@@ -84,8 +95,8 @@ public final class ObjectClasses {
     }
 
     /**
-     * Returns whether stock Ceph would find a class. It does not load classes that are on no list, and then reports the
-     * missing class as a missing permission.
+     * Returns whether an object class may be loaded: osd_class_load_list allows it, or it is an installed third-party
+     * class. As in upstream Ceph, calls to other classes fail with EPERM.
      */
     public boolean isKnown(String className) {
         Set<String> names = loadList.get();
@@ -105,8 +116,9 @@ public final class ObjectClasses {
     }
 
     /**
-     * Returns the filters with a name such as {@code cephfs.inode_tag}. Throws ClassException with EINVAL if there are
-     * none, or with EPERM if stock Ceph does not load the class.
+     * Returns the factory of the PGLS filter with a name such as {@code cephfs.inode_tag}.
+     *
+     * @throws ClassException with EINVAL if there is no such filter, or with EPERM if its class may not be loaded
      */
     public ListingFilter.Factory filter(String name) {
         int dot = name.indexOf('.');

@@ -23,7 +23,7 @@ public final class Omap {
     public static final Codec<Integer> U8 = Codec.of((value, out) -> out.u8(value), Decoder::u8);
     public static final Codec<Bytes> STRING = Codec.of((value, out) -> out.bytes(value), Decoder::name);
 
-    /** The most pairs that are read at once. */
+    /** The maximum number of omap entries that one read fetches. */
     private static final int PAGE = 1024;
 
     private Omap() {}
@@ -32,17 +32,25 @@ public final class Omap {
         return Bytes.concat(List.of(Bytes.of(prefix), name));
     }
 
-    /** Returns a value without decoding it, or null if the key does not exist. */
+    /** Returns an omap value without decoding it, or null if the key does not exist. */
     public static @Nullable Bytes raw(ClassContext object, Bytes key) {
         return object.omapValues(List.of(key)).get(key);
     }
 
-    /** Returns a value without decoding it. Throws ClassException with ENOENT if the key does not exist. */
+    /**
+     * Returns an omap value without decoding it.
+     *
+     * @throws ClassException with ENOENT if the key does not exist
+     */
     public static Bytes getRaw(ClassContext object, Bytes key) {
         return Methods.found(raw(object, key), Errno.ENOENT);
     }
 
-    /** Returns a value, or null if the key does not exist. Throws ClassException with EIO if the value is malformed. */
+    /**
+     * Returns a decoded omap value, or null if the key does not exist.
+     *
+     * @throws ClassException with EIO if the value is malformed
+     */
     public static <T> @Nullable T find(ClassContext object, Bytes key, Codec<T> codec) {
         Bytes value = raw(object, key);
         return value == null ? null : ClassContext.stored(codec, value);
@@ -52,7 +60,11 @@ public final class Omap {
         return find(object, Bytes.of(key), codec);
     }
 
-    /** Returns a value. Throws ClassException with ENOENT if the key does not exist. */
+    /**
+     * Returns a decoded omap value.
+     *
+     * @throws ClassException with ENOENT if the key does not exist
+     */
     public static <T> T get(ClassContext object, Bytes key, Codec<T> codec) {
         return ClassContext.stored(codec, getRaw(object, key));
     }
@@ -65,7 +77,7 @@ public final class Omap {
         return Objects.requireNonNullElse(find(object, key, codec), otherwise);
     }
 
-    /** Stores a value that is encoded already. */
+    /** Sets an omap key to a value that is already encoded. */
     public static void putRaw(ClassContext object, Bytes key, Bytes value) {
         object.setOmap(new TreeMap<>(Map.of(key, value)));
     }
@@ -78,12 +90,16 @@ public final class Omap {
         put(object, Bytes.of(key), codec, value);
     }
 
-    /** Removes a key, if it exists. Throws ClassException with ENOENT if the object does not exist. */
+    /**
+     * Removes an omap key, if it exists.
+     *
+     * @throws ClassException with ENOENT if the object does not exist
+     */
     public static void remove(ClassContext object, Bytes key) {
         object.removeOmap(List.of(key));
     }
 
-    /** Removes a key, if the object and the key exist. */
+    /** Removes an omap key. Does nothing if the object or the key does not exist. */
     public static void removeAny(ClassContext object, Bytes key) {
         if (object.exists()) {
             remove(object, key);
@@ -94,7 +110,7 @@ public final class Omap {
         removeAny(object, Bytes.of(key));
     }
 
-    /** Returns all pairs whose keys start with {@code prefix}, behind the key {@code after}. */
+    /** Streams the omap entries whose keys start with {@code prefix} and are greater than {@code after}. */
     public static Stream<Map.Entry<Bytes, Bytes>> pairs(ClassContext object, Bytes prefix, Bytes after) {
         return Stream.<@Nullable OmapPage>iterate(
                         object.omap(after, prefix, PAGE),
@@ -105,7 +121,7 @@ public final class Omap {
                 .flatMap(page -> Objects.requireNonNull(page).pairs().entrySet().stream());
     }
 
-    /** Returns all pairs whose keys start with {@code prefix}, and have more behind it. */
+    /** Streams the omap entries whose keys start with {@code prefix}, except the key that equals it. */
     public static Stream<Map.Entry<Bytes, Bytes>> pairs(ClassContext object, Bytes prefix) {
         return pairs(object, prefix, prefix);
     }
@@ -118,13 +134,16 @@ public final class Omap {
         return pairs(object, prefix).map(pair -> ClassContext.stored(codec, pair.getValue()));
     }
 
-    /** A client's request for a part of a list. The client continues behind the last entry that it received. */
+    /** A client's request for one page of an omap listing: at most {@code max} entries after the name {@code after}. */
     public record Listing(Bytes after, long max) {
         public static Listing decode(Decoder in) {
             return new Listing(in.name(), in.u64());
         }
 
-        /** Returns the next names, which are keys without their prefix, with their values as they are stored. */
+        /**
+         * Returns the requested page of the omap entries with a key prefix. The keys are stripped of the prefix; the
+         * values are not decoded.
+         */
         public SortedMap<Bytes, Bytes> read(ClassContext object, String prefix) {
             SortedMap<Bytes, Bytes> found = new TreeMap<>();
             pairs(object, Bytes.of(prefix), key(prefix, after))

@@ -3,9 +3,9 @@ package io.spirula.osd.hook;
 import io.spirula.common.event.ObjectEvent;
 
 /**
- * Code that takes part in clients' writes to the pools that name it. OSDs find hooks with
- * {@link java.util.ServiceLoader}. Both methods run on the thread that serves all clients of the OSD, so they must
- * return at once: long work belongs on the hook's own threads.
+ * A plugin that the OSD calls before and after each client write to the pools that enable it. OSDs find hooks with
+ * {@link java.util.ServiceLoader}. Both methods run on the thread that serves all clients of the OSD, so they must not
+ * block: long work belongs on the hook's own threads.
  */
 public interface ObjectHook {
     /** Returns the name by which pools select the hook. */
@@ -27,7 +27,10 @@ public interface ObjectHook {
      */
     default void committed(ObjectEvent event) {}
 
-    /** Receives a hook's decision. May be called on any thread; calls after the first have no effect. */
+    /**
+     * The callback through which a hook allows or refuses a write. May be called on any thread; calls after the first
+     * have no effect.
+     */
     interface Answer {
         void allow();
 

@@ -18,10 +18,13 @@ import org.slf4j.LoggerFactory;
 public final class ObjectHooks {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectHooks.class);
 
-    /** The name under which a pool's application metadata has the settings. */
+    /** The pool application whose metadata holds the settings for hooks and events. */
     private static final String APPLICATION = "spirula";
 
-    /** The separators of hooks' names. Stock's {@code ceph} allows only the dot in a setting. */
+    /**
+     * The separators in a pool's list of hook names. Of these, upstream's {@code ceph} CLI accepts only the dot in a
+     * metadata value.
+     */
     private static final Pattern SEPARATORS = Pattern.compile("[., ]+");
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -31,19 +34,27 @@ public final class ObjectHooks {
 
     private final Map<String, ObjectHook> hooks;
 
-    /** The missing hooks that were logged. */
+    /** The names of hooks that a pool uses but this OSD lacks, and that have been logged already. */
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
     private ObjectHooks(Map<String, ObjectHook> hooks) {
         this.hooks = hooks;
     }
 
-    /** Returns the hooks on this program's class path. Throws ServiceConfigurationError if one cannot be loaded. */
+    /**
+     * Returns the hooks that {@link ServiceLoader} finds on the class path.
+     *
+     * @throws java.util.ServiceConfigurationError if one cannot be loaded
+     */
     public static ObjectHooks installed() {
         return of(ServiceLoader.load(ObjectHook.class));
     }
 
-    /** Throws IllegalStateException if two hooks have the same name, or if a name has a dot, comma or space. */
+    /**
+     * Creates a registry of the given hooks.
+     *
+     * @throws IllegalStateException if two hooks have the same name, or if a name has a dot, comma or space
+     */
     public static ObjectHooks of(Iterable<ObjectHook> hooks) {
         Map<String, ObjectHook> byName = new HashMap<>();
         for (ObjectHook hook : hooks) {
@@ -58,7 +69,7 @@ public final class ObjectHooks {
     }
 
     /**
-     * Returns a pool's hooks and events, as its application metadata sets them. An invalid number is logged, and the
+     * Parses a pool's hook and event log settings from its application metadata. An invalid number is logged, and the
      * default is used.
      */
     public PoolHooks of(@Nullable PgPool pool) {

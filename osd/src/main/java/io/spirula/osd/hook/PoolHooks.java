@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A pool's settings of hooks and events.
+ * A pool's settings for write hooks ({@link ObjectHook}) and for its event log.
  *
  * @param complete false if the pool names a hook that this OSD does not have: writes are refused then
  * @param timeout the time after which a write without a hook's answer fails

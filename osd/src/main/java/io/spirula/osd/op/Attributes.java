@@ -12,8 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Executes the operations on extended attributes. The store has each client's attribute under its name with an
- * underscore in front. The attribute whose name is only an underscore has the object's info.
+ * Executes the xattr operations. User xattrs are stored with a leading underscore; the xattr {@code _} holds the
+ * object_info_t.
  */
 final class Attributes {
     private static final Bytes PREFIX = Bytes.of("_");
@@ -48,7 +48,7 @@ final class Attributes {
                 .toBytes());
     }
 
-    /** Returns the attributes that clients have set, under the clients' names. */
+    /** Returns the object's user xattrs, without the leading underscore of their stored names. */
     static SortedMap<Bytes, Bytes> clients(OpExecution x) {
         SortedMap<Bytes, Bytes> clients = new TreeMap<>();
         for (Map.Entry<Bytes, Bytes> e :

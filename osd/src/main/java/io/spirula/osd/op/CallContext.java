@@ -26,11 +26,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The object of the running operation, as one run of a class method sees it. Executes changes as the operations that a
- * client could send, so that the same limits apply.
+ * The {@link ClassContext} of one run of a class method. Executes the method's writes as ordinary OSD ops, so that the
+ * same limits apply.
  */
 final class CallContext implements ClassContext {
-    /** Ends a method whose data is not in memory, or that has broken a rule. Methods do not know this exception. */
+    /**
+     * Aborts a class method that needs a disk read, or that has violated its flags or budget. Class methods must not
+     * catch it.
+     */
     private static final class Ended extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -61,7 +64,7 @@ final class CallContext implements ClassContext {
         return waiting;
     }
 
-    /** Returns the rule that the method has broken, or null if it has broken none. */
+    /** Describes how the class method violated its flags or budget, or returns null if it did not. */
     @Nullable
     String violation() {
         return violation;

@@ -22,15 +22,18 @@ import org.slf4j.LoggerFactory;
 final class Calls {
     static final Logger LOG = LoggerFactory.getLogger(Calls.class);
 
-    /** The methods whose input is data, which they do not decode into many objects. */
+    /**
+     * The class methods whose input is bulk data. They are exempt from the size limit for inputs that are decoded into
+     * Java objects.
+     */
     private static final Set<String> TAKES_DATA = Set.of(
             "rbd.copyup", "rbd.sparse_copyup", "rbd.object_map_save", "rbd.object_map_snap_remove", "journal.append");
 
     private Calls() {}
 
-    /** The decoded input of the operation: names of class and method, and the method's input. */
+    /** The decoded input of a CALL op: the class name, the method name, and the method's input. */
     private record Request(String className, String method, Bytes input) {
-        /** Throws MalformedInput. */
+        /** Decodes a CALL op. Throws MalformedInput if its input is too short. */
         static Request of(ObjectOp op) {
             ObjectOpArgs.Call args = (ObjectOpArgs.Call) op.args();
             Decoder in = new Decoder(op.input());
@@ -52,8 +55,9 @@ final class Calls {
     }
 
     /**
-     * Returns the called method with its properties that the check of capabilities needs. Throws MalformedInput, and
-     * for a missing method ClassException: with EOPNOTSUPP, or with EPERM if stock Ceph does not load the class.
+     * Returns the names and flags of the class method that a CALL op invokes, for the caps check. Throws
+     * MalformedInput, or ClassException: with EOPNOTSUPP if the method does not exist, or with EPERM if its class may
+     * not be loaded.
      */
     static OsdCaps.Call judged(OpEnvironment environment, ObjectOp op) {
         Request request = Request.of(op);
@@ -108,7 +112,7 @@ final class Calls {
             context.checkTime();
             return Objects.requireNonNull(method.body().call(context, request.input), "the method's result");
         } catch (NotInMemory | StoreException e) {
-            throw e; // The method runs again, or this copy of the object is damaged.
+            throw e; // The method runs again, or this replica of the object is damaged.
         } catch (ClassException e) {
             return ClassMethod.Result.failed(e.errno());
         } catch (MalformedInput e) {

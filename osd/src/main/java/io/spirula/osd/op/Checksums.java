@@ -10,7 +10,9 @@ import io.spirula.common.types.Errno;
 
 /** Executes the operation that computes checksums of an object's chunks. Source: PrimaryLogPG::do_checksum. */
 final class Checksums {
-    /** The most checksums of one vector. The largest object has a quarter as many sectors of 512 bytes. */
+    /**
+     * The maximum number of checksums in one request: four times the number of 512-byte sectors in the largest object.
+     */
     static final int MAX_COUNT = 1 << 20;
 
     private Checksums() {}

@@ -23,13 +23,14 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the operations that copy whole objects. The primary of the copy reads the source from its primary, part by
- * part, and then replaces the object. Source: PrimaryLogPG::do_copy_get, process_copy_chunk and finish_copyfrom.
+ * Executes COPY_FROM and COPY_GET. The destination's primary reads the source object chunk by chunk from the source's
+ * primary, and then replaces the destination. Source: PrimaryLogPG::do_copy_get, process_copy_chunk and
+ * finish_copyfrom.
  */
 final class Copies {
     /**
-     * The size of a part in bytes. Ceph's osd_copyfrom_max_chunk is 8 MiB, but arrays of that size each take a whole
-     * region of the heap.
+     * The size in bytes of one COPY_GET chunk. Ceph's osd_copyfrom_max_chunk is 8 MiB, but arrays of that size each
+     * take a whole region of the heap.
      */
     private static final long PART_BYTES = 4L << 20;
 
@@ -42,7 +43,7 @@ final class Copies {
 
     private Copies() {}
 
-    /** Returns a part of the object from the cursor on. */
+    /** Executes COPY_GET: outputs the next chunk of the object's xattrs, data and omap from the cursor on. */
     static int get(OpExecution x, ObjectOp op) {
         Decoder in = new Decoder(op.input());
         CopyChunk.Cursor from = in.get(CopyChunk.Cursor.CODEC);
@@ -94,7 +95,7 @@ final class Copies {
         return length == 0 ? answer.applyAsInt(Bytes.EMPTY) : x.read(offset, length, answer);
     }
 
-    /** Reads the pairs from the key {@code first} on, until they fill a batch or {@code maxBytes}. */
+    /** Reads the omap entries from the key {@code first} on, until they fill a batch or {@code maxBytes}. */
     private static OmapPage omapPart(OpExecution x, Bytes first, long maxBytes) {
         TreeMap<Bytes, Bytes> pairs = new TreeMap<>();
         var part = new Object() {
@@ -112,7 +113,7 @@ final class Copies {
         return new OmapPage(pairs, part.more);
     }
 
-    /** Replaces the object by a copy of another one. */
+    /** Executes COPY_FROM: replaces the object with a copy of another object. */
     static int from(OpExecution x, ObjectOp op) {
         ObjectOpArgs.CopyFrom args = (ObjectOpArgs.CopyFrom) op.args();
         boolean second = op.op() == OsdOpCode.COPY_FROM2;
@@ -143,10 +144,10 @@ final class Copies {
         return x.await(done -> new Copy(x, from, args.sourceVersion(), truncation, done).readNext());
     }
 
-    /** The truncation that file systems record with an object. */
+    /** The truncate_seq and truncate_size that CephFS records with an object. */
     private record Truncation(long sequence, long size) {}
 
-    /** A copy under way. All parts stay in memory until the last one has arrived. */
+    /** An in-flight COPY_FROM. All chunks of the source stay in memory until the last one has arrived. */
     private static final class Copy {
         private final OpExecution x;
         private final OtherObjects.Source source;
@@ -157,7 +158,7 @@ final class Copies {
         private final SortedMap<Bytes, Bytes> omap = new TreeMap<>();
         private Bytes omapHeader = Bytes.EMPTY;
         private CopyChunk.Cursor cursor = CopyChunk.Cursor.START;
-        /** The source's version, which all parts must have; 0 until it is known. */
+        /** The user version of the copy's source, asserted for every chunk; 0 until it is known. */
         private long version;
 
         private long dataBytes;

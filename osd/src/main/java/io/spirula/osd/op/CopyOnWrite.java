@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * Also records which ranges the newest clone still shares with the head. Ceph: PrimaryLogPG::make_writeable.
  */
 final class CopyOnWrite {
-    /** Beyond these limits, the newest clone counts as sharing nothing with the head, which is always safe. */
+    /**
+     * The limit on the work of updating clone_overlap. Beyond it, or beyond the SnapSet size limit, the overlap is set
+     * to empty, which is always safe.
+     */
     private static final int VISITED_RANGES_MAX = 200_000;
 
     private static final int SNAP_SET_BYTES_MAX = 512 << 10;
@@ -27,7 +30,11 @@ final class CopyOnWrite {
     private final StatDelta stats;
     private SnapSet snapSet;
 
-    /** @param snaps the snapshots for which the write preserves data */
+    /**
+     * Prepares the copy-on-write for one write to a head object.
+     *
+     * @param snaps the snapshots for which the write preserves data
+     */
     CopyOnWrite(ObjectContext context, SnapContext snaps, StatDelta stats) {
         this.context = context;
         this.snaps = snaps;
@@ -67,7 +74,10 @@ final class CopyOnWrite {
         return new LoggedChange(entry, changes);
     }
 
-    /** Returns the snap set after the head's changes. The bytes that only the clone has now count as its own. */
+    /**
+     * Returns the SnapSet with the newest clone's overlap reduced by the head's changes. Adds the bytes that are no
+     * longer shared to the PG statistics.
+     */
     SnapSet after(List<ObjectChange> changes) {
         snapSet = snapSet.withShared(before -> {
             IntervalSet shared = context.snapSetBytes() > SNAP_SET_BYTES_MAX ? IntervalSet.EMPTY : before;

@@ -39,7 +39,8 @@ final class DataReads {
     }
 
     /**
-     * Returns the extents that have data, followed by the data of all of them. Unlike a read, a length of 0 is empty.
+     * Executes SPARSE_READ: outputs the allocated extents, followed by their data. Unlike with READ, a length of 0
+     * reads nothing.
      */
     static int sparseRead(OpExecution x, ObjectOp op) {
         ObjectOpArgs.Extent args = (ObjectOpArgs.Extent) op.args();
@@ -77,8 +78,8 @@ final class DataReads {
     }
 
     /**
-     * Compares a range with the input. Bytes behind the object's end count as zeros. A difference at byte n returns
-     * {@code -(MAX_ERRNO + n)}.
+     * Executes CMPEXT: compares a range of the object with the input. Bytes past the object's end count as zeros. A
+     * mismatch at byte n returns {@code -(MAX_ERRNO + n)}.
      */
     static int compareExtent(OpExecution x, ObjectOp op) {
         ObjectOpArgs.Extent asked = (ObjectOpArgs.Extent) op.args();
@@ -133,7 +134,7 @@ final class DataReads {
         if (asked.length() == 0 || offset < 0 || offset >= size) {
             return List.of();
         }
-        // A vector does not see the data that it writes itself.
+        // An op vector does not see the data that it writes itself.
         long end = Math.min(
                 asked.length() < 0 || asked.length() > size - offset ? size : offset + asked.length(),
                 x.context.state().size);

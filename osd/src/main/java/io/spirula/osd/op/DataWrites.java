@@ -10,7 +10,7 @@ import io.spirula.osd.store.ObjectChange;
 
 /** Executes the operations that change an object's bytes, create it or remove it. */
 final class DataWrites {
-    /** The number of bytes that the store frees with the work of writing one. */
+    /** For cost accounting: freeing this many bytes counts as much work as writing one byte. */
     static final int FREED_PER_WORK = 16;
 
     private DataWrites() {}
@@ -60,7 +60,10 @@ final class DataWrites {
         return 0;
     }
 
-    /** Truncates the object as a write has announced, if the truncation's own operation has not arrived yet. */
+    /**
+     * Applies the truncate_seq and truncate_size that a CephFS write carries, because the TRUNCATE op itself has not
+     * arrived yet.
+     */
     private static void truncateAsAnnounced(OpExecution x, ObjectOpArgs.Extent args) {
         if (x.exists()) {
             cut(x, args.truncateSize());
@@ -256,14 +259,17 @@ final class DataWrites {
         return 0;
     }
 
-    /** Gives the store the object's hint again, after a change that has replaced the object. */
+    /** Reapplies the object's allocation hint in the store, after a copy or rollback has replaced the object. */
     static void keepAllocationHint(OpExecution x) {
         if (x.state.allocationHint.flags() != 0) {
             x.change(new ObjectChange.SetAllocHint(x.id(), x.state.allocationHint.flags()));
         }
     }
 
-    /** Returns whether the pool supports a write at this offset, which does not replace the whole object. */
+    /**
+     * Returns whether the pool allows a partial write at this offset. An erasure-coded pool without overwrites allows
+     * only aligned appends.
+     */
     private static boolean isPossible(OpExecution x, long offset) {
         long alignment = x.environment.appendAlignment();
         return alignment == 0 || offset == x.state.size && offset % alignment == 0;

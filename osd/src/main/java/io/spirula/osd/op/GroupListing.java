@@ -30,27 +30,34 @@ public final class GroupListing {
 
     private static final int SCAN = 512;
 
-    /** The weight of the examined objects at which a page ends, even if it is empty. */
+    /** The limit on the work for one page of a listing, in bytes examined. The page ends there, even if it is empty. */
     private static final long EXAMINED_BYTES_MAX = 8 << 20;
 
     private static final int OBJECT_BYTES = 1024;
 
-    /** The type of the filter that selects the objects with the cursor's locator key. Unknown to Ceph. */
+    /**
+     * The name of the PGLS filter that selects the objects with the same locator key as the cursor. Upstream Ceph does
+     * not have it.
+     */
     private static final String NEIGHBOURS = "neighbours";
 
     private final OpEnvironment environment;
     private final GroupRange range;
     private long examinedBytes;
     private final SortedMap<ObjectId, ?> missing;
-    /** The operation whose listing is not complete yet. */
+    /** The PGLS op whose listing was interrupted by a disk read, or null. */
     private @Nullable ObjectOp unfinished;
 
-    /** The objects that the incomplete listing has found so far. */
+    /** The objects found so far, kept when a disk read interrupts the listing. */
     private List<ObjectId> found = new ArrayList<>();
-    /** The object at which the incomplete listing continues. */
+    /** The object at which the listing resumes after a disk read. */
     private @Nullable ObjectId reached;
 
-    /** @param missing the objects that the group has and this OSD lacks; they are listed, too */
+    /**
+     * Creates the lister for one PG.
+     *
+     * @param missing the PG's missing set on this OSD; these objects are listed, too
+     */
     public GroupListing(OpEnvironment environment, PgId pg, int pgNum, SortedMap<ObjectId, ?> missing) {
         this.environment = environment;
         this.missing = missing;
@@ -58,8 +65,8 @@ public final class GroupListing {
     }
 
     /**
-     * Lists objects from the operation's cursor on. The result is 1 if the end of the placement group is reached. If a
-     * look-up repeats this call because data was not in memory, it continues where it stopped.
+     * Lists objects from the operation's cursor on. The result is 1 if the end of the placement group is reached. If
+     * the call is retried after a disk read, it resumes where it stopped.
      */
     public OpExecution.Outcome list(ObjectOp op, Bytes namespace) {
         boolean withNamespaces = op.op() == OsdOpCode.PGNLS || op.op() == OsdOpCode.PGNLS_FILTER;
@@ -101,7 +108,7 @@ public final class GroupListing {
         return new OpExecution.Outcome(done ? 1 : 0, listing);
     }
 
-    /** Returns the work of the last listing, in bytes. */
+    /** Returns the cost of the last listing, as the estimated bytes of metadata that it examined. */
     public long examinedBytes() {
         return examinedBytes;
     }
@@ -123,7 +130,7 @@ public final class GroupListing {
             examinedBytes += environment.store().recordBytes(environment.collection(), id);
             return filter.selects(id.name(), name -> environment.store().attribute(environment.collection(), id, name));
         } catch (StoreException e) {
-            return false; // the object's record is damaged
+            return false; // the onode is damaged
         }
     }
 
@@ -181,7 +188,10 @@ public final class GroupListing {
                 : new ObjectId(id.pool(), namespace, Bytes.EMPTY, Bytes.EMPTY, 0, hash, false);
     }
 
-    /** Returns the next objects. There are no others if these are fewer than {@link #SCAN}. */
+    /**
+     * Returns the next batch of stored and missing objects in the range. A batch of fewer than {@link #SCAN} objects is
+     * the last.
+     */
     private List<ObjectId> next(ObjectId from, ObjectId end) {
         List<ObjectId> stored = environment.store().list(environment.collection(), from, end, SCAN);
         ObjectId to = stored.size() < SCAN ? end : stored.getLast();
@@ -200,7 +210,7 @@ public final class GroupListing {
         return isIn && id.snap() == ObjectId.HEAD && !id.name().isEmpty();
     }
 
-    /** Returns the smallest object behind a head. A head sorts behind the object's snapshots. */
+    /** Returns the smallest object id that sorts after {@code id}. A head sorts after the object's clones. */
     private static ObjectId after(ObjectId id) {
         if (id.snap() != -1) {
             return id.withSnap(id.snap() + 1);

@@ -6,11 +6,15 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 
 /**
- * The range of a placement group in the order of objects: from {@code begin} up to, but not including, {@code end}.
+ * The range of object ids (hobject_t) that belong to a PG: from {@code begin} (inclusive) to {@code end} (exclusive).
  * Ceph: pg_t::get_hobj_start, get_hobj_end.
  */
 public record GroupRange(ObjectId begin, ObjectId end) {
-    /** @param pgNum the pool's number of groups */
+    /**
+     * Returns the range of object ids that belong to a PG.
+     *
+     * @param pgNum the pool's pg_num
+     */
     public static GroupRange of(PgId pg, int pgNum) {
         int bits = PgLineage.bits(pg.seed(), pgNum);
         long reversed = Integer.reverse(pg.seed()) & 0xffffffffL;

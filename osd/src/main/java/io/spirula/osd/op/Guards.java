@@ -40,7 +40,7 @@ final class Guards {
     }
 
     /**
-     * Compares the given value with that of an attribute. A missing attribute counts as an empty value. Returns 1 if
+     * Executes CMPXATTR: compares the given value with an xattr, which counts as empty if it is missing. Returns 1 if
      * the comparison holds, and otherwise ECANCELED.
      */
     static int compareAttribute(OpExecution x, ObjectOp op) {
@@ -102,7 +102,7 @@ final class Guards {
         }
     }
 
-    /** The comparison of an omap, whose error is that of the smallest failing key, as in Ceph. */
+    /** Evaluates the assertions of an OMAP_CMP op. As in Ceph, the error is that of the smallest failing key. */
     private static final class Comparison implements OmapLookup.Use<Assertion> {
         private @Nullable Bytes failed;
         private int code;

@@ -4,5 +4,5 @@ import io.spirula.common.pg.PgLogEntry;
 import io.spirula.osd.store.ObjectChange;
 import java.util.List;
 
-/** An entry of a placement group's log, and the changes of objects that it stands for. */
+/** A PG log entry together with the object store changes that it records. */
 public record LoggedChange(PgLogEntry entry, List<ObjectChange> changes) {}

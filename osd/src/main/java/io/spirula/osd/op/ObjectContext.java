@@ -49,7 +49,7 @@ public final class ObjectContext extends ObjectLock {
         return all;
     }
 
-    /** Returns a value that is another one after each change of the watches. Compared by identity. */
+    /** Returns a token whose identity changes whenever the object's set of watchers changes. */
     public Object watchesVersion() {
         return state.watchers;
     }
@@ -77,12 +77,12 @@ public final class ObjectContext extends ObjectLock {
         return state.whiteout;
     }
 
-    /** Returns the object's clones; for a clone, the empty set. */
+    /** Returns the SnapSet of a head object, or an empty one for a clone. */
     public SnapSet snapSet() {
         return snapSet;
     }
 
-    /** Returns whether the object's info in this OSD's store is damaged. */
+    /** Returns whether the object_info_t in this OSD's store is damaged. */
     public boolean isDamaged() {
         return damaged;
     }
@@ -119,7 +119,7 @@ public final class ObjectContext extends ObjectLock {
         return encodedSnapSet.size();
     }
 
-    /** Returns about the encoded size of the parts that clients can make large. */
+    /** Estimates the encoded bytes of the parts that clients can make large: the name, the SnapSet and the watchers. */
     int weight() {
         return id.nameBytes() + snapSetBytes() + WATCHER_BYTES * state.watchers.size();
     }
@@ -129,7 +129,7 @@ public final class ObjectContext extends ObjectLock {
         damaged = true;
     }
 
-    /** Returns the change that stores the object's info and, for a head, its snap set. */
+    /** Returns the change that writes the object_info_t xattr and, for a head, the SnapSet xattr. */
     ObjectChange storeMetadata() {
         SortedMap<Bytes, Bytes> attributes = new TreeMap<>();
         attributes.put(ObjectInfo.ATTRIBUTE, state.encode(id));

@@ -17,10 +17,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A cache of the contexts of a placement group's objects. Contexts in use are never dropped. The number of the others
- * is limited.
- */
+/** A PG's LRU cache of object contexts. Contexts in use are never evicted; the number of idle ones is limited. */
 public final class ObjectContexts {
     private static final int LARGE_BYTES_MAX = 256 << 10;
 
@@ -31,7 +28,11 @@ public final class ObjectContexts {
     private final Function<ObjectId, EVersion> oldest;
     private final Map<ObjectId, ObjectContext> contexts;
 
-    /** @param oldest returns the oldest version that an object may have in the store; an older one counts as damaged */
+    /**
+     * Creates an empty cache of object contexts for one PG's collection.
+     *
+     * @param oldest returns the oldest version that an object may have in the store; an older one counts as damaged
+     */
     public ObjectContexts(
             ObjectStore store, CollectionId collection, int maxIdle, Function<ObjectId, EVersion> oldest) {
         this.oldest = oldest;
@@ -63,7 +64,10 @@ public final class ObjectContexts {
         return context;
     }
 
-    /** Adds the context of an object that was never created. Returns false if a request has named it already. */
+    /**
+     * Caches a context for a new object without reading the store. Returns false if a context for that id is already
+     * cached.
+     */
     public boolean create(ObjectId id) {
         trim();
         return contexts.putIfAbsent(id, new ObjectContext(id, this::addLarge)) == null;
@@ -107,12 +111,12 @@ public final class ObjectContexts {
         }
     }
 
-    /** Drops the contexts that are not in use, because any object may have been changed. */
+    /** Evicts all idle object contexts, because any object may have changed in the store. */
     public void forgetIdle() {
         contexts.values().removeIf(context -> context.isIdle());
     }
 
-    /** Drops all contexts and the unfinished changes in them. */
+    /** Evicts all object contexts, including those with uncommitted changes. */
     public void clear() {
         contexts.clear();
     }

@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock on one object with three modes: several readers, several writers whose changes are on their way to the disks,
- * or one exclusive holder. Waiting operations get the lock in the order in which they came. Ceph: RWState.
+ * A lock on one object with three modes: several readers, several writers whose changes are in flight, or one exclusive
+ * holder. Waiting operations get the lock in the order in which they came. Ceph: RWState.
  */
 public abstract sealed class ObjectLock permits ObjectContext {
     /** The mode in which the lock is held. */
@@ -60,7 +60,7 @@ public abstract sealed class ObjectLock permits ObjectContext {
         closedBy = holder;
     }
 
-    /** Does nothing if {@code holder} has not closed the lock. */
+    /** Resumes granting the lock after {@link #close}. Does nothing if {@code holder} did not close it. */
     public void open(Object holder) {
         if (closedBy == holder) {
             closedBy = null;
@@ -68,7 +68,7 @@ public abstract sealed class ObjectLock permits ObjectContext {
         }
     }
 
-    /** Returns whether a write that does not read would get the lock at once. */
+    /** Returns whether a write that does not read would get the lock without waiting. */
     public boolean isWritable() {
         return waiters.isEmpty() && compatible(Mode.WRITE);
     }

@@ -36,7 +36,10 @@ final class ObjectState implements Cloneable {
     int dataDigest;
     int omapDigest;
     AllocHint allocationHint = AllocHint.NONE;
-    /** Never modified, only replaced, because an object may have thousands of watchers. */
+    /**
+     * The object's watchers. The map is copied on write and otherwise shared between states, because an object may have
+     * thousands of watchers.
+     */
     SortedMap<Watcher, WatchInfo> watchers = Collections.emptySortedMap();
 
     static ObjectState absent() {
@@ -89,7 +92,8 @@ final class ObjectState implements Cloneable {
     }
 
     /**
-     * Marks the object as removed by the running vector. Its version stays for a later operation that creates it again.
+     * Marks the object as removed by the running op vector. Its version stays for a later operation that creates it
+     * again.
      */
     void becomeAbsent() {
         exists = false;
@@ -103,7 +107,10 @@ final class ObjectState implements Cloneable {
         watchers = Collections.emptySortedMap();
     }
 
-    /** Takes over what describes the data and the omap of an object that replaces this one's. */
+    /**
+     * Copies the size, the digests and the omap flag from another object, whose contents replace this object's in a
+     * rollback.
+     */
     void takeContents(ObjectState other) {
         int described = ObjectInfo.FLAG_DATA_DIGEST | ObjectInfo.FLAG_OMAP_DIGEST | ObjectInfo.FLAG_OMAP;
         flags = flags & ~described | other.flags & described;
@@ -163,7 +170,7 @@ final class ObjectState implements Cloneable {
         flags &= ~ObjectInfo.FLAG_OMAP_DIGEST;
     }
 
-    /** Returns the stored form: Ceph's object_info_t. */
+    /** Encodes the state as Ceph's object_info_t. */
     Bytes encode(ObjectId id) {
         ObjectInfo info = new ObjectInfo(
                 id,
@@ -185,7 +192,7 @@ final class ObjectState implements Cloneable {
         return new Encoder(256 + id.name().size()).put(ObjectInfo.CODEC, info).toBytes();
     }
 
-    /** Decodes the stored form. Throws MalformedInput. */
+    /** Decodes the state from Ceph's object_info_t. Throws MalformedInput if that fails. */
     static ObjectState decode(Bytes encoded) {
         return of(ObjectInfo.CODEC.fromBytes(encoded));
     }

@@ -14,17 +14,21 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up the omap keys that one operation names, a slice in each step. Other clients have their turn between the
- * steps, because thousands of keys would occupy the reactor for tenths of a second.
+ * Looks up the omap keys of one op in batches. It yields to other clients between batches, because thousands of keys
+ * would block the reactor for hundreds of milliseconds.
  *
- * @param <T> what follows each key in the operation's input
+ * @param <T> the type of the argument that follows each key in the operation's input
  */
 final class OmapLookup<T> implements IntSupplier {
     static final int SLICE_KEYS = 256;
 
-    /** The part of an operation that receives the values and computes its result. */
+    /** Receives the omap values that were looked up, and computes the op's result. */
     interface Use<T> {
-        /** @param value null if the omap does not have the key */
+        /**
+         * Receives one requested key, with its argument from the op's input and its omap value.
+         *
+         * @param value null if the omap does not have the key
+         */
         void visit(Bytes key, T argument, @Nullable Bytes value);
 
         /** Returns the operation's result, after all keys were visited. */
@@ -38,10 +42,14 @@ final class OmapLookup<T> implements IntSupplier {
     private int left;
     private long valueBytes;
 
-    /** The decoded keys whose values have not been read. A step starts again if the store has to read the disk. */
+    /** The current batch of keys. It is kept because the lookup is retried if the store has to read from disk. */
     private final List<Map.Entry<Bytes, T>> slice = new ArrayList<>();
 
-    /** @param input the number of keys, and each key with its argument */
+    /**
+     * Prepares the lookup of the omap keys in an op's input.
+     *
+     * @param input the number of keys, and each key with its argument
+     */
     OmapLookup(OpExecution x, Bytes input, Function<Decoder, T> argument, Use<T> use) {
         this.x = x;
         this.argument = argument;

@@ -18,11 +18,11 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the operations that read an object's omap. The last byte of a listing is 1 if there are more pairs. As in
- * Ceph, a listing from the start does not have the pair whose key is empty.
+ * Executes the operations that read an object's omap. The last byte of a listing is 1 if there are more entries. As in
+ * Ceph, a listing from the start omits the entry whose key is empty.
  */
 final class OmapReads {
-    /** The size at which a listing ends, even if the configured limit is higher. */
+    /** The size in bytes at which a page of an omap listing ends, even if osd_max_omap_bytes_per_request is higher. */
     static final int MAX_PAGE_BYTES = 32 << 20;
 
     private OmapReads() {}
@@ -56,7 +56,7 @@ final class OmapReads {
         return x.answer(out.bool(listing.more).toBytes());
     }
 
-    /** Returns the next pairs whose keys start with {@code prefix}, up to the limits of one operation. */
+    /** Returns the next omap entries whose keys start with {@code prefix}, up to the limits of one operation. */
     static OmapPage page(OpExecution x, Bytes after, Bytes prefix, long max) {
         TreeMap<Bytes, Bytes> pairs = new TreeMap<>();
         Listing listing = new Listing(x, prefix, max, true, pairs::put);
@@ -64,7 +64,7 @@ final class OmapReads {
         return new OmapPage(pairs, listing.more);
     }
 
-    /** Passes on the pairs whose keys start with a prefix, up to the limits of one operation. */
+    /** Passes the omap entries with a key prefix to a callback, up to the limits of one op. */
     private static final class Listing {
         private final OpExecution x;
         private final Bytes prefix;
@@ -75,7 +75,7 @@ final class OmapReads {
         private final long maxReadBytes;
         private long bytes;
 
-        /** The values that the store has read and the listing leaves out. */
+        /** The bytes of omap values that were read but are not returned, as in a listing of keys only. */
         private long skippedBytes;
 
         private int count;
@@ -92,7 +92,7 @@ final class OmapReads {
             maxBytes = Math.min(limits.maxOmapBytes(), maxReadBytes);
         }
 
-        /** Lists the pairs whose keys are greater than {@code after}. */
+        /** Lists the omap entries whose keys are greater than {@code after}. */
         void run(Bytes after) {
             if (x.state.hasOmap()) {
                 Bytes first = prefix.compareTo(after) > 0 ? prefix : ObjectStore.keyAfter(after);
@@ -134,12 +134,15 @@ final class OmapReads {
         }));
     }
 
-    /** Returns the limit for the values that one operation looks up. */
+    /** Returns the maximum total bytes of omap values that one op may look up. */
     static long maxValueBytes(OpExecution x) {
         return x.limits().maxRequestBytes() / 2;
     }
 
-    /** Returns the pairs of those keys that exist. Throws ClassException if their values are too long. */
+    /**
+     * Returns the omap entries with the given keys, omitting missing ones. Throws ClassException with EMSGSIZE if the
+     * values are too large in total.
+     */
     static SortedMap<Bytes, Bytes> find(OpExecution x, Collection<Bytes> keys) {
         long max = maxValueBytes(x);
         SortedMap<Bytes, Bytes> found = x.store().omapValues(x.collection(), x.id(), keys, max);

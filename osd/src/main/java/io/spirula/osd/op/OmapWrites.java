@@ -10,12 +10,15 @@ import io.spirula.osd.store.OmapPairs;
 
 /** Executes the operations that change an object's omap. */
 final class OmapWrites {
-    /** Keys are also the positions of recoveries and copies, so a message between OSDs may carry one several times. */
+    /**
+     * The maximum length of an omap key. Keys also serve as cursors in recovery and copy-from, so one message between
+     * OSDs may carry a key several times.
+     */
     private static final int KEY_BYTES_MAX = 64 << 10;
 
     private OmapWrites() {}
 
-    /** Returns the pairs. Throws ClassException with ENAMETOOLONG if a key is too long. */
+    /** Validates omap entries and returns them. Throws ClassException with ENAMETOOLONG if a key is too long. */
     static OmapPairs checked(OmapPairs pairs) {
         if (pairs.size() > KEY_BYTES_MAX) {
             pairs.forEach((key, _) -> Methods.require(key.size() <= KEY_BYTES_MAX, Errno.ENAMETOOLONG));

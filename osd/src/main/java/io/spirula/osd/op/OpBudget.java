@@ -11,31 +11,39 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what one vector of operations reads, returns and changes. Limits these amounts, and charges them to the
- * client's key. Small things that cost more than their size, such as pairs of an omap, count with a fixed weight.
+ * Counts the bytes that one client request reads, returns and writes, enforces limits on them, and charges them to the
+ * client's cephx user. Small items that cost more than their size, such as omap entries, have a fixed cost.
  */
 public final class OpBudget {
-    /** The memory of a decoded pair without its key and value. */
+    /** The heap overhead in bytes of a decoded omap entry, without its key and value. */
     static final int PAIR_BYTES = 128;
 
-    /** The weight of an operation or a change: a block of the store. */
+    /** The fixed cost in bytes of each op and each change: one block of the store. */
     private static final int STEP_BYTES = 4096;
 
-    /** The weight of a removed range in steps. The store's work grows with the square of the ranges that overlap. */
+    /**
+     * The cost of removing an omap range, as a number of ordinary changes. The store's work grows quadratically with
+     * overlapping ranges.
+     */
     private static final long RANGE_STEPS = 64;
 
-    /** The time of a class method that counts as the work for one byte. */
+    /** For cost accounting: this many nanoseconds in a class method count as much work as one byte of I/O. */
     private static final int NANOS_PER_BYTE = 2;
 
     private static final int PAIR_WORK_BYTES = 1024;
 
-    /** The work for a byte that is computed or decoded, relative to one that is only copied. */
+    /** The cost of a byte that is checksummed, compared or decoded, relative to one that is only copied. */
     private static final int COMPUTED_FACTOR = 4;
 
-    /** Changes other than data travel to the replicas in a segment of at most 64 MiB. */
+    /**
+     * The maximum bytes of omap and xattr changes in one request. They travel to the replicas in a message segment of
+     * at most 64 MiB.
+     */
     private static final long METADATA_BYTES_MAX = 32 << 20;
 
-    /** Small requests are limited by their number alone. */
+    /**
+     * The bytes that a request may use without being charged. Such small requests are throttled only by their number.
+     */
     private static final long UNCHARGED_BYTES = 64 << 10;
 
     final RequestCost cost;
@@ -50,7 +58,11 @@ public final class OpBudget {
     private long changes;
     private long chargedBytes = UNCHARGED_BYTES;
 
-    /** @param log writes a warning that the vector has caused */
+    /**
+     * Creates the budget for one execution of a request.
+     *
+     * @param log writes a warning that the op vector has caused
+     */
     public OpBudget(OpLimits limits, RequestCost cost, BiConsumer<String, @Nullable Throwable> log) {
         this.limits = limits;
         this.cost = cost;
@@ -61,13 +73,13 @@ public final class OpBudget {
         log.accept(line, cause);
     }
 
-    /** Notes the input of an operation, which the messenger has charged. */
+    /** Records an op's input bytes, whose memory the messenger has already charged, and charges the op's fixed cost. */
     void carried(int bytes) {
         inputBytes += bytes;
         cost.work(STEP_BYTES);
     }
 
-    /** Charges data before it is read. Returns false if it must not be read. */
+    /** Charges bytes that are about to be read. Returns false if they would exceed the request's read limit. */
     boolean mayRead(long bytes) {
         if (bytes > limits.maxRequestBytes() || readBytes + bytes > 2 * limits.maxRequestBytes()) {
             return false;
@@ -81,7 +93,10 @@ public final class OpBudget {
         return writtenBytes + bytes <= limits.maxChangedBytes();
     }
 
-    /** Returns whether the client may leave so much more state in the OSD's memory. */
+    /**
+     * Reserves memory for state that outlives the request, such as a watch. Returns false if the client's limit would
+     * be exceeded.
+     */
     boolean mayKeep(long bytes) {
         if (!cost.mayKeep(keptBytes + bytes)) {
             return false;
@@ -90,7 +105,10 @@ public final class OpBudget {
         return true;
     }
 
-    /** Returns a decoder of an input that starts with a number of keys. Throws ClassException if they are too many. */
+    /**
+     * Charges the decoding of a list of omap keys and returns a decoder for it. Throws ClassException with EMSGSIZE if
+     * there are too many keys.
+     */
     Decoder keys(Bytes input) {
         long count = new Decoder(input).count(Integer.BYTES);
         Methods.require(count * PAIR_BYTES <= limits.maxRequestBytes() / 2, Errno.EMSGSIZE);
@@ -98,7 +116,7 @@ public final class OpBudget {
         return new Decoder(input);
     }
 
-    /** Charges the decoding of a value. Throws ClassException if it is too long. */
+    /** Charges the decoding of a value and returns the value. Throws ClassException with EMSGSIZE if it is too long. */
     Bytes decoded(Bytes value) {
         Methods.require(value.size() <= limits.maxDecodedBytes(), Errno.EMSGSIZE);
         computed(value.size());
@@ -123,12 +141,15 @@ public final class OpBudget {
         return outputBytes > 0;
     }
 
-    /** Counts data that the backend will make from a change. */
+    /** Counts extra bytes that the backend will write for a change, such as zeros that must be erasure-coded. */
     void written(long bytes) {
         writtenBytes += bytes;
     }
 
-    /** Counts a change; with a sign of -1, takes it back. */
+    /**
+     * Adds a change to the request's write totals ({@code sign} 1), or subtracts it when it is undone ({@code sign}
+     * -1).
+     */
     void changed(ObjectChange change, int sign) {
         long metadata = switch (change) {
             case ObjectChange.OmapSet o -> o.pairs().size();

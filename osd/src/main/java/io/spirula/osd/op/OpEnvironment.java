@@ -19,8 +19,8 @@ import java.util.random.RandomGenerator;
  * @param appendAlignment 0 for pools whose objects can be overwritten; otherwise writes only append, at multiples of
  *     this number of bytes, or replace whole objects. Ceph: requires_aligned_append
  * @param snapshots the pool's snapshots
- * @param watchers the group's watchers and their connections
- * @param others the objects from which copies are made
+ * @param watchers the PG's watchers and their connections
+ * @param others reads the source objects of COPY_FROM
  */
 public record OpEnvironment(
         ObjectStore store,
@@ -35,13 +35,18 @@ public record OpEnvironment(
         PoolSnapshots snapshots,
         Watchers watchers,
         OtherObjects others) {
-    /** Reads objects' data, whichever OSDs have it. */
+    /**
+     * Reads object data through the PG's backend: from the local store, or from the shards of an erasure-coded pool.
+     */
     public interface ObjectData {
         /** Reads an object of that version and size as {@link ObjectStore#read} does. */
         void read(ObjectId object, ObjectInfo.Summary info, long offset, long length, ObjectStore.ReadDone done);
     }
 
-    /** Returns whether every member has whole objects. Only then the store knows the holes in their data. */
+    /**
+     * Returns whether the local store knows an object's allocated extents. This is true in replicated pools, where each
+     * OSD stores whole objects.
+     */
     public boolean hasExtents() {
         return supportsOmap;
     }

@@ -37,21 +37,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The execution of one vector of operations on one object. An operation sees the metadata that earlier operations of
- * the vector have changed (Ceph's new_obs). But it sees the data, attributes and omap that are in the store: as in
- * Ceph, a vector does not read its own writes. The vector runs to its end at once, unless a read has to wait for the
- * disk. An operation must do its reads before it changes this object, because it starts again if data is not in memory.
- * The store is not changed before {@link #seal}, so a vector that fails has no effect.
+ * the op vector have changed (Ceph's new_obs). But it sees the data, attributes and omap that are in the store: as in
+ * Ceph, an op vector does not read its own writes. The op vector runs to completion synchronously, unless a read has to
+ * wait for the disk. An operation must do its reads before it changes this object, because it starts again if data is
+ * not in memory. The store is not changed before {@link #seal}, so an op vector that fails has no effect.
  *
  * <p>Ceph: OpContext and PrimaryLogPG::do_osd_ops.
  */
 public final class OpExecution {
-    /** The result of an operation that continues when its read has completed. */
+    /** The pseudo result code of an op that waits for an asynchronous read. */
     static final int SUSPENDED = Integer.MIN_VALUE;
 
-    /** The result of an operation that has to run again: its data is now in memory, or it has more steps. */
+    /**
+     * The pseudo result code of an op that must run again, because its data has now been read or it has more batches to
+     * process.
+     */
     static final int AGAIN = Integer.MIN_VALUE + 1;
 
-    /** The operations that need no more memory and time than their input. A few of them never wait for their turn. */
+    /**
+     * The ops whose memory and CPU cost is bounded by their input. At the start of a request, they bypass the
+     * per-client throttle.
+     */
     private static final Set<OsdOpCode> PLAIN = EnumSet.of(
             OsdOpCode.WRITE,
             OsdOpCode.WRITEFULL,
@@ -67,8 +73,8 @@ public final class OpExecution {
     private static final int BLOCK_BYTES = 4096;
 
     /**
-     * The operations whose success leaves the result as the one before has set it. So a vector ends with 1 if a
-     * comparison of an attribute held and only such operations followed. Source: PrimaryLogPG::do_osd_ops.
+     * The ops that, on success, keep the result code of the previous op. So a request returns 1 if a CMPXATTR succeeded
+     * and only such ops followed. Source: PrimaryLogPG::do_osd_ops.
      */
     private static final Set<OsdOpCode> LEAVES_RESULT = EnumSet.of(
             OsdOpCode.STAT,
@@ -91,12 +97,12 @@ public final class OpExecution {
     private final Outcome[] outcomes;
     private final List<ObjectChange> changes = new ArrayList<>(4);
     private final List<WatchEffect> watchEffects = new ArrayList<>(0);
-    /** The data that the running class method has read from the disk in earlier runs. */
+    /** The extents that the current class method has read from disk, cached for its retries. */
     final Map<ObjectStore.Extent, Bytes> loaded = new HashMap<>(0);
 
     private Bytes pendingOutput = Bytes.EMPTY;
 
-    /** The next step of the running operation, if it takes several. */
+    /** The continuation of the current op if it runs in several batches, or null. */
     private @Nullable IntSupplier nextStep;
 
     private @Nullable Runnable done;
@@ -105,16 +111,22 @@ public final class OpExecution {
     private int result;
     private boolean modified;
     private boolean userModified;
-    /** Whether the object was replaced by a copy. A copy has the version and the time of its source. */
+    /** Whether COPY_FROM replaced the object, which then keeps the source's user version and mtime. */
     private boolean copied;
 
-    /** The object of which this OSD has a damaged copy: the vector's own one, or a clone. */
+    /**
+     * The object whose local replica was found damaged: the request's own object or one of its clones. Null if there is
+     * none.
+     */
     private @Nullable ObjectId damaged;
 
-    /** Whether the vector marks the object as clean. Any other vector that changes the object makes it dirty. */
+    /** Whether the request clears the object's cache tier dirty flag (UNDIRTY). Any other write sets the flag. */
     private boolean clean;
 
-    /** Whether the running operation's own code is EINPROGRESS if it fails. The vector's result has the error. */
+    /**
+     * Whether the current op reports EINPROGRESS as its rval if it fails. The request's result still carries the real
+     * error.
+     */
     private boolean failsAsPending;
 
     private boolean ended;
@@ -134,7 +146,7 @@ public final class OpExecution {
         }
     }
 
-    /** Creates a vector that no client has sent. */
+    /** Creates the execution of an internal operation of the OSD, which is charged to no client. */
     public OpExecution(OpEnvironment environment, ObjectContext context, OpSource source, List<ObjectOp> operations) {
         this(
                 environment,
@@ -145,7 +157,11 @@ public final class OpExecution {
                 SnapContext.EMPTY);
     }
 
-    /** @param snaps the snapshots for which a write is expected to preserve the object */
+    /**
+     * Creates the execution of a client's op vector on one object.
+     *
+     * @param snaps the snapshots for which a write is expected to preserve the object
+     */
     public OpExecution(
             OpEnvironment environment,
             ObjectContext context,
@@ -167,23 +183,28 @@ public final class OpExecution {
         Arrays.fill(outcomes, Outcome.NOT_RUN);
     }
 
-    /** Runs the vector and calls {@code whenDone} once, before this method returns unless a read has to wait. */
+    /** Runs the op vector and calls {@code whenDone} once, before this method returns unless a read has to wait. */
     public void run(Runnable whenDone) {
         done = whenDone;
         step();
     }
 
-    /** Returns the changes of the object so far. Those of its info and its snap set are added by {@link #seal}. */
+    /** Returns the object store changes so far. {@link #seal} adds the updates of the object_info_t and the SnapSet. */
     public List<ObjectChange> changes() {
         return List.copyOf(changes);
     }
 
-    /** Charges memory that the backend needs beside the changes' data. Returns false if that is too much. */
+    /**
+     * Charges extra memory that the backend needs to prepare the write. Returns false if the request's limit would be
+     * exceeded.
+     */
     public boolean mayPrepare(long bytes) {
         return budget.mayRead(bytes);
     }
 
-    /** Returns about the most space that the changes take in a store, if they overwrite nothing. */
+    /**
+     * Returns an upper estimate of the bytes that the changes need in the store, assuming that they overwrite nothing.
+     */
     public long storedBytes() {
         if (!state.exists) {
             return 0;
@@ -202,12 +223,12 @@ public final class OpExecution {
         return bytes;
     }
 
-    /** Returns whether the vector clones the object for a snapshot, or restores it from a clone. */
+    /** Returns whether the op vector clones the object for a snapshot, or restores it from a clone. */
     public boolean clones() {
         return metadata.copiedBytes() > 0;
     }
 
-    /** Returns whether the vector has run to its end. */
+    /** Returns whether the op vector has run to its end. */
     public boolean hasEnded() {
         return ended;
     }
@@ -228,14 +249,14 @@ public final class OpExecution {
                 : Stream.of(outcomes).map(o -> new Outcome(o.code, Bytes.EMPTY)).toList();
     }
 
-    /** Returns whether the vector has changes to make durable. */
+    /** Returns whether the op vector has changes to make durable. */
     public boolean isModified() {
         return result >= 0 && (modified || !changes.isEmpty());
     }
 
     /**
-     * Returns the object because of which the vector failed, as this OSD's copy of it is damaged; null if there is
-     * none. Another copy may be good.
+     * Returns the object whose damaged local replica made the request fail, or null if there is none. Another replica
+     * may be intact.
      */
     public @Nullable ObjectId damagedObject() {
         return damaged;
@@ -253,17 +274,19 @@ public final class OpExecution {
         return context;
     }
 
-    /** Returns the object's user version for a reply to a read, before the vector is sealed. */
+    /**
+     * Returns the object's user version for the reply to a read. It does not reflect the increment by {@link #seal}.
+     */
     public long userVersion() {
         return state.userVersion;
     }
 
-    /** Returns whether the vector changes what clients read from the object. A watch does not. */
+    /** Returns whether the request changes user-visible content of the object. Adding or removing a watch does not. */
     public boolean changesContents() {
         return userModified || copied;
     }
 
-    /** Sets a pair of the object's omap. Creates the object if it does not exist. */
+    /** Sets an entry of the object's omap. Creates the object if it does not exist. */
     public void setOmap(Bytes key, Bytes value) {
         create();
         OmapWrites.set(this, OmapPairs.of(Map.of(key, value)));
@@ -302,8 +325,8 @@ public final class OpExecution {
     }
 
     /**
-     * Applies the vector to the object's context, and returns all changes for the store with their log entries. The
-     * last entry is the one of the vector itself. An entry before it is the one of a clone.
+     * Applies the op vector to the object's context, and returns all changes for the store with their log entries. The
+     * last entry is the one of the op vector itself. An entry before it is the one of a clone.
      *
      * @param first the version of the first entry
      * @param lastUserVersion the placement group's last_user_version
@@ -358,7 +381,7 @@ public final class OpExecution {
         return state.exists && state.hasOmap();
     }
 
-    /** The effects of the operations so far. */
+    /** A checkpoint of the request's effects so far, to which {@link #undo} can roll back. */
     record Effects(
             ObjectState state,
             StatDelta stats,
@@ -373,7 +396,7 @@ public final class OpExecution {
         return new Effects(state.copy(), counted, changes.size(), watchEffects.size(), modified, userModified);
     }
 
-    /** Undoes all effects after the given ones. */
+    /** Rolls the request's effects back to a checkpoint from {@link #effects}. */
     void undo(Effects after) {
         state = after.state;
         stats = after.stats;
@@ -413,12 +436,18 @@ public final class OpExecution {
         modified = true;
     }
 
-    /** Returns whether it is the client's turn. If not, the vector continues later at the running operation. */
+    /**
+     * Returns whether the per-client throttle lets the request continue now. If not, it resumes later at the current
+     * op.
+     */
     boolean mayProceed() {
         return budget.cost.mayProceed(this::step);
     }
 
-    /** Returns the time at which the first class method since the last wait began. The methods share one budget. */
+    /**
+     * Returns the start time of the first class method since the request last waited. These methods share one time
+     * budget.
+     */
     long callsStartedNanos() {
         if (!hasCalled) {
             hasCalled = true;
@@ -427,31 +456,28 @@ public final class OpExecution {
         return callsStartedNanos;
     }
 
-    /** Marks the vector as a change that users see, which raises the object's user version. */
+    /** Marks the op vector as a change that users see, which raises the object's user version. */
     void userModify() {
         userModified = true;
     }
 
-    /** Marks the object's info as changed, without other changes for the store. */
+    /** Marks the object_info_t as modified, so that the request is committed even without other changes. */
     void touchInfo() {
         modified = true;
     }
 
-    /**
-     * Makes the running operation report EINPROGRESS as its own result code if it fails, as Ceph reports operations
-     * that waited for other objects.
-     */
+    /** Makes the current op report EINPROGRESS as its rval if it fails, as Ceph does for COPY_FROM. */
     void reportFailureAsPending() {
         failsAsPending = true;
     }
 
-    /** Marks the object as clean. */
+    /** Makes this request clear the object's cache tier dirty flag. */
     void markClean() {
         clean = true;
         modified = true;
     }
 
-    /** Notes that the object was replaced by a copy of an object with this version and time. */
+    /** Records that COPY_FROM replaced the object, which takes the source's user version and mtime. */
     void copied(long userVersion, Instant mtime) {
         copied = true;
         state.userVersion = userVersion;
@@ -462,12 +488,12 @@ public final class OpExecution {
         watchEffects.add(effect);
     }
 
-    /** Returns a number that is unique within the vector, also among repeated runs of a class method. */
+    /** Returns a number that is unique within the op vector, also among repeated runs of a class method. */
     int nextSuboperation() {
         return ++suboperations;
     }
 
-    /** Creates the object within this vector if it does not exist. Ceph: maybe_create_new_object. */
+    /** Creates the object within this op vector if it does not exist. Ceph: maybe_create_new_object. */
     void create() {
         if (!state.exists) {
             state.becomeNew();
@@ -485,7 +511,9 @@ public final class OpExecution {
         pendingOutput = output;
     }
 
-    /** Ends an operation that has read {@code readBytes} with its output. Returns the operation's result, 0. */
+    /**
+     * Sets the current op's output and adds {@code readBytes} to the read statistics. Returns the op's result code, 0.
+     */
     int answer(Bytes output, long readBytes) {
         output(output);
         stats.read(readBytes);
@@ -498,12 +526,12 @@ public final class OpExecution {
 
     /**
      * Reads from the store and passes the data to {@code then}. Returns its result, or {@link #SUSPENDED} if the read
-     * has to wait. The data is shorter than {@code length} if the object ended before it when the vector began.
+     * has to wait. The data is shorter than {@code length} if the object ended before it when the op vector began.
      *
      * @param checksDigest whether a read of the whole object fails if the data does not match the object's digest
      */
     int read(long offset, long length, boolean checksDigest, ToIntFunction<Bytes> then) {
-        // Data within the object's size exists; if it is missing, this copy has lost it.
+        // Data within the object's size exists; if it is missing, this replica has lost it.
         long stored = Math.clamp(context.state().size - offset, 0, length);
         if (!budget.mayRead(stored)) {
             return -Errno.EMSGSIZE;
@@ -522,8 +550,8 @@ public final class OpExecution {
     }
 
     /**
-     * Starts something that gives the operation's result later. Returns the result if it is there at once, or
-     * {@link #SUSPENDED}.
+     * Starts an asynchronous op, which reports its result code to a callback. Returns that code if the op completes
+     * synchronously, or else {@link #SUSPENDED}.
      */
     int await(Consumer<IntConsumer> start) {
         Suspension suspension = new Suspension();
@@ -531,18 +559,23 @@ public final class OpExecution {
         return suspension.codeOrSuspended();
     }
 
-    /** Calls {@code step}, each time in the client's turn, until its result is not {@link #AGAIN}. */
+    /**
+     * Runs an op in batches: {@code step} is called again, subject to the per-client throttle, as long as it returns
+     * {@link #AGAIN}.
+     */
     int inSteps(IntSupplier step) {
         nextStep = step;
         return step.getAsInt();
     }
 
-    /** Records that this OSD's copy of the object is damaged, and returns EIO. */
+    /** Records that the local replica of the object is damaged, and returns EIO. */
     int damaged() {
         return damaged(id());
     }
 
-    /** Records that this OSD's copy of a clone of the object, or of the object itself, is damaged, and returns EIO. */
+    /**
+     * Records that the local replica of a clone of the object, or of the object itself, is damaged, and returns EIO.
+     */
     int damaged(ObjectId copy) {
         damaged = copy;
         return -Errno.EIO;
@@ -572,7 +605,7 @@ public final class OpExecution {
         }
     }
 
-    /** An operation whose result may come after the call that executes it. */
+    /** Receives the result of an op that may complete asynchronously, and resumes the request if it was suspended. */
     private class Suspension {
         private boolean finished;
         private boolean suspended;
@@ -662,7 +695,10 @@ public final class OpExecution {
         return code != SUSPENDED;
     }
 
-    /** Returns an operation without the truncation by which CephFS's clients say that a file was never truncated. */
+    /**
+     * Returns the op without the placeholder (truncate_seq 1, truncate_size -1) that CephFS clients send for a file
+     * that was never truncated.
+     */
     private static ObjectOp normalized(ObjectOp op) {
         return op.args() instanceof ObjectOpArgs.Extent e && e.truncateSequence() == 1 && e.truncateSize() == -1
                 ? new ObjectOp(op.code(), op.flags(), new ObjectOpArgs.Extent(e.offset(), e.length(), 0, 0), op.input())
@@ -681,7 +717,7 @@ public final class OpExecution {
         return op.op() == OsdOpCode.COPY_FROM || op.op() == OsdOpCode.COPY_FROM2;
     }
 
-    /** Stores an operation's result. Returns false if the vector ends with this operation. */
+    /** Stores an operation's result. Returns false if the op vector ends with this operation. */
     private boolean record(int code) {
         loaded.clear();
         nextStep = null;
@@ -701,14 +737,15 @@ public final class OpExecution {
     }
 
     /**
-     * Returns whether the store can apply the changes. It cannot if this OSD's copy of the object has a damaged record.
+     * Returns whether the store can apply the changes. It cannot if the local replica of the object has a damaged
+     * onode.
      */
     public boolean isApplicable() {
         return unchangeable() == null;
     }
 
     private @Nullable ObjectId unchangeable() {
-        // Changes that replace the object need its record, too, because a snapshot may make the write clone it first.
+        // Changes that replace the object need its onode, too, because a snapshot may make the write clone it first.
         List<ObjectChange> all = new ArrayList<>(1);
         all.add(new ObjectChange.Touch(id()));
         for (ObjectChange change : changes) {

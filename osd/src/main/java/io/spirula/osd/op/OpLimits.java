@@ -28,7 +28,8 @@ import io.spirula.osd.store.ObjectStore;
  * @param maxOmapBytes osd_max_omap_bytes_per_request
  * @param maxWriteReplyBytes osd_max_write_op_reply_len
  * @param maxListEntries osd_max_pgls
- * @param maxRequestBytes the most data that one request may read at once, return or write; it follows the heap
+ * @param maxRequestBytes the most data that one request may read in one op, return or write; it depends on the heap
+ *     size
  */
 public record OpLimits(
         long maxWriteBytes,
@@ -42,18 +43,25 @@ public record OpLimits(
         int maxWriteReplyBytes,
         int maxListEntries,
         long maxRequestBytes) {
-    /** The limit with a large heap. It is larger than the largest object, and fits into one message. */
+    /**
+     * The upper bound of {@code maxRequestBytes}, reached with a large heap. It exceeds the largest object, and fits
+     * into one message.
+     */
     private static final long REQUEST_BYTES_MAX = 160L << 20;
 
-    /** Pacific's defaults. */
+    /** The limits with the default configuration, which matches Ceph Pacific's. */
     public static final OpLimits DEFAULT = of(Config.defaults());
 
-    /** Reads the limits from the configuration. Throws ConfigException. */
+    /**
+     * Reads the limits from the configuration.
+     *
+     * @throws io.spirula.common.config.ConfigException if an option has an invalid value
+     */
     public static OpLimits of(Config config) {
         return of(config, REQUEST_BYTES_MAX);
     }
 
-    /** Reads the limits for an OSD that has only so much memory for the data of one request. */
+    /** Reads the limits from the configuration, and caps the data of one request at {@code requestBytes}. */
     public static OpLimits of(Config config, long requestBytes) {
         return new OpLimits(
                 Math.min(config.get(OSD_MAX_WRITE_SIZE) << 20, requestBytes),
@@ -75,12 +83,15 @@ public record OpLimits(
                 || id.namespace().size() > maxNamespaceBytes;
     }
 
-    /** Returns the most data that the changes of one vector may have. */
+    /** Returns the maximum number of bytes that one request may write. */
     public long maxChangedBytes() {
         return Math.min(maxRequestBytes, Math.max(maxWriteBytes, maxObjectBytes));
     }
 
-    /** Returns the longest input or value that an operation decodes into objects, which take many times its size. */
+    /**
+     * Returns the maximum length in bytes of an input or value that an op decodes into Java objects, which need many
+     * times that size.
+     */
     long maxDecodedBytes() {
         return maxRequestBytes / 8;
     }

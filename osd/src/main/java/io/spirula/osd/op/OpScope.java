@@ -8,13 +8,13 @@ import io.spirula.common.message.op.OsdOpCode;
  * request's object only, and its code says whether it does.
  */
 public enum OpScope {
-    /** The request's object and its clones. */
+    /** The op accesses only the request's object and its clones. */
     OBJECT,
-    /** The request's object, and a {@link CopySource}, which the operation reads. */
+    /** The op accesses the request's object, and reads a {@link CopySource}. */
     COPY_SOURCE,
-    /** The PG's objects in the request's namespace, whichever object the request names. */
+    /** The op reads all of the PG's objects in the request's namespace, as a listing does. */
     NAMESPACE,
-    /** The PG's objects in all namespaces. */
+    /** The op reads the PG's objects in all namespaces. */
     POOL;
 
     /** Returns an operation's scope. The switch has no default, so that a new operation must declare its scope. */

@@ -5,7 +5,7 @@ import io.spirula.common.types.EntityAddr;
 import java.time.Instant;
 
 /**
- * The sender of an operation.
+ * The origin of a request: its id, the client's address and the client's mtime.
  *
  * @param mtime the time by the client's clock, or the epoch if the client gives none
  */

@@ -10,15 +10,20 @@ import java.util.List;
 /**
  * The properties of a vector of operations as a whole. Ceph: OpInfo.
  *
- * @param writeOrdered whether the vector is ordered with changes of the object, even if it changes nothing
- * @param cache whether an operation of the vector is for cache tiers
- * @param onGroup whether the vector applies to the placement group instead of an object
+ * @param writeOrdered whether the op vector is ordered with changes of the object, even if it changes nothing
+ * @param cache whether an operation of the op vector is for cache tiers
+ * @param onGroup whether the op vector applies to the placement group instead of an object
  * @param needs the required capabilities, including those of called methods
  */
 public record OpTraits(
         boolean reads, boolean writes, boolean writeOrdered, boolean cache, boolean onGroup, OsdCaps.Needs needs) {
 
-    /** Returns the properties of a vector. Throws MalformedInput, and ClassException for a missing method. */
+    /**
+     * Classifies an op vector as read, write and so on, and determines the caps that it needs.
+     *
+     * @throws io.spirula.common.encoding.MalformedInput if a CALL op cannot be decoded
+     * @throws io.spirula.osd.cls.ClassException if a called class method does not exist
+     */
     public static OpTraits of(OpEnvironment environment, List<ObjectOp> ops, boolean readWriteOrdered) {
         boolean reads = false;
         boolean writes = false;

@@ -7,9 +7,9 @@ import io.spirula.common.types.ObjectId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads objects of all placement groups, wherever their primaries are. Copies of objects need it. */
+/** Reads the source objects of COPY_FROM, which may be in any pool and on any OSD. */
 public interface OtherObjects {
-    /** An implementation for which no pool exists. */
+    /** A stub that finds no pool, so that every COPY_FROM fails. */
     OtherObjects NONE = new OtherObjects() {
         @Override
         public @Nullable ObjectId find(ObjectLocator place, Bytes name) {
@@ -30,17 +30,19 @@ public interface OtherObjects {
     void read(Source source, List<ObjectOp> ops, Done done);
 
     /**
-     * An object to read.
+     * The source object of a COPY_FROM.
      *
      * @param object the object's head, or the object at a snapshot
-     * @param isClone whether the id's snapshot is the one after which a clone is named, and not any snapshot. Ceph:
-     *     CEPH_OSD_FLAG_MAP_SNAP_CLONE
+     * @param isClone whether the snap id is the id of a clone, instead of a snapshot that must be resolved to one.
+     *     Ceph: CEPH_OSD_FLAG_MAP_SNAP_CLONE
      */
     record Source(ObjectId object, boolean isClone) {}
 
     /** Receives the result of a read. */
     interface Done {
         /**
+         * Receives the reply to a read of the source object.
+         *
          * @param result 0 or more, or a negative errno
          * @param userVersion the object's version
          * @param output the output of the last operation

@@ -24,7 +24,10 @@ public record PoolSnapshots(IntervalSet removed, @Nullable SnapContext ofPool) {
         return new PoolSnapshots(removed, pool != null && pool.isPoolSnapsMode() ? pool.snapContext() : null);
     }
 
-    /** Returns the snapshots that a write has to preserve, given those that its client named. */
+    /**
+     * Returns the snap context for a write: the pool's in pool snapshot mode, or else the client's without the removed
+     * snapshots.
+     */
     public SnapContext forWrite(SnapContext named) {
         if (ofPool != null) {
             return ofPool;
@@ -32,7 +35,10 @@ public record PoolSnapshots(IntervalSet removed, @Nullable SnapContext ofPool) {
         return removed.isEmpty() ? named : named.without(removed);
     }
 
-    /** Returns the object with a snapshot's data as {@link SnapSet#find} does; none for a removed snapshot. */
+    /**
+     * Returns the snap id of the clone or head with a snapshot's data, as {@link SnapSet#find} does. The clones of a
+     * removed snapshot yield {@link SnapSet#NOTHING}.
+     */
     public long find(SnapSet clones, long snapshot) {
         long found = clones.find(snapshot);
         return found != ObjectId.HEAD && removed.contains(snapshot) ? SnapSet.NOTHING : found;

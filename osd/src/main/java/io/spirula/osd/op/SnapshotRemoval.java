@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes a snapshot from an object. A clone that stands for no other snapshot is deleted, and so is the head if it was
- * kept only for its clones. Ceph: PrimaryLogPG::trim_object.
+ * Trims a removed snapshot from one object. Deletes the clone if no other snapshot uses it, and then the head if it is
+ * a whiteout without clones. Ceph: PrimaryLogPG::trim_object.
  */
 public final class SnapshotRemoval {
     private final ObjectContext head;
@@ -35,7 +35,7 @@ public final class SnapshotRemoval {
         return null;
     }
 
-    /** Returns the changes of the group's statistics. */
+    /** Returns the changes of the PG's statistics. */
     public StatDelta stats() {
         return stats;
     }

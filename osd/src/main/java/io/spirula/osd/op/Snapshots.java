@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class Snapshots {
     private Snapshots() {}
 
-    /** Returns whether an id names a snapshot, and not the head or all clones. */
+    /** Returns whether a snap id is that of a real snapshot, and not CEPH_NOSNAP (the head) or CEPH_SNAPDIR. */
     public static boolean isSnapshot(long id) {
         return id != ObjectId.HEAD && id != ObjectId.SNAPDIR;
     }
@@ -32,7 +32,7 @@ public final class Snapshots {
     }
 
     /**
-     * Returns the clone that is named after a snapshot, or the head for a snapshot that is newer than all of the
+     * Returns the clone whose clone id is {@code snapshot}, or the head for a snapshot that is newer than all of the
      * object's, or null if there is no such clone. Ceph: find_object_context with map_snapid_to_clone.
      */
     public static @Nullable ObjectId findClone(ObjectContext head, long snapshot) {
@@ -42,7 +42,10 @@ public final class Snapshots {
         return head.snapSet().clones().contains(snapshot) ? head.id().withSnap(snapshot) : null;
     }
 
-    /** Returns the object from which a rollback restores the head, as {@link #find} does. It must not be missing. */
+    /**
+     * Returns the source of a ROLLBACK op, a clone or the head, or null as {@link #find} does. The source must be
+     * recovered before the op runs.
+     */
     public static @Nullable ObjectId restored(OpEnvironment environment, ObjectContext head, ObjectOp rollback) {
         return find(environment, head, ((ObjectOpArgs.Snap) rollback.args()).id());
     }
@@ -98,7 +101,7 @@ public final class Snapshots {
         return 0;
     }
 
-    /** Returns the info of a clone, or null if it is damaged or this OSD lacks the clone. */
+    /** Returns the object_info_t of a clone, or null if it is damaged or this OSD lacks the clone. */
     private static @Nullable ObjectInfo info(OpExecution x, ObjectId clone) {
         try {
             return ObjectInfo.read(x.store().attribute(x.collection(), clone, ObjectInfo.ATTRIBUTE));

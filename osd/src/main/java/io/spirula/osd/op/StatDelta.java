@@ -6,7 +6,7 @@ public class StatDelta {
     public long bytes;
     /** The number of clones, which {@link #objects} includes. */
     public long clones;
-    /** The number of deleted objects that have clones, which {@link #objects} includes. */
+    /** The number of whiteouts (deleted heads that still have clones), which {@link #objects} includes. */
     public long whiteouts;
     /** The number of objects with an omap. */
     public long omaps;

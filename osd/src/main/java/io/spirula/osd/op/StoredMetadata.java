@@ -12,23 +12,26 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Limits and charges what a write makes the store copy. Every write stores the object's record anew, with all
- * attributes, and a clone or a rollback copies a whole omap and all extents within one transaction.
+ * Limits the metadata that a write makes the store copy, and charges it to the client. Every write rewrites the onode
+ * with all xattrs, and a clone or rollback copies the whole omap and extent map in one transaction.
  */
 final class StoredMetadata {
     private static final long RECORD_BYTES_MAX = 4 << 20;
     private static final long SMALL_RECORD_BYTES = 32 << 10;
     private static final int SNAP_SET_BYTES_MAX = 1 << 20;
 
-    /** The limit for the names in the store's index of snapshots, and for the clones, which a scrub takes at once. */
+    /**
+     * The limit in bytes on one object's snapshot history: its entries in the snap mapper, and its clones, which a
+     * scrub handles in one chunk.
+     */
     private static final int HISTORY_BYTES_MAX = 4 << 20;
 
     private static final int CLONE_BYTES = 512;
 
-    /** The weight of a rollback without its omap. */
+    /** The fixed cost in bytes that is charged for a rollback, without its omap. */
     private static final int ROLLBACK_BYTES = 4 << 20;
 
-    /** The size of the two compressed units in which a change of data may begin and end. */
+    /** The bytes that one data change may make the store decompress: the compression units at its start and its end. */
     private static final int EDGES_BYTES = 128 << 10;
 
     private static final int FEW_CHANGES = 32;
@@ -41,7 +44,7 @@ final class StoredMetadata {
     private Bytes nextKey = Bytes.EMPTY;
     private long omapBytes;
 
-    /** The weight of the records that clones and rollbacks copy. */
+    /** The estimated bytes of the onodes that clones and rollbacks copy. */
     private long clonedBytes;
 
     StoredMetadata(OpExecution x, SnapContext snaps) {
@@ -49,7 +52,10 @@ final class StoredMetadata {
         this.snaps = snaps;
     }
 
-    /** Returns 0, a negative errno, or {@link OpExecution#SUSPENDED} if the vector has to wait for its turn. */
+    /**
+     * Checks the metadata that a write copies against the limits, and charges it. Returns 0, a negative errno, or
+     * {@link OpExecution#SUSPENDED} if the client is throttled.
+     */
     int check(List<ObjectChange> changes) {
         List<ObjectId> sources = new ArrayList<>(0);
         long added = 0;
@@ -108,7 +114,10 @@ final class StoredMetadata {
         return omapBytes > room ? -Errno.EFBIG : 0;
     }
 
-    /** Returns the most old data that many changes make the store decompress, or 0 for a few changes. */
+    /**
+     * Returns an upper bound of the bytes that the store decompresses for a write with many data changes, or 0 if it
+     * has only a few.
+     */
     private static long unpackedBytes(List<ObjectChange> changes, long objectBytes) {
         int count = 0;
         for (ObjectChange change : changes) {
@@ -121,7 +130,7 @@ final class StoredMetadata {
         return count <= FEW_CHANGES ? 0 : Math.min(objectBytes, (long) count * EDGES_BYTES);
     }
 
-    /** Returns the metadata that clones and rollbacks copy, after {@link #check}. */
+    /** Returns the bytes of onodes and omaps that the write's clones and rollbacks copy. Valid after {@link #check}. */
     long copiedBytes() {
         return clonedBytes + omapBytes;
     }
@@ -152,7 +161,7 @@ final class StoredMetadata {
                     return omapBytes <= room;
                 });
             } catch (StoreException e) {
-                e.requireDamage(); // The store copies the pairs before the damage, and marks the copy as damaged.
+                e.requireDamage(); // The store copies the entries before the damage, and marks the copy as damaged.
             }
             nextKey = Bytes.EMPTY;
         }

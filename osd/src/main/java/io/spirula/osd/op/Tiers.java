@@ -13,12 +13,12 @@ import io.spirula.common.types.Errno;
 final class Tiers {
     private Tiers() {}
 
-    /** Returns whether the object has changed since it was last marked as clean. */
+    /** Executes ISDIRTY: outputs the object's cache tier dirty flag. */
     static int isDirty(OpExecution x) {
         return x.answer(new Encoder(1).bool(x.state.isDirty()).toBytes(), 0);
     }
 
-    /** Marks the object as clean. */
+    /** Executes UNDIRTY: clears the object's cache tier dirty flag. */
     static int markClean(OpExecution x) {
         if (x.state.isDirty()) {
             x.markClean();
@@ -52,7 +52,10 @@ final class Tiers {
         return -Errno.EOPNOTSUPP;
     }
 
-    /** Returns the result of an operation on manifest objects, which is the given one for a plain object. */
+    /**
+     * Executes a manifest op, such as TIER_PROMOTE, on an object without a manifest: returns {@code result}, or ENOENT
+     * if the object does not exist.
+     */
     static int ofPlainObject(OpExecution x, int result) {
         return x.exists() ? result : -Errno.ENOENT;
     }

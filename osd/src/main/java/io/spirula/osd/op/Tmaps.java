@@ -40,7 +40,7 @@ final class Tmaps {
         }
     }
 
-    /** Returns the object's data, which should be a tmap. */
+    /** Executes TMAPGET: outputs the object's data, without checking that it is a tmap. */
     static int get(OpExecution x) {
         return DataReads.readAll(x, x::answer);
     }
@@ -58,7 +58,7 @@ final class Tmaps {
         DataWrites.replaceAll(x, data);
     }
 
-    /** Changes keys of a tmap, one after the other. */
+    /** Executes TMAPUP: applies a list of updates to the tmap's header and keys, in order. */
     static int update(OpExecution x, ObjectOp op) {
         if (op.input().isEmpty()) {
             return 0;

@@ -4,7 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.ObjectId;
 
 /**
- * An effect of an operation on the watchers of its object. It takes place when the vector has succeeded and is durable.
+ * An effect of an operation on the watchers of its object. It takes place when the op vector has succeeded and is
+ * durable.
  */
 public sealed interface WatchEffect {
     /**
@@ -21,18 +22,21 @@ public sealed interface WatchEffect {
     /** Ends all watches, because the object was removed. */
     record DisconnectAll() implements WatchEffect {}
 
-    /** Notifies all watchers, and the notifier once they have replied. */
+    /** Sends a notification to all watchers, and a completion to the notifier once they have replied. */
     record Notify(long notifyId, long cookie, int timeoutSeconds, Bytes payload) implements WatchEffect {}
 
     /** A watcher's reply to the notification {@code notifyId}. */
     record Acknowledge(long notifyId, long watchCookie, Bytes reply) implements WatchEffect {}
 
-    /** Returns about how much memory a watch on an object keeps. */
+    /** Estimates the bytes of memory that the OSD holds for a watch on an object. */
     static long watchBytes(ObjectId object) {
         return 1024L + object.nameBytes();
     }
 
-    /** Returns about how much memory a notification keeps. Each watcher is sent a copy. */
+    /**
+     * Estimates the bytes of memory that the OSD holds for a notification, including one copy of the payload for each
+     * watcher.
+     */
     static long notifyBytes(Bytes payload, int watchers) {
         return 512 + (256L + payload.size()) * (watchers + 1);
     }

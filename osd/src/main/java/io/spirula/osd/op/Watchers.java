@@ -3,7 +3,7 @@ package io.spirula.osd.op;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.ObjectId;
 
-/** The watchers of a placement group's objects, as far as operations need them. */
+/** The view of a PG's watches that the WATCH and NOTIFY ops need. */
 public interface Watchers {
     /** Returns a new, unique number for a notification. */
     long nextNotifyId();

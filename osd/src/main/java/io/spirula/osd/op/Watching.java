@@ -14,16 +14,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Executes the operations that watch an object and that notify its watchers. Watches are stored in the object's info.
+ * Executes the operations that watch an object and that notify its watchers. Watches are stored in the object_info_t.
  * {@link Watchers} knows which clients are connected.
  */
 final class Watching {
     private static final int WATCHERS_MAX = 8192;
 
-    /** A new primary charges a stored watch to nobody until its client reconnects, so the watch must not last long. */
+    /**
+     * The maximum timeout of a watch. A new primary charges a stored watch to no client until it reconnects, so it must
+     * expire in reasonable time.
+     */
     private static final int TIMEOUT_SECONDS_MAX = 3600;
 
-    /** The longest reply to a notification that is accepted even if its key keeps too much. */
+    /** The longest notify ack payload that is accepted even if the client has exceeded its memory limit. */
     private static final int SHORT_REPLY_BYTES = 64;
 
     private Watching() {}
@@ -80,7 +83,10 @@ final class Watching {
         };
     }
 
-    /** Effects apply to the watches that exist after the vector, so no earlier effect may concern a new watch. */
+    /**
+     * Returns whether the request may still add a watch: only if its earlier watch effects are all connects. Effects
+     * are applied after the whole request, so others could wrongly affect the new watch.
+     */
     private static boolean mayAddWatch(OpExecution x) {
         return x.watchEffects().stream().allMatch(WatchEffect.Connect.class::isInstance);
     }

@@ -26,6 +26,8 @@ final class Notification {
             .thenComparing(r -> r.watcher().cookie(), Long::compareUnsigned);
 
     /**
+     * The fields of a notification that are sent to its watchers.
+     *
      * @param version the object's user version
      * @param notifier the notifying client's global id
      */
@@ -46,7 +48,7 @@ final class Notification {
         this.ended = ended;
     }
 
-    /** Returns the name of the notifier's key, or its id if it has none. */
+    /** Returns the notifier's cephx user name, or its entity id if it is not authenticated. */
     Object owner() {
         AuthenticatedPeer peer = client.authenticated();
         return peer == null ? client.peerId() : peer.name();

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's watch on an object, on the group's primary. A disconnected client keeps the watch if it reconnects
- * before the timeout. Ceph: Watch.
+ * One client's watch on an object, on the PG's primary. A disconnected client keeps the watch if it reconnects before
+ * the timeout. Ceph: Watch.
  */
 public final class Watch {
     private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
@@ -35,7 +35,11 @@ public final class Watch {
     private boolean overdue;
     private Reactor.@Nullable Timer timer;
 
-    /** @param silent called when the client has not been heard of for the length of the timeout */
+    /**
+     * Creates a disconnected watch and starts its timeout.
+     *
+     * @param silent called when the client has neither pinged nor reconnected within the timeout
+     */
     Watch(ObjectId object, ObjectContext.Watch stored, Reactor reactor, Consumer<Watch> silent) {
         this.object = object;
         this.stored = stored;
@@ -48,7 +52,7 @@ public final class Watch {
         return object;
     }
 
-    /** Returns the watch as the object's info stores it. */
+    /** Returns the watch as the object_info_t stores it. */
     public ObjectContext.Watch stored() {
         return stored;
     }
@@ -87,7 +91,7 @@ public final class Watch {
         }
     }
 
-    /** Charges the watch to a client's key until it ends, unless it is charged already. */
+    /** Charges the watch's memory to the client's cephx user until the watch ends, unless it is charged already. */
     void chargeTo(Connection client) {
         if (release == null) {
             release = client.keep(WatchEffect.watchBytes(object));
@@ -109,8 +113,8 @@ public final class Watch {
     }
 
     /**
-     * Marks the watch as overdue. The watch lasts until its removal is durable, and is kept if the client reconnects
-     * before.
+     * Marks the watch as timed out. It lasts until its removal has committed, and is kept if the client reconnects
+     * first.
      */
     void giveUp() {
         overdue = true;

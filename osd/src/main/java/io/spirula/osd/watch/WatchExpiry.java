@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.function.Predicate;
 
 /**
- * Removes watches of clients that are blocklisted or were silent for too long. Each removal is a write by the group
- * itself. Source: PrimaryLogPG::handle_watch_timeout.
+ * Removes watches of clients that are blocklisted or have timed out. Each removal is an internal write of the PG.
+ * Source: PrimaryLogPG::handle_watch_timeout.
  *
  * @param isHeld returns whether a scrub is comparing an object, which must not change meanwhile
  */
@@ -18,7 +18,7 @@ public record WatchExpiry(PgContext pg, GroupWrites writes, Predicate<ObjectId> 
     private static final Duration AGAIN = Duration.ofSeconds(1);
 
     /**
-     * Removes an overdue watch from its object. {@code done} runs once the removal is durable, and does not run if the
+     * Removes a timed-out watch from its object. {@code done} runs once the removal is durable, and does not run if the
      * interval ends before.
      */
     void expire(Watch watch, Runnable done) {
@@ -46,7 +46,7 @@ public record WatchExpiry(PgContext pg, GroupWrites writes, Predicate<ObjectId> 
             context.release();
             return;
         }
-        if (mustWait(watch) || context.isDamaged()) { // until a good copy has come
+        if (mustWait(watch) || context.isDamaged()) { // until the object is repaired
             context.release();
             again(watch, done);
             return;

@@ -24,12 +24,15 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * The watches on one group's objects, on the primary. The objects' infos store the watches; this class adds the
+ * The watches on one PG's objects, on the primary. Each object_info_t stores the watches; this class adds the
  * connections and the pending notifications, which last for one interval. Clients reconnect to the next primary, where
  * the timeout starts anew. Ceph: Watch, Notify, and PrimaryLogPG::do_osd_op_effects.
  */
 public final class Watches implements Watchers {
-    /** The limit of pending notifications. Above it, the oldest one of the key with the most is timed out. */
+    /**
+     * The maximum number of pending notifications in a PG. When it is reached, the oldest notification of the user with
+     * the most is timed out.
+     */
     private static final int MOST_NOTIFICATIONS = 4096;
 
     private final OsdServices osd;
@@ -41,7 +44,11 @@ public final class Watches implements Watchers {
 
     private final Map<Long, Notification> notifications = new LinkedHashMap<>();
 
-    /** @param notifyIds supplies notification ids that are unique on this OSD */
+    /**
+     * Creates the empty watch state of one PG.
+     *
+     * @param notifyIds supplies notification ids that are unique on this OSD
+     */
     public Watches(OsdServices osd, WatchExpiry expiry, LongSupplier notifyIds) {
         this.osd = osd;
         this.expiry = expiry;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Calls methods of the installed classes where time passes, or with more entries than one call returns. The integration
- * test ObjectOperationsTest compares all methods with stock Ceph.
+ * test ObjectOperationsTest compares all methods with upstream Ceph.
  */
 class ClassMethodsTest {
     private static final int EXCLUSIVE = 1;

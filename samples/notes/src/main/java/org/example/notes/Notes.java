@@ -19,7 +19,11 @@ public final class Notes {
         pool.writeFull(title, text.getBytes(UTF_8));
     }
 
-    /** Returns a note's text. Throws RadosException with ENOENT if it does not exist. */
+    /**
+     * Returns a note's text.
+     *
+     * @throws io.spirula.librados.RadosException with ENOENT if the note does not exist
+     */
     public String read(String title) {
         return new String(pool.read(title), UTF_8);
     }
@@ -28,7 +32,10 @@ public final class Notes {
         return pool.objects().map(note -> note.name().utf8()).sorted().toList();
     }
 
-    /** Arguments: the cluster's ceph.conf, a pool, and optionally a title and a text to write. */
+    /**
+     * Lists the notes of a pool. The arguments are the cluster's ceph.conf, the pool, and optionally the title and text
+     * of a note to write first.
+     */
     public static void main(String[] args) {
         try (Rados rados = Rados.builder().conf(Path.of(args[0])).connect()) {
             Notes notes = new Notes(rados.ioCtx(args[1]));

@@ -77,7 +77,7 @@ class SimulatorTest {
     @Test
     void aWriteThatWaitsForALockAndThenForRecoveryKeepsItsPlace() {
         runUntilLogged(
-                "has got its lock, and waits for recovery",
+                "acquired the object lock and waits for recovery",
                 1,
                 "--watchers 0 --snapshots 0 --strikes 14 --erasure 0 --osds 3 --objects 2 --nemeses rot-block");
     }
@@ -122,7 +122,7 @@ class SimulatorTest {
     @Test
     void aWriteThatArrivesDuringAPauseKeepsItsPlace() {
         runUntilLogged(
-                "did not know of the pause",
+                "before it saw the pausewr flag",
                 3,
                 "--watchers 0 --snapshots 0 --events 0 --strikes 20 --erasure 0 --osds 3 --nemeses flags,slow-network");
     }

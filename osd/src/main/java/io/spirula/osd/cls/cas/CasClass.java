@@ -16,11 +16,11 @@ import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ObjectClass;
 import java.util.List;
 
-/** Creates chunks, and adds and removes references to them. */
+/** The object class {@code cas}: creates deduplicated chunks, and adds and removes references to them. */
 public final class CasClass implements ObjectClass {
     private static final Bytes ATTRIBUTE = Bytes.of("chunk_refs");
 
-    /** Compares the data with that of the existing chunk. Ceph: FLAG_VERIFY. */
+    /** The request flag to verify that an existing chunk has the same data. Ceph: FLAG_VERIFY. */
     private static final int VERIFY = 1;
 
     @Override
@@ -47,7 +47,10 @@ public final class CasClass implements ObjectClass {
         chunk.setAttribute(ATTRIBUTE, ChunkReferences.CODEC.toBytes(references));
     }
 
-    /** Ceph: cls_cas_chunk_create_or_get_ref_op. */
+    /**
+     * Adds a reference to a chunk, and creates the chunk if it does not exist. Ceph:
+     * cls_cas_chunk_create_or_get_ref_op.
+     */
     private static void createOrGet(ClassContext chunk, Decoder in) {
         ObjectId source = in.get(ObjectId.CODEC);
         long flags = in.u64();
@@ -81,8 +84,8 @@ public final class CasClass implements ObjectClass {
     }
 
     /**
-     * Tells whether the object's manifest refers to a chunk. Objects of this OSD have no manifests, so that there is
-     * never a reference.
+     * Checks whether the object's manifest refers to a chunk. Always fails with ENOLINK, because this OSD has no
+     * manifest objects.
      */
     private static void referencesChunk(ClassContext object, Decoder in, Encoder out) {
         in.bytes();

@@ -8,15 +8,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The numbers of references in groups of objects. Ceph: chunk_refs_by_hash_t, chunk_refs_by_pool_t, chunk_refs_count_t.
+ * A chunk's references in compact form: only their counts, by hash, by pool or in total. Ceph: chunk_refs_by_hash_t,
+ * chunk_refs_by_pool_t, chunk_refs_count_t.
  */
 final class CountedReferences implements ChunkReferences {
-    /** The property that the objects of a group share. */
+    /** The key by which a chunk's references are counted. */
     enum Grouping {
-        /** The pool and the lower bits of the placement hash. */
+        /** References are counted by pool and by the low bits of the referring object's hash. */
         HASH(2),
         POOL(4),
-        /** Nothing: all objects are one group. */
+        /** All references share one counter. */
         ALL(5);
 
         private final int code;

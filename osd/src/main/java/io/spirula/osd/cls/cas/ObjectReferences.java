@@ -12,7 +12,7 @@ final class ObjectReferences implements ChunkReferences {
 
     private final SortedMap<ObjectId, Integer> counts = new TreeMap<>();
 
-    /** Writes an object as often as it refers to the chunk. */
+    /** Encodes the referring objects as a multiset: each object once for each of its references. */
     void encode(Encoder out) {
         out.struct(1, 1, o -> {
             o.u32(counts.values().stream().mapToInt(Integer::intValue).sum());

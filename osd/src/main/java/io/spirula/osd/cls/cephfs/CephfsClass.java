@@ -15,7 +15,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** Accumulates the size and time of a file in its first object, and lists the first objects of files. */
+/**
+ * The object class {@code cephfs}, for cephfs-data-scan: accumulates a file's size and mtime in its first data object,
+ * and filters listings for first data objects.
+ */
 public final class CephfsClass implements ObjectClass {
     private static final Bytes FIRST_OBJECT = Bytes.of(".00000000");
 
@@ -36,15 +39,15 @@ public final class CephfsClass implements ObjectClass {
         return Map.of("inode_tag", CephfsClass::inodeTag);
     }
 
-    /** The number and size of one object of a file. Ceph: ObjCeiling. */
+    /** The index and size of one data object of a CephFS file. Ceph: ObjCeiling. */
     private record Part(long number, long size) {
         static final Codec<Part> CODEC =
                 Codec.struct(1, 1, (p, out) -> out.u64(p.number).u64(p.size), in -> new Part(in.u64(), in.u64()));
     }
 
     /**
-     * The input of {@code accumulate_inode_metadata}: the names of three attributes, and a part with its time. Ceph:
-     * AccumulateArgs.
+     * The input of {@code accumulate_inode_metadata}: the names of three xattrs, and a data object's index, size and
+     * mtime. Ceph: AccumulateArgs.
      */
     private record Found(Bytes last, Bytes newest, Bytes greatest, Part part, long modified) {
         static Found decode(Decoder in) {
@@ -55,7 +58,10 @@ public final class CephfsClass implements ObjectClass {
         }
     }
 
-    /** Records a part of a file in three attributes: the last part, the newest time, and the greatest size. */
+    /**
+     * Updates three xattrs with a scanned data object of a file: the highest object index, the newest mtime, and the
+     * largest object size.
+     */
     private static void accumulate(ClassContext object, Decoder in) {
         Found found = Found.decode(in);
         Part part = found.part;
@@ -64,7 +70,7 @@ public final class CephfsClass implements ObjectClass {
         raise(object, found.greatest, Omap.U64, part.size, Long::compareUnsigned);
     }
 
-    /** Sets an attribute, unless it has a value that is as great. */
+    /** Sets an xattr to {@code value}, unless its current value is greater or equal. */
     private static <T> void raise(ClassContext object, Bytes name, Codec<T> codec, T value, Comparator<T> order) {
         Bytes stored = object.attribute(name);
         if (stored == null || !isAsGreat(stored, codec, value, order)) {
@@ -72,7 +78,10 @@ public final class CephfsClass implements ObjectClass {
         }
     }
 
-    /** Returns false also for a malformed value, which is to be replaced. */
+    /**
+     * Returns whether the stored value is at least {@code value}. Returns false if it is malformed, so that it gets
+     * replaced.
+     */
     private static <T> boolean isAsGreat(Bytes stored, Codec<T> codec, T value, Comparator<T> order) {
         try {
             Decoder in = new Decoder(stored);
@@ -83,7 +92,9 @@ public final class CephfsClass implements ObjectClass {
         }
     }
 
-    /** Returns a filter for the first objects of files, without those that have the given tag already. */
+    /**
+     * Returns a PGLS filter that selects the first data object of each file, unless it already has the given scrub tag.
+     */
     private static ListingFilter inodeTag(Decoder in) {
         Bytes tag = in.struct(1, (body, version) -> body.name());
         return (name, attributes) -> endsWith(name, FIRST_OBJECT) && (tag.isEmpty() || !hasTag(attributes, tag));

@@ -1,5 +1,5 @@
 /**
- * The object class {@code cephfs}: the tools that repair a file system gather facts about files from their objects with
- * it. Ceph: cls_cephfs.
+ * The object class {@code cephfs}: cephfs-data-scan uses it to recover the sizes and mtimes of files from their data
+ * objects. Ceph: cls_cephfs.
  */
 package io.spirula.osd.cls.cephfs;

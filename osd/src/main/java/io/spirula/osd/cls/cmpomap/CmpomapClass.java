@@ -18,7 +18,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Checks, sets and removes pairs by their values. */
+/**
+ * The object class {@code cmpomap}: checks, sets and removes omap entries depending on a comparison with their values.
+ */
 public final class CmpomapClass implements ObjectClass {
     @Override
     public String name() {
@@ -33,12 +35,15 @@ public final class CmpomapClass implements ObjectClass {
                 change("cmp_rm_keys", inStruct(CmpomapClass::remove)));
     }
 
-    /** Decodes the value of missing keys. Returns null if they fulfil no comparison. */
+    /**
+     * Decodes the optional default value that stands in for missing omap keys. Returns null if there is none; a missing
+     * key then fails every comparison.
+     */
     private static @Nullable Bytes fallback(Decoder in) {
         return in.bool() ? in.bytes() : null;
     }
 
-    /** Fails with ECANCELED unless the comparison holds for all keys. */
+    /** Implements {@code cmp_vals}: fails with ECANCELED unless the comparison succeeds for all given omap keys. */
     private static void compare(ClassContext object, Decoder in) {
         Comparison comparison = Comparison.decode(in);
         Bytes fallback = fallback(in);
@@ -49,7 +54,7 @@ public final class CmpomapClass implements ObjectClass {
         });
     }
 
-    /** Stores the given values of those keys for which the comparison holds. */
+    /** Implements {@code cmp_set_vals}: sets each omap key to the given value if its comparison succeeds. */
     private static void set(ClassContext object, Decoder in) {
         Comparison comparison = Comparison.decode(in);
         Bytes fallback = fallback(in);
@@ -66,7 +71,7 @@ public final class CmpomapClass implements ObjectClass {
         }
     }
 
-    /** Removes those keys for which the comparison holds. */
+    /** Implements {@code cmp_rm_keys}: removes each omap key whose comparison succeeds. */
     private static void remove(ClassContext object, Decoder in) {
         Comparison comparison = Comparison.decode(in);
         List<Bytes> removed = new ArrayList<>();

@@ -11,9 +11,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A request to compare values. The given value is the left operand, and the stored one the right.
+ * A cmpomap request to compare omap values. The given value is the left operand, and the stored one the right.
  *
- * @param mode 1 for texts, 2 for numbers of 64 bits. Ceph: CEPH_OSD_CMPXATTR_MODE_*.
+ * @param mode 1 for strings, 2 for unsigned 64-bit integers. Ceph: CEPH_OSD_CMPXATTR_MODE_*.
  * @param operator Ceph: CEPH_OSD_CMPXATTR_OP_*.
  */
 record Comparison(int mode, int operator, SortedMap<Bytes, Bytes> given) {
@@ -30,7 +30,7 @@ record Comparison(int mode, int operator, SortedMap<Bytes, Bytes> given) {
      */
     boolean holds(Bytes value, Bytes stored) {
         int order = switch (mode) {
-            // As in Ceph, whose texts consist of signed characters.
+            // As in Ceph, whose strings consist of signed characters.
             case TEXT -> LentBuffer.view(value).compareTo(LentBuffer.view(stored));
             case NUMBER ->
                 Long.compareUnsigned(number(value, Errno.EINVAL), stored.isEmpty() ? 0 : number(stored, Errno.EIO));

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Says, records and repeats greetings. */
+/** The example object class {@code hello}, which returns, stores and replays greetings. */
 public final class HelloClass implements ObjectClass {
     private static final int LONGEST_NAME = 100;
     private static final int LONGEST_GREETING = 1100;
@@ -100,13 +100,13 @@ public final class HelloClass implements ObjectClass {
                 : new Result(-Errno.EINVAL, Bytes.of("too much input data!"));
     }
 
-    /** Returns more data than a change may return (osd_max_write_op_reply_len). */
+    /** Returns more data than a write may return (osd_max_write_op_reply_len), to test that limit. */
     private static Result writeTooMuchReturnData(ClassContext object, Bytes input) {
         object.setAttribute(Bytes.of("foo"), Bytes.of("bar"));
         return new Result(42, Bytes.of("you should not see this because it is toooooo long. ".repeat(10)));
     }
 
-    /** Fails, because the method has no write flag. */
+    /** Implements {@code bad_writer}, which fails on purpose: it writes without declaring the WRITE flag. */
     private static Result badWriter(ClassContext object, Bytes input) {
         object.writeFull(input);
         return Result.OK;

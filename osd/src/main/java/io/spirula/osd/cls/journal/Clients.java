@@ -16,7 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The methods for a journal's clients. */
+/** The cls_journal methods that register, update and list a journal's clients. */
 final class Clients {
     private static final String CLIENT = "client_";
 
@@ -42,7 +42,10 @@ final class Clients {
         return after(object, Bytes.EMPTY).toList();
     }
 
-    /** Returns the clients behind one in the order of their ids. The first is the image itself, whose id is empty. */
+    /**
+     * Returns the journal clients whose ids sort after {@code id}, or all if it is empty. The first of all is the image
+     * itself, whose id is empty.
+     */
     private static Stream<Client> after(ClassContext object, Bytes id) {
         Bytes first = id.isEmpty() ? Bytes.EMPTY : Omap.key(CLIENT, id);
         return Omap.pairs(object, Bytes.of(CLIENT), first)
@@ -53,7 +56,7 @@ final class Clients {
         Omap.put(object, Omap.key(CLIENT, client.id()), Client.CODEC, client);
     }
 
-    /** Registers a client, which begins where the slowest other client is. */
+    /** Registers a journal client. Its commit position starts at that of the slowest existing client. */
     private static void register(ClassContext object, Decoder in) {
         Bytes id = in.name();
         Bytes data = in.name();
@@ -93,7 +96,7 @@ final class Clients {
                 all(object).stream().filter(client -> !client.id().equals(id)).toList());
     }
 
-    /** Notes how far a client has replayed the journal. */
+    /** Stores a journal client's commit position: how far it has replayed the journal. */
     private static void commit(ClassContext object, Decoder in) {
         Bytes id = in.name();
         List<Position> committed = in.get(Position.LIST);

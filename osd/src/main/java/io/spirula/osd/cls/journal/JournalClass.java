@@ -15,7 +15,9 @@ import io.spirula.osd.cls.Omap;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Maintains journals. The header object has the journal's settings, its clients and its tags. */
+/**
+ * The object class {@code journal}, for rbd journals. The header object holds a journal's settings, clients and tags.
+ */
 public final class JournalClass implements ObjectClass {
     private static final String ORDER = "order";
     private static final String SPLAY_WIDTH = "splay_width";
@@ -48,20 +50,20 @@ public final class JournalClass implements ObjectClass {
                 .toList();
     }
 
-    /** Returns a method that returns one value of the header. */
+    /** Creates a class method that returns one omap value of the journal header. */
     static <T> ClassMethod value(String method, String key, Codec<T> codec) {
         return query(method, (object, in, out) -> out.put(codec, get(object, Bytes.of(key), codec)));
     }
 
     /**
-     * Returns a value. Throws ClassException with ENOENT if the key does not exist, and MalformedInput if the value is
-     * malformed.
+     * Returns a decoded omap value of the journal header. Throws ClassException with ENOENT if the key does not exist,
+     * and MalformedInput if the value is malformed.
      */
     static <T> T get(ClassContext object, Bytes key, Codec<T> codec) {
         return codec.fromBytes(Omap.getRaw(object, key));
     }
 
-    /** Returns the most objects that a journal writes at the same time. */
+    /** Returns the journal's splay width: the number of data objects over which it spreads its entries. */
     static int splayWidth(ClassContext object) {
         return get(object, Bytes.of(SPLAY_WIDTH), Omap.U8);
     }
@@ -83,14 +85,14 @@ public final class JournalClass implements ObjectClass {
         Tags.create(object);
     }
 
-    /** Changes the number of the first set of objects that has entries which a client needs. */
+    /** Advances the journal's minimum set: the oldest object set with entries that a client still needs. */
     private static void setMinimumSet(ClassContext object, Decoder in) {
         long set = in.u64();
         require(Long.compareUnsigned(set, get(object, Bytes.of(ACTIVE_SET), Omap.U64)) <= 0, Errno.EINVAL);
         advance(object, MINIMUM_SET, set);
     }
 
-    /** Changes the number of the set of objects that receives new entries. */
+    /** Advances the journal's active set: the object set that receives new entries. */
     private static void setActiveSet(ClassContext object, Decoder in) {
         long set = in.u64();
         require(Long.compareUnsigned(set, get(object, Bytes.of(MINIMUM_SET), Omap.U64)) >= 0, Errno.EINVAL);

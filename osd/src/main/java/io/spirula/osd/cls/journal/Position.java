@@ -5,8 +5,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The place of a journal's entry: the number of the object that has it, the entry's tag and its number within the tag.
- * Ceph: cls::journal::ObjectPosition.
+ * The position of a journal entry: the number of its data object, its tag id and its entry id within the tag. Ceph:
+ * cls::journal::ObjectPosition.
  */
 record Position(long object, long tag, long entry) {
     static final Codec<Position> CODEC = Codec.struct(
@@ -16,7 +16,7 @@ record Position(long object, long tag, long entry) {
             in -> new Position(in.u64(), in.u64(), in.u64()));
 
     /**
-     * The last committed entry of each object that a client reads, the newest first. Ceph:
+     * The codec of a client's commit position: the last committed entry in each data object, newest first. Ceph:
      * cls::journal::ObjectSetPosition.
      */
     static final Codec<List<Position>> LIST =

@@ -4,13 +4,13 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 
 /**
- * A mark that a journal's entries have in common, such as the time during which one client wrote them. Ceph:
+ * A journal tag, which labels a run of entries, such as those written by one owner of the image. Ceph:
  * cls::journal::Tag.
  *
  * @param kind the tag's class: of each class, only the newest tags are kept
  */
 record Tag(long id, long kind, Bytes data) {
-    /** Requests a new class. */
+    /** The tag class with which {@code tag_create} asks to allocate a new class. Ceph: TAG_CLASS_NEW. */
     static final long NEW_KIND = -1;
 
     static final Codec<Tag> CODEC = Codec.struct(

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The methods for a journal's tags. */
+/** The cls_journal methods that create, list and expire a journal's tags. */
 final class Tags {
     private static final String TAG = "tag_";
     private static final String NEXT_ID = "next_tag_tid";
@@ -42,7 +42,7 @@ final class Tags {
         return Bytes.of(TAG + "%016x".formatted(id));
     }
 
-    /** Prepares a new journal for tags. */
+    /** Initializes the counters for tag ids and tag classes in a new journal header. */
     static void create(ClassContext object) {
         Omap.put(object, NEXT_ID, Omap.U64, 0L);
         Omap.put(object, NEXT_KIND, Omap.U64, 0L);
@@ -88,7 +88,7 @@ final class Tags {
         }
     }
 
-    /** Returns the oldest tag at which a client is. */
+    /** Returns the lowest tag id in the clients' commit positions, or empty if none has committed. */
     private static Optional<Long> oldest(List<Client> clients) {
         return clients.stream()
                 .flatMap(client -> client.committed().stream())
@@ -100,7 +100,7 @@ final class Tags {
         return Omap.pairs(object, Bytes.of(TAG), key).map(pair -> ClassContext.stored(Tag.CODEC, pair.getValue()));
     }
 
-    /** Returns the tags up to the first one that is not older than {@code oldest}, including that one. */
+    /** Returns the journal's tags in id order, up to and including the first whose id is at least {@code oldest}. */
     private static List<Tag> begun(ClassContext object, long oldest) {
         List<Tag> found = new ArrayList<>();
         for (Tag tag : (Iterable<Tag>) after(object, Bytes.EMPTY)::iterator) {

@@ -27,7 +27,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 
-/** Takes, releases and lists locks. Stores each lock in an attribute of its object. */
+/**
+ * The object class {@code lock}: acquires, releases and lists advisory locks. Each lock is stored in an xattr of its
+ * object.
+ */
 public final class LockClass implements ObjectClass {
     private static final Bytes PREFIX = Bytes.of("lock.");
 
@@ -74,7 +77,7 @@ public final class LockClass implements ObjectClass {
         }
     }
 
-    /** Ceph: cls_lock_lock_op. */
+    /** Acquires or renews an advisory lock for the caller. Ceph: cls_lock_lock_op. */
     private static void lock(ClassContext object, Decoder in) {
         Claim claim = Claim.decode(in);
         Bytes description = in.name();
@@ -122,7 +125,7 @@ public final class LockClass implements ObjectClass {
         release(object, in.name(), new LockerId(object.caller(), in.name()));
     }
 
-    /** Releases a lock that any client holds. */
+    /** Implements {@code break_lock}: releases a lock on behalf of the named locker, which may be another client. */
     private static void breakLock(ClassContext object, Decoder in) {
         release(object, in.name(), new LockerId(in.get(EntityId.CODEC), in.name()));
     }

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Adds, lists and removes entries of a log. */
+/** The object class {@code log}: adds, lists and trims time-ordered entries in an object's omap. */
 public final class LogClass implements ObjectClass {
     private static final Logger LOG = LoggerFactory.getLogger(LogClass.class);
 
@@ -49,9 +49,9 @@ public final class LogClass implements ObjectClass {
     }
 
     /**
-     * Ceph: cls_log_add_op.
+     * The input of the method {@code log.add}. Ceph: cls_log_add_op.
      *
-     * @param monotonic whether an entry that is older than the newest one is placed behind that one
+     * @param monotonic whether an entry that is older than the newest one is stored under the newest one's time
      */
     private record Addition(List<LogEntry> entries, boolean monotonic) {}
 
@@ -77,7 +77,7 @@ public final class LogClass implements ObjectClass {
         object.setOmapHeader(LogHeader.CODEC.toBytes(new LogHeader(maxMarker, maxTime)));
     }
 
-    /** Lists entries. A list that starts at the time 0 has no end. */
+    /** Lists log entries in a time range. If the start time is 0, the end time is ignored. */
     private static void list(ClassContext object, Decoder in, Encoder out) {
         TimeKeys.Listing asked = TimeKeys.Listing.decode(in);
         OmapPage read = asked.read(object, asked.max() <= 0 ? TimeKeys.MOST_ENTRIES : asked.max());
@@ -96,7 +96,10 @@ public final class LogClass implements ObjectClass {
                 1, 1, o -> o.list(entries, LogEntry.CODEC::encode).bytes(marker).bool(page.more()));
     }
 
-    /** Ceph: cls_log_trim_op. Markers that are not empty replace the times. */
+    /**
+     * The input of the method {@code log.trim}: a range of times, or of markers if these are not empty. Ceph:
+     * cls_log_trim_op.
+     */
     private record Trim(Instant from, Instant to, Bytes fromMarker, Bytes toMarker) {
         static Trim decode(Decoder in, int version) {
             return new Trim(
@@ -106,7 +109,7 @@ public final class LogClass implements ObjectClass {
                     version >= 2 ? in.bytes() : Bytes.EMPTY);
         }
 
-        /** Returns the first key behind the range, which includes its last time or marker. */
+        /** Returns the exclusive end key of the range to trim. The range includes its end time or end marker. */
         Bytes end() {
             return toMarker.isEmpty()
                     ? TimeKeys.of(to.plusNanos(NANOS_PER_MICRO))

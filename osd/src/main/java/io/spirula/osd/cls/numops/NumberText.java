@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers as texts, in the forms that C's strtod reads and its printf writes with {@code %.10g}. */
+/** Parses numbers as C's strtod does, and formats them as printf does with {@code %.10g}. */
 final class NumberText {
     private static final int DIGITS = 10;
 

@@ -13,7 +13,10 @@ import io.spirula.osd.cls.Omap;
 import java.util.List;
 import java.util.function.DoubleBinaryOperator;
 
-/** Adds to numbers and multiplies them. A missing number counts as 0. */
+/**
+ * The object class {@code numops}: adds to and multiplies numbers that are stored as text in omap values. A missing key
+ * counts as 0.
+ */
 public final class NumopsClass implements ObjectClass {
     @Override
     public String name() {

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** A clone of a snapshot. Ceph: cls::rbd::ChildImageSpec. */
+/** Identifies an rbd image that was cloned from a snapshot. Ceph: cls::rbd::ChildImageSpec. */
 record ChildImage(long pool, Bytes namespace, Bytes image) implements Comparable<ChildImage> {
     static final Codec<ChildImage> CODEC =
             Codec.struct(2, 1, (c, out) -> out.u64(c.pool).bytes(c.image).bytes(c.namespace), ChildImage::decode);

@@ -18,8 +18,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The methods that list the clones of a snapshot. Clones of version 2 are listed in the header of their parent, older
- * ones in the object {@code rbd_children} of the clone's pool.
+ * The cls_rbd methods that track the clones of a snapshot. Clones of format v2 are listed in the header of their
+ * parent, older ones in the object {@code rbd_children} of the clone's pool.
  */
 final class ChildMethods {
     private static final Codec<SortedSet<Bytes>> NAMES = Codec.of(

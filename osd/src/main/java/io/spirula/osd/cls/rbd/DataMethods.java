@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The methods for the objects that hold an image's data. */
+/** The cls_rbd methods that run on an image's data objects, such as copyup and sparsify. */
 final class DataMethods {
     private static final int EXTENT_BYTES = 128;
 
@@ -30,7 +30,10 @@ final class DataMethods {
                 change("sparsify", DataMethods::sparsify));
     }
 
-    /** Copies data of the parent into a clone's object before the object's first change, unless it exists already. */
+    /**
+     * Implements {@code copyup}: writes the parent image's data into a clone's data object, unless the object already
+     * exists.
+     */
     private static void copyUp(ClassContext object, Decoder in) {
         if (!object.exists()) {
             object.write(0, in.rest());
@@ -55,8 +58,8 @@ final class DataMethods {
     }
 
     /**
-     * Fails with ERANGE unless the newest snapshot of a client's context is newer than those that the object knows, or
-     * unless it is not. Clients send this before a write, so that the write has no effect after a race.
+     * Implements {@code assert_snapc_seq}: fails with ERANGE unless the client's snap context sequence is greater than
+     * the object's SnapSet sequence (state 0), or not greater (state 1). Clients use it to guard a write against races.
      */
     private static void assertSequence(ClassContext object, Decoder in) {
         long sequence = in.u64();
@@ -89,7 +92,7 @@ final class DataMethods {
         }
     }
 
-    /** Returns the longest extents of blocks that have other bytes than zeros. */
+    /** Returns the extents of non-zero blocks, with adjacent blocks merged. */
     private static List<Extent> extents(ClassContext object, Bytes data, int block) {
         List<Extent> extents = new ArrayList<>();
         for (int at = 0; at < data.size(); at += Math.min(block, data.size() - at)) {

@@ -18,7 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The methods for the directories that map names to ids and back: {@code rbd_directory} for images, and
+ * The cls_rbd methods for the directory objects that map names to ids and back: {@code rbd_directory} for images, and
  * {@code rbd_group_directory} for groups. Beside the directory, each image has an object {@code rbd_id.NAME} with its
  * id.
  */
@@ -111,7 +111,10 @@ final class DirectoryMethods {
         require(Omap.get(object, STATE, Omap.U8) == expected, Errno.ENOENT);
     }
 
-    /** Changes whether images may be added. A directory must be empty when this ends, for example to be removed. */
+    /**
+     * Implements {@code dir_state_set}: allows or forbids adding images to an rbd directory. Forbidding, which precedes
+     * a namespace's removal, fails with EBUSY unless the directory is empty.
+     */
     private static void setState(ClassContext object, Decoder in) {
         int state = in.u8();
         switch (state) {

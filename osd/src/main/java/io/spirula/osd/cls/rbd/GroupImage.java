@@ -15,12 +15,17 @@ record GroupImage(Bytes id, long pool) {
 
     private static final int POOL_DIGITS = 16;
 
-    /** Returns the image's key without its prefix. Returns an empty one for no image. */
+    /**
+     * Returns the image's omap key in the group header, without the prefix. It is empty if the pool is -1 (no image).
+     */
     Bytes name() {
         return pool == -1 ? Bytes.EMPTY : Omap.key(String.format("%016x_", pool), id);
     }
 
-    /** Throws ClassException with EIO if this is not the key of an image. */
+    /**
+     * Parses an omap key of a group header, without its prefix. Throws ClassException with EIO if it is not an image's
+     * key.
+     */
     static GroupImage ofName(Bytes name) {
         String text = name.utf8();
         Methods.require(text.matches("[0-9a-f]{16}_.*"), Errno.EIO);

@@ -17,14 +17,14 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The methods for groups of images. A group's header lists its images and snapshots, and an image's header names its
+ * The cls_rbd methods for rbd groups. A group's header lists its images and snapshots, and an image's header names its
  * group.
  */
 final class GroupMethods {
     private static final String GROUP = "rbd_group_ref";
     private static final String SNAPSHOT = "snapshot_";
 
-    /** Each snapshot has a number that tells its place in the order of creation. Ceph 20 lists them by it. */
+    /** The prefix of the omap keys with each group snapshot's creation order, by which Ceph 20 lists the snapshots. */
     private static final String SNAPSHOT_ORDER = "snap_order_";
 
     private static final String LAST_ORDER = "snap_max_order";
@@ -59,7 +59,10 @@ final class GroupMethods {
         return name.isEmpty() ? name : Omap.key(GroupImage.PREFIX, name);
     }
 
-    /** Sets whether an image belongs to the group, or is about to be added or removed. */
+    /**
+     * Implements {@code group_image_set}: stores an image's link state in the group header, either attached or
+     * incomplete (being added or removed).
+     */
     private static void setImage(ClassContext object, Decoder in) {
         record Status(GroupImage image, int state) {}
         Status status = in.struct(1, (body, version) -> new Status(body.get(GroupImage.CODEC), body.u8()));

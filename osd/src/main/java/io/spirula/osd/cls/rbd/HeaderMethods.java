@@ -20,7 +20,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The methods for an image's properties: size, features, flags, striping and times. */
+/** The cls_rbd methods for the properties in an image's header: size, features, flags, striping and times. */
 final class HeaderMethods {
     /** The value that stands for the image itself where a snapshot's id is expected. Ceph: CEPH_NOSNAP. */
     static final long HEAD = -2;
@@ -132,7 +132,10 @@ final class HeaderMethods {
         out.u8(order).u64(size);
     }
 
-    /** Changes the size. The data beyond it is no longer inherited from a parent, even if the image grows again. */
+    /**
+     * Sets the image's size. Shrinking also reduces a clone's parent overlap, which stays reduced if the image grows
+     * again.
+     */
     private static void setSize(ClassContext object, Decoder in) {
         long size = in.u64();
         long old = size(object);

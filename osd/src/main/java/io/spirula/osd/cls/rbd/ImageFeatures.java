@@ -19,7 +19,7 @@ final class ImageFeatures {
     static final long DEEP_FLATTEN = 1 << 5;
     private static final long JOURNALING = 1 << 6;
     static final long DATA_POOL = 1 << 7;
-    /** Set while the image has any operation feature. */
+    /** The feature bit that is set while the image has any op feature, such as clone-parent or group. */
     static final long OPERATIONS = 1 << 8;
 
     static final long MIGRATING = 1 << 9;
@@ -27,7 +27,7 @@ final class ImageFeatures {
     private static final long DIRTY_CACHE = 1 << 11;
 
     static final long ALL = (1 << 12) - 1;
-    /** Features that only this class sets, as an effect of other calls. */
+    /** The feature bits that clients cannot set directly: cls_rbd sets them as a side effect of other methods. */
     static final long INTERNAL = OPERATIONS | MIGRATING;
 
     static final long MUTABLE = EXCLUSIVE_LOCK | OBJECT_MAP | FAST_DIFF | JOURNALING | NON_PRIMARY | DIRTY_CACHE;
@@ -70,7 +70,10 @@ final class ImageFeatures {
         return Omap.getOr(object, OPERATIONS_KEY, Omap.U64, 0L);
     }
 
-    /** Sets those operation features to {@code values} that are in {@code mask}. */
+    /**
+     * Sets the image's op feature bits in {@code mask} to {@code values}, and updates the OPERATIONS feature bit to
+     * match.
+     */
     static void setOperations(ClassContext object, long values, long mask) {
         long features = Omap.get(object, KEY, Omap.U64);
         long old = operations(object);

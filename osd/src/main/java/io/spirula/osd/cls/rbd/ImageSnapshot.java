@@ -38,7 +38,10 @@ record ImageSnapshot(
 
     static final Codec<ImageSnapshot> CODEC = Codec.of(ImageSnapshot::encode, ImageSnapshot::decode);
 
-    /** The first version that has the parent's overlap alone, and needs a decoder that knows this. */
+    /**
+     * The encoding version from which a snapshot stores only the parent overlap instead of the whole parent. Older
+     * decoders cannot read it.
+     */
     private static final int VERSION = 8;
 
     static Bytes key(long id) {
@@ -65,7 +68,8 @@ record ImageSnapshot(
     }
 
     /**
-     * Stores the snapshot. If it has the old form, this moves the parent to the image, where all snapshots share it.
+     * Stores the snapshot in the image header. If it has the legacy form with its own parent, moves the parent to the
+     * image, where all snapshots share it.
      */
     void store(ClassContext object) {
         ImageSnapshot stored = this;
@@ -102,7 +106,10 @@ record ImageSnapshot(
                 id, name, imageSize, protection, parent, flags, namespace, created, changed, parentOverlap);
     }
 
-    /** Returns the snapshot in the new form, which has no parent of its own. Null stands for no parent at all. */
+    /**
+     * Returns a copy that stores only a parent overlap, and no legacy parent of its own. A null overlap means that the
+     * snapshot has no parent.
+     */
     ImageSnapshot withParentOverlap(@Nullable Long overlap) {
         return new ImageSnapshot(
                 id, name, imageSize, protection, ParentLink.NONE, flags, namespace, created, children, overlap);

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The methods for keys and values that users attach to images, such as configuration options. */
+/**
+ * The cls_rbd methods for image metadata: key-value pairs that users attach to an image, such as configuration
+ * overrides.
+ */
 final class MetadataMethods {
     private static final String PREFIX = "metadata_";
     /** The number of entries in a list if the client asks for 0. */

@@ -11,7 +11,7 @@ import java.util.SortedMap;
  * which names the other image. Ceph: cls::rbd::MigrationSpec.
  *
  * @param role {@link #SOURCE} or {@link #DESTINATION}
- * @param snapshots the ids of the source's snapshots, with those in the destination
+ * @param snapshots maps the source's snapshot ids to those in the destination
  * @param overlap how many bytes come from the source as long as they are not copied
  * @param sourceSpec the description of a source outside of this cluster, or empty
  */

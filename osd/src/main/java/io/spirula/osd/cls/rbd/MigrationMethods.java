@@ -14,8 +14,8 @@ import io.spirula.osd.cls.Omap;
 import java.util.List;
 
 /**
- * The methods for an image's {@link Migration}. Meanwhile the image has a mark, which clients that do not know
- * migrations refuse: a feature, or another text at the start of a header of the old format.
+ * The cls_rbd methods for an image's live {@link Migration}. A migrating image is marked so that older clients refuse
+ * to open it: by a feature bit, or by a different magic text in a format 1 header.
  */
 final class MigrationMethods {
     private static final String KEY = "migration";
@@ -47,7 +47,10 @@ final class MigrationMethods {
         Omap.put(object, KEY, Migration.CODEC, migration);
     }
 
-    /** Returns whether a header of the old format has the mark. Throws ClassException with ENXIO if it is no header. */
+    /**
+     * Returns whether a format 1 header starts with the magic text of a migrating image. Throws ClassException with
+     * ENXIO if the object is not such a header.
+     */
     private static boolean isOldHeaderMarked(ClassContext object) {
         String text = object.read(0, OLD_HEADER_TEXT.length() + 1).utf8();
         return switch (text) {

@@ -4,10 +4,10 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 
 /**
- * A mirrored image.
+ * The mirroring settings and state of an rbd image.
  *
  * @param globalId the id that the image has in all clusters
- * @param mode whether a journal or snapshots carry the changes. Ceph: cls::rbd::MirrorImage.
+ * @param mode journal-based or snapshot-based mirroring. Ceph: cls::rbd::MirrorImage.
  */
 record MirrorImage(Bytes globalId, int state, int mode) {
     static final int DISABLING = 0;

@@ -20,7 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 
-/** The methods for the lists of mirrored images, and of the daemons that copy them. */
+/** The cls_rbd methods for the lists of mirrored images and of rbd-mirror instances. */
 final class MirrorImageMethods {
     static final String IMAGE = "image_";
     private static final String GLOBAL = "global_";
@@ -29,7 +29,7 @@ final class MirrorImageMethods {
 
     private MirrorImageMethods() {}
 
-    /** The daemon that copies an image. Ceph: cls::rbd::MirrorImageMap. */
+    /** The assignment of an image to the rbd-mirror instance that replicates it. Ceph: cls::rbd::MirrorImageMap. */
     private record Assignment(Bytes instance, Instant time, Bytes data) {
         static final Codec<Assignment> CODEC = Codec.struct(
                 1,
@@ -111,7 +111,7 @@ final class MirrorImageMethods {
         throw new ClassException(Errno.EINVAL);
     }
 
-    /** Records that a peer no longer needs a snapshot. */
+    /** Removes a peer from a mirror snapshot, because the peer no longer needs it. */
     private static void unlinkPeer(ClassContext object, Decoder in) {
         long id = in.u64();
         Bytes peer = in.name();

@@ -9,12 +9,12 @@ import java.time.Instant;
  * Another cluster with which a pool is mirrored.
  *
  * @param site the name of the cluster
- * @param client the name by which this cluster's daemons log in there
+ * @param client the name by which this cluster's rbd-mirror daemons authenticate there
  * @param mirrorUuid the identity of the pool there, or empty if it is not known yet
  * @param seen when a daemon of that cluster last reported. Ceph: cls::rbd::MirrorPeer.
  */
 record MirrorPeer(Bytes uuid, Bytes site, Bytes client, int direction, Bytes mirrorUuid, Instant seen) {
-    /** The direction of a peer whose images are copied to this cluster. */
+    /** The mirroring direction rx-only: this cluster replicates the peer's images. */
     static final int RECEIVE = 0;
 
     static final int SEND = 1;
@@ -60,7 +60,10 @@ record MirrorPeer(Bytes uuid, Bytes site, Bytes client, int direction, Bytes mir
         return new MirrorPeer(uuid, site, client, changed, mirrorUuid, seen);
     }
 
-    /** Returns the peer after a report from it. */
+    /**
+     * Returns a copy updated for a {@code mirror_peer_ping}: with the mirror UUID and last-seen time, and rx-only
+     * changed to rx-tx.
+     */
     MirrorPeer reported(Bytes newMirrorUuid, Instant now) {
         return new MirrorPeer(uuid, site, client, direction == RECEIVE ? BOTH : direction, newMirrorUuid, now);
     }

@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The methods for the mirroring of a whole pool: its mode, its identity, and its peers. */
+/** The cls_rbd methods for a pool's mirroring settings: its mode, mirror UUID and peers. */
 final class MirrorPoolMethods {
     private static final Bytes UUID = Bytes.of("mirror_uuid");
     private static final String MODE = "mirror_mode";
     private static final int DISABLED = 0;
 
-    /** The mode of a pool that has peers for its namespaces, but whose own images are not mirrored. */
+    /** The mirror mode init-only: the pool has peers for its namespaces, but its own images are not mirrored. */
     private static final int INIT_ONLY = 3;
 
     private static final String REMOTE_NAMESPACE = "remote_namespace";
@@ -50,7 +50,7 @@ final class MirrorPoolMethods {
                 change("mirror_peer_set_direction", MirrorPoolMethods::setDirection));
     }
 
-    /** Returns the pool's identity. Throws ClassException with {@code otherwise} if it has none. */
+    /** Returns the pool's mirror UUID. Throws ClassException with {@code otherwise} if it has none. */
     private static Bytes uuid(ClassContext object, int otherwise) {
         return found(Omap.raw(object, UUID), otherwise);
     }
@@ -79,7 +79,9 @@ final class MirrorPoolMethods {
         }
     }
 
-    /** Names the namespace of the peers to which this one is mirrored. That must precede the mirroring of images. */
+    /**
+     * Sets the remote namespace to which this namespace is mirrored. Fails with EINVAL if mirroring is already enabled.
+     */
     private static void setRemoteNamespace(ClassContext object, Decoder in) {
         Bytes namespace = in.name();
         int mode = Omap.getOr(object, MODE, Omap.U32, DISABLED);
@@ -95,7 +97,10 @@ final class MirrorPoolMethods {
         Omap.put(object, Omap.key(PEER, peer.uuid()), MirrorPeer.CODEC, peer);
     }
 
-    /** Records that a daemon of another cluster copies images of this pool. Adds the cluster as a peer if it is new. */
+    /**
+     * Implements {@code mirror_peer_ping}: records that another cluster's rbd-mirror daemon replicates this pool. Adds
+     * that cluster as a peer if it is new.
+     */
     private static void ping(ClassContext object, Decoder in) {
         Bytes site = in.name();
         Bytes mirrorUuid = in.name();
@@ -111,7 +116,10 @@ final class MirrorPoolMethods {
         store(object, reported);
     }
 
-    /** Returns the peer that has reported, with its new name, or null if it is not known. */
+    /**
+     * Finds the peer that sent a ping, by site name or mirror UUID, and renames it if its site name has changed.
+     * Returns null if it is unknown.
+     */
     private static @Nullable MirrorPeer reporting(List<MirrorPeer> peers, Bytes site, Bytes mirrorUuid) {
         MirrorPeer sameSite = first(peers, peer -> peer.site().equals(site));
         if (sameSite != null

@@ -40,7 +40,7 @@ record MirrorStatus(Bytes site, int state, Bytes description, Instant updated, b
         return new MirrorStatus(withSite ? in.name() : Bytes.EMPTY, in.u8(), in.name(), in.time(), in.bool());
     }
 
-    /** Returns the state, or {@link #UNKNOWN} if the daemon does not run. */
+    /** Returns the reported mirroring state, or {@link #UNKNOWN} if the rbd-mirror daemon is down. */
     int currentState() {
         return isUp ? state : UNKNOWN;
     }
@@ -51,18 +51,21 @@ record MirrorStatus(Bytes site, int state, Bytes description, Instant updated, b
                 (i, out) -> out.put(EntityId.CODEC, i.name).put(EntityAddr.CODEC, i.address),
                 in -> new Instance(in.get(EntityId.CODEC), in.get(EntityAddr.CODEC)));
 
-        /** Returns the caller. Its protocol is left out, because it may change. */
+        /** Returns the calling client, with the address type {@code any}, because its messenger protocol may change. */
         static Instance caller(ClassContext object) {
             return new Instance(object.caller(), object.callerAddress().withKind(EntityAddr.Kind.ANY));
         }
 
-        /** Returns whether the client runs: mirroring daemons watch the object on which they report. */
+        /**
+         * Returns whether this rbd-mirror instance is up, that is, whether it watches the object that holds its status
+         * reports.
+         */
         boolean isUp(ClassContext object) {
             return object.isWatchedBy(name, address);
         }
     }
 
-    /** A status in the omap, with the daemon that has reported it. */
+    /** An image's mirror status as stored in the omap, with the rbd-mirror instance that reported it. */
     record Stored(Instance reporter, MirrorStatus status) {
         static final Codec<Stored> CODEC = Codec.of(
                 (s, out) ->

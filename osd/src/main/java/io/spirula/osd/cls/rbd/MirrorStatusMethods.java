@@ -24,7 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The methods with which mirroring daemons report their progress, and users read it. */
+/** The cls_rbd methods with which rbd-mirror daemons report the status of images, and users read it. */
 final class MirrorStatusMethods {
     private static final String LOCAL = "status_global_";
     private static final String REMOTE = "remote_status_global_";
@@ -43,12 +43,12 @@ final class MirrorStatusMethods {
                 query("mirror_image_instance_list", MirrorStatusMethods::listInstances));
     }
 
-    /** Returns the start of the keys for an image's status at other clusters. */
+    /** Returns the omap key prefix of an image's mirror statuses at remote sites. */
     private static Bytes remotePrefix(Bytes globalId) {
         return Bytes.concat(List.of(Bytes.of(REMOTE), globalId, Bytes.of("_")));
     }
 
-    /** Stores the caller's report. Ignores reports on images that are not mirrored any more. */
+    /** Stores the mirror status that the caller reports for an image. Ignores it if the image is no longer mirrored. */
     private static void set(ClassContext object, Decoder in) {
         Bytes globalId = in.name();
         MirrorStatus status = in.get(MirrorStatus.CODEC);
@@ -62,7 +62,7 @@ final class MirrorStatusMethods {
         Omap.put(object, key, Stored.CODEC, new Stored(MirrorStatus.Instance.caller(object), stored));
     }
 
-    /** Removes the reports on an image. */
+    /** Removes an image's local and remote mirror statuses. */
     static void remove(ClassContext object, Bytes globalId) {
         List<Bytes> keys = new ArrayList<>(List.of(Omap.key(LOCAL, globalId)));
         Omap.pairs(object, remotePrefix(globalId)).forEach(pair -> keys.add(pair.getKey()));
@@ -95,7 +95,7 @@ final class MirrorStatusMethods {
         return statuses.isEmpty() || !statuses.getFirst().site().isEmpty() ? null : statuses.getFirst();
     }
 
-    /** Ceph: cls::rbd::MirrorImageStatus. */
+    /** Encodes an image's local and remote mirror statuses as Ceph's cls::rbd::MirrorImageStatus. */
     private static void encode(List<MirrorStatus> statuses, Encoder out) {
         MirrorStatus local = local(statuses);
         List<MirrorStatus> remote = local == null ? statuses : statuses.subList(1, statuses.size());
@@ -121,7 +121,10 @@ final class MirrorStatusMethods {
         out.map(statuses, (id, o) -> o.bytes(id), MirrorStatusMethods::encode);
     }
 
-    /** Counts the images in each state. The input names the peers whose states matter. */
+    /**
+     * Counts the mirrored images in each state, for {@code rbd mirror pool status}. The input lists the peers to
+     * consider.
+     */
     private static void summarize(ClassContext object, Decoder in, Encoder out) {
         List<MirrorPeer> peers = in.hasRemaining() ? in.list(MirrorPeer.CODEC::decode) : List.of();
         Set<Bytes> receivers = new HashSet<>();

@@ -9,21 +9,21 @@ import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 
 /**
- * The states of an image's data objects, with two bits for each. The states that are not {@link #EXISTS_CLEAN} are
- * changed before the data, so an object that is absent here is absent in the pool. The encoding has a header with the
- * number of objects, the states, and a footer with checksums. Ceph: BitVector&lt;2&gt;.
+ * An rbd object map: the state of each data object of an image, in two bits. States other than {@link #EXISTS_CLEAN}
+ * are updated before the data, so an object that is absent here is absent in the pool. The encoding has a header with
+ * the number of objects, the states, and a footer with checksums. Ceph: BitVector&lt;2&gt;.
  */
 final class ObjectMap {
     static final int EXISTS = 1;
     /** The object exists and has not changed since the last snapshot. */
     static final int EXISTS_CLEAN = 3;
 
-    /** The number of encoded bytes before the states. */
+    /** The length in bytes of the encoded object map's header, which precedes the object states. */
     static final int HEADER = 18;
-    /** The number of bytes with a checksum of their own. */
+    /** The size in bytes of the blocks of the object map, each of which has its own CRC. */
     static final int BLOCK = 4096;
 
-    /** Encodes with checksums. Decodes maps with and without. */
+    /** The codec of object maps. It always writes CRCs, and accepts maps without them. */
     static final Codec<ObjectMap> CODEC = Codec.of((map, out) -> map.encode(out, true), ObjectMap::decode);
 
     private static final int STATES_PER_BYTE = 4;
@@ -49,7 +49,7 @@ final class ObjectMap {
         return Long.divideUnsigned(objects, STATES_PER_BYTE) + (objects % STATES_PER_BYTE == 0 ? 0 : 1);
     }
 
-    /** Returns the byte that has an object's state. */
+    /** Returns the index of the byte that holds an object's two state bits. */
     static long byteOf(long object) {
         return object / STATES_PER_BYTE;
     }
@@ -67,7 +67,7 @@ final class ObjectMap {
         return 2 * (STATES_PER_BYTE - 1 - (int) (object % STATES_PER_BYTE));
     }
 
-    /** Changes the number of objects. New ones get a state. */
+    /** Resizes the object map. Added objects get the given state. */
     void resize(long objects, int state) {
         long old = size;
         packed = Arrays.copyOf(packed, Math.toIntExact(bytes(objects)));
@@ -77,7 +77,10 @@ final class ObjectMap {
         }
     }
 
-    /** Applies {@code change} to the states of some objects. Returns whether any state has changed. */
+    /**
+     * Applies {@code change} to the states of the objects {@code from} (inclusive) to {@code to} (exclusive). Returns
+     * whether any state has changed.
+     */
     boolean replace(long from, long to, IntUnaryOperator change) {
         return replace(packed, from, to, change);
     }

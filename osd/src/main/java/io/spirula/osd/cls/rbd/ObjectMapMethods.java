@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The methods for the objects {@code rbd_object_map.ID}, each with the {@link ObjectMap} of an image or a snapshot. */
+/**
+ * The cls_rbd methods for the objects {@code rbd_object_map.ID}, each with the {@link ObjectMap} of an image or a
+ * snapshot.
+ */
 final class ObjectMapMethods {
     private static final long MOST_OBJECTS = 256_000_000;
     /** The number of bytes in a footer before the checksums of blocks: its length, the header's checksum, a count. */
@@ -33,7 +36,9 @@ final class ObjectMapMethods {
                 change("object_map_snap_remove", ObjectMapMethods::removeSnapshot));
     }
 
-    /** Throws ClassException with ENOENT if there is no map, and MalformedInput if it is damaged. */
+    /**
+     * Reads the object map. Throws ClassException with ENOENT if there is none, and MalformedInput if it is damaged.
+     */
     private static ObjectMap read(ClassContext object) {
         require(object.exists() && object.size() != 0, Errno.ENOENT);
         return ObjectMap.CODEC.fromBytes(object.read(0, 0));
@@ -43,7 +48,7 @@ final class ObjectMapMethods {
         object.writeFull(ObjectMap.CODEC.toBytes(map));
     }
 
-    /** Changes the number of objects. Fails with ESTALE if objects beyond the new end still exist. */
+    /** Resizes an object map. Fails with ESTALE if objects beyond the new end still exist. */
     private static void resize(ClassContext object, Decoder in) {
         long count = in.u64();
         int state = in.u8();
@@ -55,7 +60,9 @@ final class ObjectMapMethods {
         store(object, map);
     }
 
-    /** Changes the states of some objects. Reads and writes only the blocks with these states. */
+    /**
+     * Sets the state of a range of objects in the object map. Reads and writes only the affected blocks and their CRCs.
+     */
     private static void update(ClassContext object, Decoder in) {
         long from = in.u64();
         long to = in.u64();
@@ -90,7 +97,11 @@ final class ObjectMapMethods {
         }
     }
 
-    /** @param expected the state to replace, or null to replace any */
+    /**
+     * Returns the function that maps an object's old state to its new one in an object map update.
+     *
+     * @param expected the state to replace, or null to replace any
+     */
     private static IntUnaryOperator replacement(@Nullable Integer expected, int state) {
         return old ->
                 expected == null || old == expected || expected == ObjectMap.EXISTS && old == ObjectMap.EXISTS_CLEAN
@@ -105,7 +116,10 @@ final class ObjectMapMethods {
         }
     }
 
-    /** Marks those objects as changed that have changed before the removed snapshot, whose map is the input. */
+    /**
+     * Merges the object map of a removed snapshot (the input) into the next one: clean objects become dirty if they
+     * were dirty in that snapshot or beyond its end.
+     */
     private static void removeSnapshot(ClassContext object, Decoder in) {
         ObjectMap removed = in.get(ObjectMap.CODEC);
         ObjectMap map = read(object);

@@ -13,7 +13,7 @@ import io.spirula.osd.cls.ClassMethod;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The methods for the snapshots of images of the old format 1. */
+/** The cls_rbd methods for the snapshots of format 1 images. */
 final class OldFormatMethods {
     private OldFormatMethods() {}
 

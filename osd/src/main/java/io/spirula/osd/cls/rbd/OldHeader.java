@@ -21,13 +21,13 @@ import java.util.List;
  * @param snapshots the newest first
  */
 record OldHeader(Bytes preamble, long imageSize, long sequence, int reserved, List<Snapshot> snapshots) {
-    /** The text at the start of a header. */
+    /** The magic text at the start of a format 1 image header. */
     static final String TEXT = "<<< Rados Block Device Image >>>\n";
 
     private static final int SIZE = 112;
     private static final int PREAMBLE = 80;
 
-    /** The memory of a decoded snapshot. */
+    /** The estimated heap size in bytes of a decoded snapshot. */
     private static final int SNAPSHOT_BYTES = 256;
 
     record Snapshot(long id, long imageSize, Bytes name) {}
@@ -36,7 +36,7 @@ record OldHeader(Bytes preamble, long imageSize, long sequence, int reserved, Li
         return object.read(0, SIZE).size() == SIZE;
     }
 
-    /** Throws ClassException with EINVAL if the object has no header. */
+    /** Reads the format 1 header from the object's data. Throws ClassException with EINVAL if there is none. */
     static OldHeader read(ClassContext object) {
         require(isIn(object), Errno.EINVAL);
         try {

@@ -9,7 +9,7 @@ import io.spirula.common.encoding.Codec;
  * @param namespace the namespace of the image within its pool
  */
 record ParentImage(long pool, Bytes namespace, Bytes image, long snapshot) {
-    /** Stands for no parent. */
+    /** The value for an image that has no parent. */
     static final ParentImage NONE = new ParentImage(-1, Bytes.EMPTY, Bytes.EMPTY, HeaderMethods.HEAD);
 
     static final Codec<ParentImage> CODEC = Codec.struct(

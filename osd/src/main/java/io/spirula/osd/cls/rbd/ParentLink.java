@@ -9,7 +9,7 @@ import io.spirula.osd.cls.Omap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection of a clone with its parent.
+ * An rbd clone's reference to its parent snapshot, with the parent overlap.
  *
  * @param overlap how many of the image's first bytes come from the parent as long as they are not written; null if only
  *     snapshots of the clone use the parent. Ceph: cls_rbd_parent.
@@ -25,7 +25,7 @@ record ParentLink(ParentImage image, @Nullable Long overlap) {
         return Omap.find(object, KEY, CODEC);
     }
 
-    /** Returns the link of an image, or {@link #NONE}. */
+    /** Returns the parent stored in an image's header, or {@link #NONE}. */
     static ParentLink of(ClassContext object) {
         return Omap.getOr(object, KEY, CODEC, NONE);
     }

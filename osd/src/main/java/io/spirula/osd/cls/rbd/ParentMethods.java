@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The methods of a clone that read and change its parent. Old clients use {@code get_parent}, {@code set_parent} and
+ * The cls_rbd methods that read and change a clone's parent. Old clients use {@code get_parent}, {@code set_parent} and
  * {@code remove_parent}, which do not know namespaces.
  */
 final class ParentMethods {
@@ -101,7 +101,11 @@ final class ParentMethods {
         attach(object, parent, in.u64(), in.hasRemaining() && in.bool());
     }
 
-    /** @param again whether an existing parent may be replaced */
+    /**
+     * Attaches an image to its parent snapshot. The overlap is the smaller of their sizes.
+     *
+     * @param again whether an existing parent may be replaced
+     */
     private static void attach(ClassContext object, ParentImage parent, long parentSize, boolean again) {
         Methods.requireExistence(object);
         ImageFeatures.require(object, ImageFeatures.LAYERING);
@@ -114,7 +118,10 @@ final class ParentMethods {
         new ParentLink(parent, overlap).store(object);
     }
 
-    /** Ends the use of the parent by the image. Its snapshots keep the parent unless they can be changed, too. */
+    /**
+     * Detaches an image from its parent, as a flatten does. Its snapshots keep the parent unless the image has the
+     * deep-flatten feature.
+     */
     private static void detach(ClassContext object, boolean withoutNamespace) {
         Methods.requireExistence(object);
         ImageFeatures.require(object, ImageFeatures.LAYERING);

@@ -5,7 +5,7 @@ import io.spirula.osd.cls.ObjectClass;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Maintains block device images. */
+/** The object class {@code rbd}, which manages the metadata of block device images. */
 public final class RbdClass implements ObjectClass {
     @Override
     public String name() {

@@ -16,12 +16,12 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/** The methods for the list of an image's snapshots. */
+/** The cls_rbd methods that add, remove, rename and protect an image's snapshots. */
 final class SnapshotMethods {
     /** The key of the newest snapshot id that the image has ever had. */
     static final String SEQUENCE = "snap_seq";
 
-    /** The key of the greatest number of snapshots that the image may have. */
+    /** The omap key of the maximum number of snapshots that the image may have. */
     private static final String LIMIT = "snap_limit";
 
     private static final long UNLIMITED = -1;
@@ -140,7 +140,7 @@ final class SnapshotMethods {
         snapshot.withName(snapshot.namespace(), name).store(object);
     }
 
-    /** Hides a snapshot that clones use, so that its name is free. */
+    /** Moves a snapshot that clones still use to the trash namespace, which frees its name. */
     private static void moveToTrash(ClassContext object, Decoder in) {
         ImageSnapshot snapshot = ImageSnapshot.get(object, in.u64());
         require(snapshot.protection() == ImageSnapshot.UNPROTECTED, Errno.EBUSY);

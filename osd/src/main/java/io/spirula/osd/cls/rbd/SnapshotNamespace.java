@@ -9,7 +9,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The purpose of an image's snapshot. Snapshots of different purposes may have the same name. */
+/**
+ * The namespace of an rbd snapshot: user, group, trash or mirror. Snapshots in different namespaces may have the same
+ * name. Ceph: cls::rbd::SnapshotNamespace.
+ */
 sealed interface SnapshotNamespace {
     int USER = 0;
     int GROUP = 1;
@@ -56,7 +59,7 @@ sealed interface SnapshotNamespace {
     /** A snapshot that a user has made. */
     record User() implements SnapshotNamespace {}
 
-    /** A part of a snapshot of a group of images. */
+    /** An image snapshot that belongs to a snapshot of an rbd group. */
     record Group(long pool, Bytes group, Bytes snapshot) implements SnapshotNamespace {}
 
     /**
@@ -72,7 +75,7 @@ sealed interface SnapshotNamespace {
      * @param peers the peers that still need the snapshot
      * @param primarySnapshot the id of the copied snapshot in the primary image
      * @param copiedObjects the number of the last object that has been copied
-     * @param snapshots the ids of the primary image's snapshots, with those in this image
+     * @param snapshots maps the primary image's snapshot ids to those in this image
      */
     record Mirror(
             int state,
@@ -96,7 +99,7 @@ sealed interface SnapshotNamespace {
                     decodeIds(in));
         }
 
-        /** Returns whether the image is a copy, also if it has been demoted. */
+        /** Returns whether this is a non-primary mirror snapshot, demoted or not. */
         boolean isCopy() {
             return state == NON_PRIMARY || state == NON_PRIMARY + 1;
         }
@@ -123,7 +126,7 @@ sealed interface SnapshotNamespace {
         }
     }
 
-    /** A namespace of a later release. */
+    /** A snapshot namespace of a newer Ceph release, which this OSD cannot decode. */
     record Unknown() implements SnapshotNamespace {}
 
     /** Decodes a map of snapshots' ids, and sorts it as Ceph does. */

@@ -13,7 +13,7 @@ import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.Omap;
 import java.util.List;
 
-/** The methods for the list of a pool's images in the trash, and for that of its namespaces. */
+/** The cls_rbd methods for a pool's trash and for its list of namespaces. */
 final class TrashMethods {
     private static final String IMAGE = "id_";
     private static final String NAMESPACE = "name_";
@@ -50,7 +50,10 @@ final class TrashMethods {
         Omap.encode(Omap.Listing.decode(in).read(object, IMAGE, TrashedImage.CODEC), TrashedImage.CODEC, out);
     }
 
-    /** Changes an image's state from an expected one. Fails with ESTALE if it has neither state. */
+    /**
+     * Sets a trashed image's state by compare-and-set. Fails with ESTALE if the current state is neither the expected
+     * nor the new one.
+     */
     private static void setState(ClassContext object, Decoder in) {
         Bytes key = Omap.key(IMAGE, in.name());
         int state = in.u8();

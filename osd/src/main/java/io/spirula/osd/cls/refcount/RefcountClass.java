@@ -15,11 +15,14 @@ import io.spirula.osd.cls.ObjectClass;
 import io.spirula.osd.cls.Omap;
 import java.util.List;
 
-/** Adds and removes references, each with a tag that the client chooses. */
+/**
+ * The object class {@code refcount}: adds and removes references to an object, each identified by a tag that the client
+ * chooses.
+ */
 public final class RefcountClass implements ObjectClass {
     private static final Bytes ATTRIBUTE = Bytes.of("refcount");
 
-    /** The tag of the reference that an object without stored references may have. */
+    /** The wildcard tag of the implicit reference, which an object without a refcount xattr may be assumed to have. */
     private static final Bytes IMPLICIT = Bytes.EMPTY;
 
     @Override
@@ -36,7 +39,11 @@ public final class RefcountClass implements ObjectClass {
                 query("read", RefcountClass::read));
     }
 
-    /** @param implicit whether an object without stored references has one with any tag */
+    /**
+     * Reads the references from the object's refcount xattr.
+     *
+     * @param implicit whether an object without stored references has one with any tag
+     */
     private static References stored(ClassContext object, boolean implicit) {
         require(object.existed(), Errno.ENOENT);
         Bytes value = object.attribute(ATTRIBUTE);
@@ -53,7 +60,7 @@ public final class RefcountClass implements ObjectClass {
         }
     }
 
-    /** Ceph: cls_refcount_get_op. */
+    /** Adds a reference with the given tag to the object. Ceph: cls_refcount_get_op. */
     private static void get(ClassContext object, Bytes tag, boolean implicit) {
         References references = stored(object, implicit);
         references.tags().add(tag);

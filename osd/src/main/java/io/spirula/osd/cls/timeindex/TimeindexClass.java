@@ -24,7 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Adds, lists and removes values by time. */
+/** The object class {@code timeindex}: adds, lists and trims omap values that are indexed by time. */
 public final class TimeindexClass implements ObjectClass {
     @Override
     public String name() {
@@ -39,7 +39,7 @@ public final class TimeindexClass implements ObjectClass {
                 change("trim", inStruct(TimeindexClass::trim)));
     }
 
-    /** Ceph: cls_timeindex_entry. */
+    /** An entry of a time index: a timestamp, a key suffix and a value. Ceph: cls_timeindex_entry. */
     private record Entry(Instant time, Bytes extension, Bytes value) {
         static final Codec<Entry> CODEC = Codec.struct(
                 1,
@@ -52,8 +52,8 @@ public final class TimeindexClass implements ObjectClass {
                 Pattern.compile("1_(\\d{1,10})\\.(\\d{1,6})_\\s*(\\S{0,255}).*", Pattern.DOTALL);
 
         /**
-         * Returns the entry of a pair, or null if the key is malformed. As in Ceph, the nanoseconds of its time are the
-         * stored microseconds.
+         * Parses an omap entry of the time index, or returns null if the key is malformed. As in Ceph, the stored
+         * microseconds become the nanoseconds of the time.
          */
         static @Nullable Entry of(Bytes key, Bytes value) {
             Matcher m = KEY.matcher(new String(key.toArray(), StandardCharsets.ISO_8859_1));
@@ -91,8 +91,8 @@ public final class TimeindexClass implements ObjectClass {
     }
 
     /**
-     * Removes a part of the given range. Fails with ENODATA if nothing is left, so clients repeat the call until then.
-     * Markers that are not empty replace the times. Ceph: cls_timeindex_trim_op.
+     * Removes one batch of entries in a range of times, or of markers if these are not empty. Clients repeat the call
+     * until it fails with ENODATA. Ceph: cls_timeindex_trim_op.
      */
     private static void trim(ClassContext object, Decoder in) {
         Instant fromTime = in.time();

@@ -7,7 +7,7 @@ import io.spirula.common.encoding.Encoder;
 import java.time.Instant;
 
 /**
- * A bucket in a user's list.
+ * An entry in an RGW user's list of buckets.
  *
  * @param counted whether the user's statistics include the bucket. Ceph: cls_user_bucket_entry, user_stats_sync.
  */

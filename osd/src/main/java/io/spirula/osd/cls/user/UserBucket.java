@@ -6,7 +6,7 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 
 /**
- * The identity of a bucket.
+ * Identifies an RGW bucket in a user's list of buckets.
  *
  * @param placement the name of the placement rule, or empty for a bucket with explicit pools. Ceph: cls_user_bucket.
  */
@@ -21,7 +21,7 @@ record UserBucket(Bytes name, Bytes marker, Bytes id, Bytes placement, Pools poo
         return new UserBucket(name, marker, changed, placement, pools);
     }
 
-    /** Writes the old form for buckets with explicit pools, for old gateways. */
+    /** Encodes the bucket. A bucket with explicit pools uses the legacy encoding, which old gateways can decode. */
     private void encode(Encoder out) {
         if (placement.isEmpty()) {
             out.struct(

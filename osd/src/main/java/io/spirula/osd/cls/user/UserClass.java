@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Maintains the list of a user's buckets in the omap, and the sum of their sizes in its header. */
+/**
+ * The object class {@code user}: keeps an RGW user's buckets in the omap, and the sum of their sizes in the omap
+ * header.
+ */
 public final class UserClass implements ObjectClass {
     private static final Logger LOG = LoggerFactory.getLogger(UserClass.class);
 
@@ -70,7 +73,10 @@ public final class UserClass implements ObjectClass {
         return a.isBefore(b) ? b : a;
     }
 
-    /** Adds missing buckets, or else updates the sizes of existing ones. Ceph: cls_user_set_buckets_op. */
+    /**
+     * Adds buckets to the user's list if the request's add flag is set, or else updates the statistics of listed
+     * buckets. Ceph: cls_user_set_buckets_op.
+     */
     private static void setBuckets(ClassContext object, Decoder in) {
         List<BucketEntry> entries = in.list(BucketEntry.CODEC::decode);
         boolean add = in.bool();
@@ -119,7 +125,7 @@ public final class UserClass implements ObjectClass {
     }
 
     /**
-     * Ceph: cls_user_list_buckets_op.
+     * The input of the method {@code user.list_buckets}. Ceph: cls_user_list_buckets_op.
      *
      * @param marker the name after which the list starts
      * @param end the name before which the list ends, or empty

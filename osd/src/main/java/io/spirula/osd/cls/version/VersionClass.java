@@ -16,7 +16,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/** Stores an object's version in an attribute. */
+/** The object class {@code version}: stores a client-managed version of an object in an xattr. */
 public final class VersionClass implements ObjectClass {
     private static final Bytes ATTRIBUTE = Bytes.of("ceph.objclass.version");
 
@@ -62,7 +62,10 @@ public final class VersionClass implements ObjectClass {
         }
     }
 
-    /** Decodes the input of methods with conditions. Its version is not used. Ceph: cls_version_inc_op. */
+    /**
+     * Decodes the conditions of {@code inc_conds} and {@code check_conds}, skipping the unused obj_version before them.
+     * Ceph: cls_version_inc_op.
+     */
     private static List<Condition> conditions(Decoder input) {
         return input.struct(1, (in, version) -> {
             in.get(ObjectVersion.CODEC);
