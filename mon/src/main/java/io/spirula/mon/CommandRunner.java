@@ -45,14 +45,14 @@ public final class CommandRunner {
     private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
     private static final Outcome BUSY = Outcome.refused(Errno.EAGAIN, "too many requests are waiting");
 
-    /** Stands for the commands that a daemon's table does not list. */
+    /** The spec used for the permission check of a {@code ceph tell} command that the daemon does not know. */
     private static final CommandSpec UNLISTED = CommandSpec.parse("unlisted", "", "", "r", 0);
 
     /** The commands that need data which only the leader has, such as statistics, health or clocks. */
     private static final Set<String> OF_THE_LEADER =
             Set.of("status", "health", "df", "report", "time-sync-status", "features");
 
-    /** The commands of the monitors that show statistics or depend on them. They wait for a current report. */
+    /** The monitor commands that need PG or OSD statistics. They wait for a fresh report from the manager. */
     private static final Set<String> WITH_STATISTICS = Set.of(
             "status",
             "health",
@@ -64,7 +64,7 @@ public final class CommandRunner {
             "fs new",
             "fs add_data_pool");
 
-    /** The manager, which runs the commands that are marked as its own. */
+    /** Runs the commands that are flagged as manager commands. */
     public interface Manager {
         /** @param allowed tells whether the sender may use the command with given arguments, such as a pool */
         void run(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply);
@@ -133,7 +133,10 @@ public final class CommandRunner {
                 || !found.spec().isWrite() && !found.spec().isForManager() && !OF_THE_LEADER.contains(call.prefix());
     }
 
-    /** Returns the call that the handler may run. If it is not permitted, sends the error and returns null. */
+    /**
+     * Checks the sender's caps and returns the command, reduced to the arguments of its signature. If access is denied,
+     * replies with the error and returns null.
+     */
     private @Nullable CommandCall permitted(
             CommandSpec spec, CommandCall received, Permit permit, Consumer<Outcome> reply) {
         CommandCall call = received.limitedTo(spec);
@@ -150,7 +153,10 @@ public final class CommandRunner {
         denials.log(call.sender().name(), line -> audit(spec, line + ": access denied"), () -> line(call));
     }
 
-    /** Records a denied request that is not a command in the audit log. It shares the limit of the key's commands. */
+    /**
+     * Writes a denied request that is not a command to the audit log, under the same per-entity rate limit as denied
+     * commands.
+     */
     public void denied(CommandCall.Caller sender, String request) {
         denials.log(
                 sender.name(),
@@ -158,7 +164,7 @@ public final class CommandRunner {
                 () -> sender + " " + request);
     }
 
-    /** Records a message that its sender may not send, like any other denied request. */
+    /** Writes a message that its sender is not allowed to send to the audit log. */
     public void denied(Connection connection, MessageType<?> type) {
         AuthenticatedPeer peer = connection.authenticated();
         EntityName name = peer == null ? CommandCall.Caller.NOBODY.name() : peer.name();
@@ -203,7 +209,7 @@ public final class CommandRunner {
         }
         List<String> idle = NoEffect.in(spec, received);
         Consumer<Outcome> answer = outcome -> {
-            // Some handlers judge what only they can know, such as the owner of a blocklisted address.
+            // Some handlers make their own access checks, for example on the owner of a blocklisted address.
             if (outcome.result() == -Errno.EACCES && !call.sender().caps().managesKeys()) {
                 denied(spec, call);
             }
@@ -229,7 +235,7 @@ public final class CommandRunner {
         }
     }
 
-    /** Passes on the manager's answer, which comes after the command's changes have been committed. */
+    /** Relays the manager's reply to a command. The reply arrives after the command's changes have been committed. */
     private void fromManager(CommandCall call, Outcome outcome, Consumer<Outcome> reply) {
         if (outcome.afterCommit()) {
             queue.chargeCommit(call.sender().name());
@@ -239,8 +245,9 @@ public final class CommandRunner {
     }
 
     /**
-     * Adds the changes of a command of the manager to the pending ones. The manager may use values that the signature
-     * does not offer to operators, such as {@code pg_num_actual}. Must be called when a proposal is possible.
+     * Runs a monitor command on behalf of the manager, adding its changes to the pending proposal. The manager may use
+     * values that the signature does not offer to operators, such as {@code pg_num_actual}. Must be called while Paxos
+     * is writeable.
      *
      * @throws Refusal if the command is refused
      */

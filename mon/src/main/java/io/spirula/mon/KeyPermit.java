@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges all commands that the holders of keys send to a monitor or to the manager. Ceph: Monitor::_allowed_command,
- * DaemonServer::_allowed_command.
+ * Checks the commands sent to a monitor or the manager against the sender's mon and mgr caps. Ceph:
+ * Monitor::_allowed_command, DaemonServer::_allowed_command.
  */
 public record KeyPermit(Destination destination, MonCaps mon, MgrCaps mgr) implements Permit {
     private static final String NO_MGR_CAPS = "access denied: does your client key have mgr caps? "
@@ -54,7 +54,7 @@ public record KeyPermit(Destination destination, MonCaps mon, MgrCaps mgr) imple
                 : null;
     }
 
-    /** The library go-ceph recognizes a missing command of the manager by these words. */
+    /** Returns the error for an unknown command. The manager's text is Ceph's, because go-ceph matches on it. */
     @Override
     public Outcome unknown(CommandCall call) {
         return destination == Destination.MANAGER
@@ -75,7 +75,7 @@ public record KeyPermit(Destination destination, MonCaps mon, MgrCaps mgr) imple
 
     private boolean managerAllows(CommandSpec spec, Map<String, String> arguments) {
         String module = ManagerModules.moduleOf(spec.prefix());
-        // Commands of the monitors require nothing here, so that the error says that they are the monitors'.
+        // Monitor commands need no mgr caps, so that the manager reports them as unknown instead of denied.
         String permission = spec.isForManager() ? spec.requiredPermission() : "";
         return mgr.allows(module.isEmpty() ? spec.module() : "py", module, spec.prefix(), arguments, permission);
     }
@@ -115,7 +115,7 @@ public record KeyPermit(Destination destination, MonCaps mon, MgrCaps mgr) imple
                         && !namesCommand(spec, arguments);
             case "osd pool application enable" ->
                 isSet(arguments, "yes_i_really_mean_it") && !namesCommand(spec, arguments);
-            case "osd new" -> !input.isEmpty() && !namesCommand(spec, arguments); // Its key reaches all pools.
+            case "osd new" -> !input.isEmpty() && !namesCommand(spec, arguments); // OSD keys can use any pool.
             default -> first.equals("dashboard") || first.equals("config") && spec.isWrite();
         };
     }
@@ -124,12 +124,15 @@ public record KeyPermit(Destination destination, MonCaps mon, MgrCaps mgr) imple
         return !arguments.getOrDefault(flag, "false").equals("false");
     }
 
-    /** Returns whether a grant for this very command permits a call. Only for keys that do not manage keys. */
+    /**
+     * Returns whether an {@code allow command} grant in the sender's mon caps permits the call. Meaningful only for
+     * senders without the caps for {@code ceph auth}.
+     */
     private boolean namesCommand(CommandSpec spec, Map<String, String> arguments) {
         return mon.allows("auth", spec.prefix(), arguments, "rwx");
     }
 
-    /** Returns whether a grant for this very command permits a call because of the value of an argument. */
+    /** Returns whether an {@code allow command} grant permits the call and constrains the given argument. */
     private boolean namesArgument(CommandSpec spec, Map<String, String> arguments, String argument) {
         Map<String, String> others = new TreeMap<>(arguments);
         others.remove(argument);

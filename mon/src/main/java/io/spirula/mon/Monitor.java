@@ -76,7 +76,10 @@ import org.slf4j.LoggerFactory;
 public final class Monitor implements Dispatcher {
     private static final int MAX_WAITING = 10_000;
 
-    /** A forwarded command must fit into the front of a message between monitors. */
+    /**
+     * The maximum size of a command's input. A forwarded command must fit into the front segment of a message between
+     * monitors.
+     */
     private static final int INPUT_BYTES_MAX = 32 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
@@ -227,7 +230,7 @@ public final class Monitor implements Dispatcher {
             return;
         }
         if (isOutdated(session)) {
-            drop(session); // Until the next tick, a replaced key could otherwise read its successor.
+            drop(session); // Otherwise a rotated key could read the new secret until the next tick.
         } else if (!commands.queue()
                 .submit(session.name(), session.caps(), connection, message, (m, done) -> begin(session, m, done))) {
             drop(session, "too many of its requests are waiting");
@@ -393,7 +396,10 @@ public final class Monitor implements Dispatcher {
         }
     }
 
-    /** Drops a reply that comes after an election, such as the manager's, because the command has been sent again. */
+    /**
+     * Runs a command on the leader. Drops the reply if the quorum has ended meanwhile, because the command is then
+     * resent to the new leader.
+     */
     private void runAsLeader(Session session, MonCommand m) {
         long began = quorumsLeft;
         run(session, m, o -> {
@@ -415,7 +421,7 @@ public final class Monitor implements Dispatcher {
         return new MonCommandAck(m.tid(), paxos.lastCommitted(), o.result(), o.text(), m.command(), o.output());
     }
 
-    /** Handles another monitor's message. Those about the quorum itself go to {@link MonPeers}. */
+    /** Handles a message from another monitor. Election, Paxos and probe messages go to {@link MonPeers}. */
     private void fromMonitor(Connection connection, Message message) {
         if (!Peers.isMonitor(connection)) {
             denied(connection, message.type());
@@ -453,7 +459,10 @@ public final class Monitor implements Dispatcher {
         session.send(new Ping(new Encoder().string(state).toBytes()));
     }
 
-    /** Returns whether a session has a right that a message needs. A denial has no reply, only a line in the log. */
+    /**
+     * Returns whether a session has the mon cap that a message requires. A denial gets no reply, only an audit log
+     * entry.
+     */
     private boolean permits(Session session, Message m, String service, String permission) {
         boolean permitted = session.caps().allows(service, permission);
         if (!permitted) {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Requests {
     private static final int MAX_REQUESTS = 100_000;
-    /** The age at which an unanswered request is dropped, because its sender has given up. */
+    /** The age at which an unanswered request is dropped, because its sender has presumably timed out. */
     private static final Duration OLDEST = Duration.ofMinutes(10);
 
     private record Request(Session session, Message message, MonOps.Op op) {}
@@ -123,8 +123,9 @@ final class Requests {
     }
 
     /**
-     * Returns whether the leader can decode a request. If not, the request waits for another leader. A leader from
-     * before file systems would end its session with this monitor, and would get the request again after the election.
+     * Returns whether the leader can decode a request. If not, the request waits for another leader. A leader whose
+     * release lacks CephFS support would close its session with this monitor, and would get the request again after the
+     * election.
      */
     private boolean leaderKnows(Message m) {
         boolean isForFileSystems = m instanceof MdsBeacon
@@ -189,7 +190,7 @@ final class Requests {
         try {
             message = DaemonMessages.REGISTRY.decodeFrom(m.client().type(), m.message());
         } catch (MalformedInput e) {
-            // The peon is of another release. Its client must not be able to end the session between the monitors.
+            // The peon runs another release. Its client must not be able to end the session between the monitors.
             from.send(route(m.routeTid(), null));
             return;
         }
@@ -257,7 +258,10 @@ final class Requests {
         }
     }
 
-    /** Keeps requests until there is a new leader. */
+    /**
+     * Called when the quorum ends. Keeps the local clients' requests for the next leader, and drops the requests that
+     * peons forwarded.
+     */
     void leaderLost() {
         leads = -1;
         weLead = false;
@@ -278,7 +282,7 @@ final class Requests {
         return clock.nanoTime() - op.timeline().startNanos() > OLDEST.toNanos();
     }
 
-    /** Ends an operation if it is to be dropped. Returns that condition. */
+    /** Finishes the tracked op if {@code dropped} is true, and returns {@code dropped}. */
     private boolean finishIf(boolean dropped, MonOps.Op op) {
         if (dropped) {
             ops.finished(op);

@@ -1,2 +1,2 @@
-/** The monitor daemon: its store, Paxos, the services on top of it, the commands, and the manager. */
+/** The monitor daemon: its store, Paxos, the services on top of it, and the commands. */
 package io.spirula.mon;

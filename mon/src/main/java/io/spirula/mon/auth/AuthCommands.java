@@ -31,9 +31,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The commands of {@code ceph auth}, which manage keys and capabilities. Source of their answers: mon/AuthMonitor.cc.
- */
+/** The commands of {@code ceph auth}, which manage keys and capabilities. Replies follow Ceph's mon/AuthMonitor.cc. */
 public record AuthCommands(AuthService auth, ConfigService config) {
     public void register(CommandCatalog commands) {
         commands.on("auth export", this::export);
@@ -77,7 +75,7 @@ public record AuthCommands(AuthService auth, ConfigService config) {
         return type;
     }
 
-    /** Returns the type in the argument {@code key_type}, or null if the command has none. */
+    /** Returns the cephx key type in the argument {@code key_type}, or null if the command has none. */
     @Nullable
     KeyType askedType(CommandCall call) {
         if (!call.has("key_type")) {
@@ -92,7 +90,10 @@ public record AuthCommands(AuthService auth, ConfigService config) {
         return auth.newKey(asked == null ? auth.defaultType(name.type()) : asked);
     }
 
-    /** Returns a remark if a command asks for another type than an existing key has, and otherwise an empty text. */
+    /**
+     * Returns a warning if the command asks for a key type other than that of the existing key, or else an empty
+     * string.
+     */
     private String typeRemark(CommandCall call, CryptoKey existing) {
         KeyType asked = askedType(call);
         return asked == null || asked == existing.type()
@@ -266,10 +267,10 @@ public record AuthCommands(AuthService auth, ConfigService config) {
     }
 
     /**
-     * An existing or new entity.
+     * The result of {@code auth get-or-create}: an existing or new auth entry.
      *
-     * @param created whether the entity is new and will be committed
-     * @param remark a text for the sender about an existing entity, or an empty one
+     * @param created whether the entry is new and will be committed
+     * @param remark a warning for the sender about an existing entry, or an empty string
      */
     private record Found(EntityAuth entity, boolean created, String remark) {
         Outcome answer(Bytes output) {
@@ -283,7 +284,10 @@ public record AuthCommands(AuthService auth, ConfigService config) {
         return "key for " + entityToChange(call) + " exists but cap " + service + " does not match";
     }
 
-    /** Returns whether the sender does not manage keys, and may run a command whichever client it names. */
+    /**
+     * Returns whether the sender lacks the full caps for {@code ceph auth}, but has a grant for this command that
+     * matches any client name.
+     */
     private static boolean isGrantedForAnyClient(CommandCall call) {
         Map<String, String> arguments = call.texts();
         arguments.put("entity", "client.");
@@ -318,10 +322,10 @@ public record AuthCommands(AuthService auth, ConfigService config) {
     }
 
     /**
-     * Gives the entity that a command names capabilities for some services, and returns its keyring. Creates the entity
-     * if it does not exist. The caller has checked that the sender may do this to an existing one.
+     * Sets the caps of the command's entity for some services, and returns its keyring. Creates the entity if it does
+     * not exist. The caller has checked that the sender may change an existing entity.
      *
-     * @param words alternately a service and its capabilities
+     * @param words pairs of a service name and its caps
      */
     public Outcome grant(CommandCall call, List<String> words) {
         EntityName name = entityToChange(call);

@@ -125,12 +125,12 @@ public final class AuthService extends PaxosService implements GlobalIds {
         return new StoreTransaction().put(NEW_CLUSTER, MAX_GLOBAL_ID, now.getEpochSecond() * GLOBAL_IDS_A_SECOND);
     }
 
-    /** Returns whether a backup leaves out a key: the secrets of tickets, and the global ids of single monitors. */
+    /** Returns whether backups omit a store key: the rotating service secrets and the per-monitor global id ranges. */
     public static boolean isShortLived(String prefix, String key) {
         return prefix.equals(PREFIX) && (key.equals(ROTATING) || key.startsWith(GLOBAL_IDS_OF));
     }
 
-    /** Returns the committed keys of a store. */
+    /** Reads the committed keys and caps of all entities from a monitor store. */
     public static Keyring entities(KeyValueStore store) {
         TreeMap<EntityName, EntityAuth> all = new TreeMap<>();
         store.scan(ENTITIES, "", (name, value) -> {
@@ -141,8 +141,8 @@ public final class AuthService extends PaxosService implements GlobalIds {
     }
 
     /**
-     * Returns the changes that replace the keys of a backup's store, and make its global ids begin as with
-     * {@link #globalIdsFrom}.
+     * Returns the transaction that replaces the auth entries of a restored backup, and advances the global ids as
+     * {@link #globalIdsFrom} does.
      */
     public static StoreTransaction restoration(KeyValueStore backup, Keyring keys, Instant now) {
         StoreTransaction changes = new StoreTransaction();
@@ -174,8 +174,8 @@ public final class AuthService extends PaxosService implements GlobalIds {
     }
 
     /**
-     * Sets whether this process has started. Global ids that are read before may have been assigned by an earlier
-     * process.
+     * Sets whether the store has been loaded. A global id range that is read during loading is not used, because an
+     * earlier process may have assigned ids from it.
      */
     public void started(boolean now) {
         started = now;
@@ -316,9 +316,9 @@ public final class AuthService extends PaxosService implements GlobalIds {
     }
 
     /**
-     * Checks that keys of a type could log in.
+     * Checks that {@code auth_allowed_ciphers} allows a key type.
      *
-     * @throws Refusal if they could not
+     * @throws Refusal if it does not
      */
     public void requireAllowed(KeyType type) {
         if (!policy.get().allows(type)) {

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The commands by which a cluster moves to other keys: {@code auth rotate} and {@code mon set auth_*}. Sources:
- * mon/AuthMonitor.cc and mon/MonmapMonitor.cc of Ceph 20.2.4.
+ * The commands that rotate cephx keys and set the allowed key types: {@code auth rotate} and {@code mon set auth_*}.
+ * Sources: mon/AuthMonitor.cc and mon/MonmapMonitor.cc of Ceph 20.2.4.
  */
 public record KeyTypeCommands(
         AuthService auth, ConfigService config, MonmapService monmap, Supplier<QuorumStatus> quorum) {
@@ -75,7 +75,10 @@ public record KeyTypeCommands(
         return type.code();
     }
 
-    /** Returns the policy that allows the types of a list. Refuses to lock out the sender or a daemon. */
+    /**
+     * Returns the key policy that allows the listed key types. Refuses a list that would lock out the sender or a
+     * daemon.
+     */
     private KeyPolicy allowing(KeyPolicy old, String list, EntityName sender) {
         List<Integer> codes = Stream.of(list.split("[, ]+"))
                 .map(name -> AuthCommands.typeNamed(name).code())

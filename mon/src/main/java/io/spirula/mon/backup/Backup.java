@@ -14,13 +14,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /**
- * The monitors' data at one moment. A file has a line of text, the version of the store's format, this record, and the
- * SHA-256 of all that.
+ * A point-in-time backup of the monitor store. A backup file holds a magic line, the store's format version, this
+ * record, and a SHA-256 of them.
  *
  * @param epoch the epoch of the newest OSD map
  * @param firstMap the oldest OSD map in the backup
- * @param increments the changes from that map to the newest
- * @param keys the store's other keys, without those of Paxos and of a single monitor
+ * @param increments the incrementals from that map to the newest
+ * @param keys the store's other keys, except the Paxos state and the keys local to one monitor
  */
 public record Backup(
         Uuid fsid, Instant taken, int epoch, Bytes firstMap, List<Bytes> increments, StoreTransaction keys) {
@@ -47,7 +47,11 @@ public record Backup(
         return Bytes.concat(List.of(body, digest(body)));
     }
 
-    /** Throws MalformedInput, with a message that follows a file's name, if this is no intact backup. */
+    /**
+     * Decodes a backup file.
+     *
+     * @throws MalformedInput if the file is not an intact backup; the message is meant to follow the file's name
+     */
     public static Backup decode(Bytes file) {
         if (!file.startsWith(MAGIC)) {
             throw new MalformedInput("is no backup from 'ceph mon backup'");

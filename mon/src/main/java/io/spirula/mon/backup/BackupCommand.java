@@ -18,13 +18,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command {@code mon backup}. It counts as a change of keys. So it needs the capability to create keys, which gives
- * access to all secrets anyway, and it runs on the leader between two commits, when the store does not change.
+ * The command {@code mon backup}. It is declared as an auth write command. It therefore needs the cap to create keys,
+ * which gives access to all secrets anyway, and it runs on the leader between two commits, while the store does not
+ * change.
  *
- * <p>All prefixes of the store are copied unless they are known to be of no use, so that no service is forgotten.
+ * <p>All store prefixes are copied unless they are known to be useless, so that no service is forgotten.
  */
 public record BackupCommand(KeyValueStore store, OsdmapService osdmap, Clock clock) {
-    /** The OSDs have older maps. Those of a backup matter only if the OSDs were down when it was taken. */
+    /**
+     * The maximum number of OSD map epochs in a backup. The OSDs keep the older maps, so a backup's maps matter only if
+     * the OSDs were down when it was taken.
+     */
     private static final int EPOCHS_MAX = 500;
 
     public Outcome handle(CommandCall call) {
@@ -52,9 +56,12 @@ public record BackupCommand(KeyValueStore store, OsdmapService osdmap, Clock clo
         return new Backup(osdmap.map().fsid(), clock.now(), newest, firstMap, List.copyOf(increments), copy.keys);
     }
 
-    /** Collects keys. Stops at a large prefix that is not copied, so that the next scan can begin after it. */
+    /**
+     * Collects the store's keys for a backup. Stops at a large prefix that is not copied, so that the next scan can
+     * begin after it.
+     */
     private static final class Copy implements KeyValueStore.Visitor {
-        /** The bytes that a key takes in addition to its texts, rounded up. */
+        /** The encoding overhead per store key in bytes, rounded up. */
         private static final int FRAMING = 32;
 
         private final StoreTransaction keys = new StoreTransaction();

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The managers as commands and metrics show them. The leading monitor runs the active manager, and every other member
- * of the quorum can take over. These are the standbys. They follow from the quorum, so the stored map has none.
+ * The active and standby managers as commands and metrics show them. The leading monitor runs the active manager, and
+ * every other quorum member is a standby. Standbys are derived from the quorum and are not in the stored manager map.
  */
 public record Managers(MonmapService monmap, MgrmapService mgrmap, Supplier<QuorumStatus> quorum) {
     /** Returns the newest manager map with the present standbys. */

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
- * The commands of {@code ceph config}, which manage the central configuration. Source of their answers:
+ * The commands of {@code ceph config}, which manage the central configuration. Replies follow Ceph's
  * mon/ConfigMonitor.cc.
  */
 public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
@@ -71,7 +71,7 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
         ConfigTarget target = target(call);
         config.put(ConfigService.key(target, name), value);
 
-        // Stock stores such a target without a word, and scripts rely on its success.
+        // Upstream Ceph silently accepts a target that matches no daemon, and scripts rely on that.
         ConfigTarget meant = target.corrected();
         String remark = refusal == null ? OptionCheck.remark(name) : refusal;
         if (OptionAccess.isSecret(name) && List.of("global", "client").contains(target.section())) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The commands that show the history of the central configuration, restore an earlier version, or import a
- * configuration file. Source of their answers: mon/ConfigMonitor.cc.
+ * configuration file. Replies follow Ceph's mon/ConfigMonitor.cc.
  */
 public record ConfigHistoryCommands(ConfigService config) {
     private static final int SHOWN = 10;

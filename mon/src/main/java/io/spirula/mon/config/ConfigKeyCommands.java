@@ -17,7 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The commands of {@code ceph config-key}. Source of their answers: mon/KVMonitor.cc. */
+/** The commands of {@code ceph config-key}. Replies follow Ceph's mon/KVMonitor.cc. */
 public record ConfigKeyCommands(ConfigKeyService keys, Config config) {
 
     public void register(CommandCatalog commands) {

@@ -26,12 +26,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigKeyService extends PaxosService {
 
-    /** The starts of the keys that the monitors and the manager act on with their own rights. */
+    /**
+     * The key prefixes that only administrators may access, because the monitors and the manager act on their values
+     * with their own privileges.
+     */
     private static final List<String> RESERVED = List.of("config/", "config-history/", MonitorState.STORE_PREFIX);
 
     private static final String SUBSCRIPTION = "kv:";
 
-    /** The store's prefix for the keys, which is Ceph's. */
+    /** The monitor store's prefix for config-key entries, as in Ceph. */
     private static final String KEYS = "mon_config_key";
 
     private final Sessions sessions;
@@ -47,12 +50,15 @@ public final class ConfigKeyService extends PaxosService {
         this.sessions = sessions;
     }
 
-    /** Returns the start of the keys that name the tenant of each client of a volume's subvolumes. */
+    /** Returns the prefix of the config-key entries that record the tenant of each auth ID of a volume's subvolumes. */
     public static String tenantsOf(String volume) {
         return "mgr/volumes/tenant/" + volume + "/";
     }
 
-    /** Returns whether a client that may use this service may also read and change the value of a key. */
+    /**
+     * Returns whether a client with config-key caps may read and write a key. Reserved prefixes also need the caps for
+     * {@code ceph auth}.
+     */
     static boolean isAccessible(String key, MonCaps caps) {
         return RESERVED.stream().noneMatch(key::startsWith) || caps.managesKeys();
     }
@@ -112,7 +118,7 @@ public final class ConfigKeyService extends PaxosService {
         return ofManager;
     }
 
-    /** Gives all keys with one prefix another one. */
+    /** Renames all keys that start with {@code from} to start with {@code to}. */
     public void move(String from, String to) {
         allLatest(from).forEach((key, value) -> {
             remove(key);

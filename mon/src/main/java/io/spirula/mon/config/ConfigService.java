@@ -117,8 +117,9 @@ public final class ConfigService extends PaxosService {
     }
 
     /**
-     * Gives the daemons in this process their stored options before their parts are created. The maps are not loaded
-     * yet, so entries with a mask follow later. No stored option is refused: only a running monitor could remove it.
+     * Applies the stored options to the monitor and manager of this process before their components are created. The
+     * maps are not loaded yet, so masked entries are applied later. No stored option is refused, because only a running
+     * monitor could remove it.
      */
     public void preload() {
         for (Config config : own) {
@@ -170,7 +171,10 @@ public final class ConfigService extends PaxosService {
         pendingDescription = "";
     }
 
-    /** The kernel's rbd driver speaks msgr1 unless it is told otherwise, and Spirula has only msgr2. */
+    /**
+     * Stores a default for {@code rbd_default_map_options}, because the kernel's rbd driver uses msgr1 by default and
+     * Spirula supports only msgr2.
+     */
     @Override
     protected void createInitial() {
         super.createInitial();
@@ -302,8 +306,8 @@ public final class ConfigService extends PaxosService {
     }
 
     /**
-     * Returns whether a client's name gives it secrets that other clients do not receive. The usual names of gateways
-     * always count, because their secrets may be set later.
+     * Returns whether the central configuration sends secret options to a client of this name that other clients do not
+     * receive. Names under {@code client.rgw} always count, because their secrets may be set later.
      */
     public boolean givesSecretsTo(EntityName name) {
         String dotted = name + ".";
@@ -314,7 +318,10 @@ public final class ConfigService extends PaxosService {
                         .anyMatch(section -> section.startsWith("client.") && dotted.startsWith(section + "."));
     }
 
-    /** Returns the sections with entries for a name, the most general first. The name may be a client's long input. */
+    /**
+     * Returns the config sections that have entries and apply to an entity, the most general first. Scans the entries
+     * instead of splitting the name, which a client may make very long.
+     */
     private List<String> storedSections(EntityName name) {
         String dotted = name + ".";
         return entries.values().stream()

@@ -44,7 +44,10 @@ public record ConfigTarget(String section, String locationType, String locationV
         return place.isEmpty() || disk.isEmpty() ? place + disk : place + "/" + disk;
     }
 
-    /** Returns the target that is meant if this one has a wildcard for an id, or a location the wrong way round. */
+    /**
+     * Returns the config target that the operator probably meant: without a trailing {@code .*}, and with a reversed
+     * mask such as {@code a:host} turned around.
+     */
     ConfigTarget corrected() {
         boolean isSwapped = PLACES.contains(locationValue) && !PLACES.contains(locationType);
         return new ConfigTarget(

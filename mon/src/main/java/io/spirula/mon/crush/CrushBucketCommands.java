@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The commands that create, rename, move and swap buckets of the CRUSH map. Source of their answers: mon/OSDMonitor.cc.
+ * The commands that create, rename, move and swap buckets of the CRUSH map. Replies follow Ceph's mon/OSDMonitor.cc.
  */
 public record CrushBucketCommands(CrushEdits crush) {
     public void register(CommandCatalog commands) {

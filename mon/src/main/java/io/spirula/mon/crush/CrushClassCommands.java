@@ -17,7 +17,7 @@ import io.spirula.mon.osdmap.OsdmapService;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The commands that manage device classes. Source of their answers: mon/OSDMonitor.cc. */
+/** The commands that manage device classes. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record CrushClassCommands(OsdmapService osdmap, CrushEdits crush) {
 
     public void register(CommandCatalog commands) {

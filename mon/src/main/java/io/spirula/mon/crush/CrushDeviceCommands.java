@@ -17,7 +17,7 @@ import io.spirula.crush.CrushEditor;
 import io.spirula.mon.osdmap.OsdmapService;
 import java.util.Map;
 
-/** The commands that add OSDs to the CRUSH map and change weights. Source of their answers: mon/OSDMonitor.cc. */
+/** The commands that add OSDs to the CRUSH map and change weights. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record CrushDeviceCommands(OsdmapService osdmap, CrushEdits crush, Config config) {
 
     public void register(CommandCatalog commands) {

@@ -39,7 +39,8 @@ public record CrushEdits(OsdmapService osdmap) {
     }
 
     /**
-     * Works like {@link #change(Function)}. {@code complaint} returns the text with which an error refuses the command.
+     * Changes the pending CRUSH map like {@link #change(Function)}. {@code complaint} returns the command's error
+     * message if the editor refuses the change.
      */
     public <T> T change(Function<CrushEditor, T> change, Function<CrushEditException, String> complaint) {
         try {
@@ -78,7 +79,7 @@ public record CrushEdits(OsdmapService osdmap) {
         };
     }
 
-    /** Returns the editor's own words for an error. */
+    /** Returns the message of a CRUSH editing error. */
     public static String explained(CrushEditException e) {
         return String.valueOf(e.getMessage());
     }
@@ -101,12 +102,12 @@ public record CrushEdits(OsdmapService osdmap) {
             CrushMap.decode(encoded.toArray());
         } catch (MalformedCrushMap e) {
             // The encoding cannot represent empty names, because a length of 0 has another meaning there.
-            throw new Refusal(Errno.EINVAL, "this makes no CRUSH map: nothing there has an empty name");
+            throw new Refusal(Errno.EINVAL, "invalid CRUSH map: names must not be empty");
         }
         osdmap.change(inc -> inc.crush(encoded));
     }
 
-    /** Throws a Refusal if clients that the cluster promises to support cannot map with a CRUSH map. */
+    /** Throws a Refusal if a CRUSH map needs newer clients than {@code require_min_compat_client}. */
     private void requireOldClients(CrushMap map) {
         CephRelease supported = osdmap.pendingMap().requireMinCompatClient();
         CephRelease needed = osdmap.pendingMap().minCompatClient(map);

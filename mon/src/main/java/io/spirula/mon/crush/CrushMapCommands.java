@@ -10,7 +10,7 @@ import io.spirula.crush.CrushMap;
 import io.spirula.crush.MalformedCrushMap;
 import io.spirula.mon.osdmap.OsdmapService;
 
-/** The commands that replace the whole CRUSH map. Source of their answers: mon/OSDMonitor.cc. */
+/** The commands that replace the whole CRUSH map. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record CrushMapCommands(OsdmapService osdmap, CrushEdits crush) {
 
     public Outcome handle(CommandCall call) {

@@ -17,7 +17,7 @@ import io.spirula.crush.CrushTree;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The commands that show the CRUSH map. Source of their answers: mon/OSDMonitor.cc, crush/CrushTreeDumper.h. */
+/** The commands that show the CRUSH map. Replies follow Ceph's mon/OSDMonitor.cc, crush/CrushTreeDumper.h. */
 public record CrushQueries(CrushEdits crush) {
     public void register(CommandCatalog commands) {
         commands.json("osd crush dump", c -> MapPrinting.crushMap(crush.committed(), CrushDump::all));

@@ -21,7 +21,7 @@ import io.spirula.mon.osdmap.ErasureCodeProfile;
 import io.spirula.mon.osdmap.OsdmapService;
 import java.util.NavigableMap;
 
-/** The commands that manage CRUSH rules. Source of their answers: mon/OSDMonitor.cc. */
+/** The commands that manage CRUSH rules. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record CrushRuleCommands(OsdmapService osdmap, CrushEdits crush, Config config) {
 
     public void register(CommandCatalog commands) {

@@ -14,7 +14,7 @@ import io.spirula.crush.CrushDump;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.Tunables;
 
-/** The commands that show and change the CRUSH map's tunables. Source of their answers: mon/OSDMonitor.cc. */
+/** The commands that show and change the CRUSH map's tunables. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record CrushTunableCommands(CrushEdits crush) {
     public void register(CommandCatalog commands) {
         commands.on("osd crush set-all-straw-buckets-to-straw2", this::convert);

@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The commands that manage weight sets. A weight set replaces the weights of the hierarchy for one pool, or for all
- * pools without one. Source of their answers: mon/OSDMonitor.cc.
+ * pools without one. Replies follow Ceph's mon/OSDMonitor.cc.
  */
 public record CrushWeightSetCommands(OsdmapService osdmap, CrushEdits crush) {
 

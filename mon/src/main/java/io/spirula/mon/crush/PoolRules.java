@@ -16,7 +16,11 @@ import io.spirula.crush.Rule;
 public final class PoolRules {
     private PoolRules() {}
 
-    /** Throws a Refusal if a rule does not support a pool's type and size. */
+    /**
+     * Checks that a CRUSH rule supports a pool's type and size.
+     *
+     * @throws Refusal if it does not
+     */
     public static void require(CrushMap crush, int poolType, int ruleNumber, long size) {
         Rule rule = crush.rule(ruleNumber);
         if (rule == null || !rule.isFor(poolType)) {

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Makes and commits the changes that the manager asks for. */
+/** Applies and commits the changes to the monitors' state that the manager requests. */
 record ManagerChanges(
         OsdmapService osdmap,
         MdsmapService mdsmap,
@@ -37,7 +37,10 @@ record ManagerChanges(
         CommandRunner commands) {
     private static final Outcome NOT_READY = Outcome.refused(Errno.EAGAIN, "the manager is not ready, try again");
 
-    /** Replies after the commit, with the first refusal or else the last outcome. */
+    /**
+     * Applies the manager's changes and replies after the commit, with the first error or else the result of the last
+     * change.
+     */
     void submit(List<MonitorChange> changes, Consumer<Outcome> reply) {
         boolean queued = proposals.whenWriteable(() -> {
             List<Outcome> outcomes = changes.stream().map(this::attempt).toList();

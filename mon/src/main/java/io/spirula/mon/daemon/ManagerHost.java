@@ -123,14 +123,18 @@ final class ManagerHost {
         manager.start(host);
     }
 
-    /** Lets the manager accept sessions, because this monitor has won an election. */
+    /**
+     * Called when this monitor has won an election. The manager accepts sessions, but may not change the cluster yet.
+     */
     void elected() {
         leading = true;
         reports.activate();
         become(MonitorState.Role.PAUSED);
     }
 
-    /** Lets the manager change the cluster, because this leader has recovered all commits of earlier leaders. */
+    /**
+     * Allows the manager to change the cluster. Called after this leader has recovered all commits of earlier leaders.
+     */
     void activate() {
         become(MonitorState.Role.ACTIVE);
     }
@@ -169,7 +173,7 @@ final class ManagerHost {
         manager.update(states.read(role, term));
     }
 
-    /** Puts the manager's address into the manager map if it is not there. Requires that a proposal is possible. */
+    /** Puts the manager's address into the manager map if it is not there. Must be called while Paxos is writeable. */
     void publish() {
         MgrMap map = mgrmap.latest();
         if (!addrs.equals(EntityAddrs.NONE)
@@ -190,7 +194,7 @@ final class ManagerHost {
         managerLog.log(level, text, LogEntry.AUDIT);
     }
 
-    /** Has the manager run one of its commands. The reply comes on the monitor's reactor. */
+    /** Passes a command to the manager. {@code reply} is called on the monitor's reactor. */
     void run(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply) {
         // Commands run only after the recovery, and those that have waited for it come before the call of activate.
         become(leading ? MonitorState.Role.ACTIVE : role);

@@ -37,7 +37,7 @@ import java.util.stream.IntStream;
 
 /** Creates the store of a monitor ({@code ceph-mon --mkfs}). */
 final class MonCreation {
-    /** The exit code of stock's ceph-mon if the fsid is missing. */
+    /** The exit code of upstream ceph-mon if the fsid is missing. */
     private static final int NO_FSID = 10;
 
     private final DaemonOptions options;

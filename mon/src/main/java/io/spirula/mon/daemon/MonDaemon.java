@@ -111,7 +111,10 @@ public final class MonDaemon {
     private static final Duration TICK = Duration.ofSeconds(5);
     private static final Duration FAREWELL = Duration.ofSeconds(1);
 
-    /** The limits of the monitor's messenger. Only bytes count, because each waiting request adds some. */
+    /**
+     * The throttles of the monitor's messenger. Only bytes are limited, not the message count, because every queued
+     * request adds bytes.
+     */
     private static final MessengerOptions MESSENGERS = MessengerOptions.mon().withHeldMax(20L << 20, 0);
 
     /** The environment that a monitor needs: reactor, store, network, configuration and the manager in its process. */
@@ -167,8 +170,9 @@ public final class MonDaemon {
     private boolean stopped;
 
     /**
-     * Creates a monitor from its store. Throws StoreFailure if the store is not a monitor's, or if this monitor's
-     * address is unknown.
+     * Creates a monitor from its store.
+     *
+     * @throws StoreFailure if the store is not a monitor's, or if this monitor's address is unknown
      */
     public MonDaemon(String name, Env env) {
         this.name = name;
@@ -398,8 +402,9 @@ public final class MonDaemon {
     }
 
     /**
-     * Starts listening, and connects to the other monitors. Throws UncheckedIOException if the address is not
-     * available.
+     * Starts listening, and connects to the other monitors.
+     *
+     * @throws UncheckedIOException if the address is not available
      */
     public void start() {
         if (!StoreSync.isUnfinished(env.store())) {
@@ -539,8 +544,8 @@ public final class MonDaemon {
         }
 
         /**
-         * Stops this monitor after a delay. Before, the other monitors must receive the map that removes it, and the
-         * command's sender the reply.
+         * Stops this monitor after a delay, so that the other monitors still receive the new monitor map, and the
+         * command's sender its reply.
          */
         private void leave(String why) {
             env.reactor().schedule(FAREWELL, () -> whenOut.accept(why));

@@ -102,7 +102,7 @@ final class MonitorStates {
         return monmap.map().ranks().stream().collect(Collectors.toUnmodifiableMap(name -> name, monmap::metadata));
     }
 
-    /** Reads the store only for OSDs that have booted since the last call. */
+    /** Returns the metadata of all OSDs by id. Reads the store only for OSDs that have booted since the last call. */
     private Map<Integer, Map<String, String>> osdMetadata() {
         OsdMap map = osdmap.map();
         if (map.epoch() != osdMap.epoch()) {

@@ -29,12 +29,15 @@ final class NewStore {
         return StoreFormat.mark().append(seen(map)).append(keys(keyring));
     }
 
-    /** Stores the keys that the cluster starts with. */
+    /** Returns the transaction that stores the cluster's initial keyring. */
     static StoreTransaction keys(Keyring keyring) {
         return new StoreTransaction().put(PREFIX, KEYRING, Bytes.of(keyring.print()));
     }
 
-    /** Stores a newer monitor map than the committed one, which came from another monitor. */
+    /**
+     * Returns the transaction that stores a monitor map outside of Paxos: the initial one, or a newer one from another
+     * monitor.
+     */
     static StoreTransaction seen(MonMap map) {
         return new StoreTransaction().put(PREFIX, MONMAP, map.encoded());
     }

@@ -51,8 +51,9 @@ public final class RebuiltStore implements AutoCloseable {
     }
 
     /**
-     * Opens the store in a monitor's directory, or creates one. Throws StoreFailure if it is the store of a monitor
-     * that can run.
+     * Opens the store in a monitor's directory, or creates one.
+     *
+     * @throws StoreFailure if it is the store of a monitor that can run
      */
     public static RebuiltStore open(Path folder) {
         Path path = folder.resolve("store.db");
@@ -62,13 +63,16 @@ public final class RebuiltStore implements AutoCloseable {
             store.apply(StoreFormat.mark().put(PREFIX, CLUSTER, Bytes.EMPTY));
         } else if (store.get(PREFIX, CLUSTER) == null) {
             store.close();
-            throw new StoreFailure(
-                    "'" + folder + "' holds a monitor's store: move it away, or name a folder of its own");
+            throw new StoreFailure("'" + folder + "' holds a monitor's store: move it away, or name another directory");
         }
         return new RebuiltStore(store, store::close);
     }
 
-    /** Assigns the store to a cluster. Throws StoreFailure if it belongs to another one. */
+    /**
+     * Assigns the store to a cluster.
+     *
+     * @throws StoreFailure if it belongs to another one
+     */
     public void cluster(Uuid fsid) {
         Uuid known = knownCluster();
         if (known == null) {
@@ -94,7 +98,7 @@ public final class RebuiltStore implements AutoCloseable {
         return !added.isEmpty();
     }
 
-    /** Notes that all maps of the OSD with a uuid have been added. */
+    /** Records that all OSD maps have been collected from the OSD with the given UUID. */
     public void addOsd(Uuid osd) {
         collected.put(PREFIX, OSD + osd, Bytes.EMPTY);
     }
@@ -103,7 +107,7 @@ public final class RebuiltStore implements AutoCloseable {
         return store.get(PREFIX, OSD + osd) != null;
     }
 
-    /** Returns the keys that have been collected. */
+    /** Returns the cephx keys that have been collected from the OSDs. */
     Keyring keys() {
         return NewStore.keyring(store);
     }
@@ -130,7 +134,11 @@ public final class RebuiltStore implements AutoCloseable {
         }
     }
 
-    /** Returns the id of the cluster that the OSDs belong to. Throws StoreFailure if nothing has been collected. */
+    /**
+     * Returns the id of the cluster that the OSDs belong to.
+     *
+     * @throws StoreFailure if nothing has been collected
+     */
     public Uuid cluster() {
         Uuid known = knownCluster();
         if (known == null) {
@@ -160,7 +168,10 @@ public final class RebuiltStore implements AutoCloseable {
         return finish(contents, monMap, now);
     }
 
-    /** Returns the commands that bring back the file systems which the completed store lacks, one line for each. */
+    /**
+     * Returns advice for the operator: one line, with the command that recovers it, for each file system or data pool
+     * that the rebuilt store lacks.
+     */
     public List<String> missingFileSystems() {
         return FsRestoration.advice(store, maps.map(maps.newest()));
     }

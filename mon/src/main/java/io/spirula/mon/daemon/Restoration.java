@@ -45,10 +45,10 @@ public final class Restoration {
     private final KeyValueStore old = new MemoryKeyValueStore();
 
     /**
-     * The restored state.
+     * The result of restoring a monitor store.
      *
      * @param epoch the epoch of the newest OSD map
-     * @param keyless the OSDs that cannot start, because their keys are unknown
+     * @param keyless the OSDs that cannot start, because their cephx keys are unknown
      */
     public record Result(int epoch, Keyring keys, List<Integer> keyless) {}
 
@@ -63,10 +63,11 @@ public final class Restoration {
     }
 
     /**
-     * Completes a store for a cluster of one monitor. Throws StoreFailure if that would not be safe.
+     * Restores the backup into a store, for a cluster of one monitor.
      *
-     * @param keys keys that have priority over those of the backup and of the OSDs
-     * @param lost the OSDs whose stores are gone. They lose their keys, because they may know other maps
+     * @param keys cephx keys that override the keys of the backup and of the OSDs
+     * @param lost the OSDs whose stores are gone. Their keys are removed, because they may have conflicting maps
+     * @throws StoreFailure if the restore would not be safe
      */
     public Result into(RebuiltStore store, MonInfo monitor, Keyring keys, Set<Integer> lost, Instant now) {
         if (!store.cluster().equals(backup.fsid())) {
@@ -87,7 +88,7 @@ public final class Restoration {
                 absent.stream().filter(osd -> !lost.contains(osd)).toList();
         if (!missing.isEmpty()) {
             throw new StoreFailure("the maps of the OSDs " + missing + " are missing, and may be the newest: give their"
-                    + " folders, or name them after --lost if they are gone for good");
+                    + " directories, or list them after --lost if they are permanently lost");
         }
         List<Integer> alive = osds.stream().filter(osd -> !absent.contains(osd)).toList();
         Keyring all = merge(store.keys(), keys, alive);

@@ -96,7 +96,7 @@ record ConnectionReport(int rank, int epoch, long version, SortedMap<Integer, Li
 
     private static double checked(double score) {
         if (!(score >= 0 && score <= 1)) {
-            throw new MalformedInput("a link's score is " + score);
+            throw new MalformedInput("connectivity score out of range: " + score);
         }
         return score;
     }

@@ -114,8 +114,8 @@ public record ConnectionTracker(
     }
 
     /**
-     * Returns this connectivity tracker with the newer reports of another monitor's. Ignores reports about this
-     * monitor's own rank and unknown ranks.
+     * Returns a copy merged with the newer reports of another monitor's tracker. Ignores reports for this monitor's own
+     * rank and for unknown ranks.
      */
     ConnectionTracker learning(ConnectionTracker other, int monitors) {
         TreeMap<Integer, ConnectionReport> all = new TreeMap<>(reports);

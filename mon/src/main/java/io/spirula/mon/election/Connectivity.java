@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Connectivity {
     private static final Logger LOG = LoggerFactory.getLogger(Connectivity.class);
-    /** The key of the scores in the store, which is Ceph's. */
+    /** The store key of the connectivity scores, as in Ceph. */
     static final String SCORES = "connectivity_scores";
 
     private final String name;

@@ -28,11 +28,11 @@ public sealed interface ElectionEffect {
     /** Announces that another monitor leads. */
     record Lose(int epoch, int leader, SortedSet<Integer> quorum) implements ElectionEffect {}
 
-    /** Starts the timeout, which another {@code Arm} replaces and {@code Disarm} cancels. */
+    /** Starts the election timer, replacing a running one. */
     record Arm(Duration after) implements ElectionEffect {}
 
     record Disarm() implements ElectionEffect {}
 
-    /** Announces that the election cannot be won. The monitor then searches the others again. */
+    /** Announces that the election cannot be won. The monitor then probes its peers again. */
     record Bootstrap() implements ElectionEffect {}
 }

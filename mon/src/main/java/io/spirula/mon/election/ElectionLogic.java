@@ -34,7 +34,7 @@ public final class ElectionLogic {
         /**
          * The state of a monitor that is a candidate.
          *
-         * @param acked the time of each vote, including this monitor's own, as the clock's nanoseconds
+         * @param acked the arrival time of each vote by rank, including this monitor's own, in monotonic nanoseconds
          */
         record Standing(long since, SortedMap<Integer, Long> acked) implements Ballot {}
 

@@ -24,10 +24,10 @@ public final class PeerPings {
     /** The number of timeouts after which a ping on a dead link is repeated, because the session may have lost it. */
     private static final int GIVEN_UP = 5;
 
-    /** The state of the pings on one link. Times are the clock's nanoseconds. */
+    /** The state of the pings to one peer monitor. Times are monotonic nanoseconds. */
     private static final class Link {
         private boolean alive;
-        /** The time until which the link's state has been recorded. */
+        /** The time up to which the link's state has been counted in its connectivity score. */
         private long accounted;
 
         private long sent;

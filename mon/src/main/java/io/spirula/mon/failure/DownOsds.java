@@ -77,7 +77,10 @@ public final class DownOsds {
                 : out.downInterval();
     }
 
-    /** Returns whether all OSDs in the OSD's bucket of a type, or else of the next larger type, are down. */
+    /**
+     * Returns whether all OSDs are down in the OSD's nearest CRUSH ancestor of at least the given type. Ceph:
+     * mon_osd_down_out_subtree_limit.
+     */
     private static boolean wholeSubtreeIsDown(OsdMap map, int osd, String type) {
         int wanted = type.isEmpty() ? -1 : map.crushMap().typeId(type);
         int depthLeft = map.crushMap().maxBuckets();

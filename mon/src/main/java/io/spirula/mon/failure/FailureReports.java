@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FailureReports {
     /**
-     * The times since when reporters have had no answer, by reported OSD and reporter, in nanoseconds of the monotonic
-     * clock.
+     * The time since which each reporter has had no heartbeat reply, by reported OSD and then by reporter, in monotonic
+     * nanoseconds.
      */
     private final TreeMap<Integer, TreeMap<Integer, Long>> reports = new TreeMap<>();
 
@@ -55,7 +55,7 @@ public final class FailureReports {
         return reports.isEmpty();
     }
 
-    /** Removes the reports about and by OSDs that are not up. */
+    /** Removes the failure reports about OSDs that are down in a new OSD map. */
     public void follow(OsdMap map) {
         reports.keySet().removeIf(map::isDown);
     }
@@ -101,12 +101,15 @@ public final class FailureReports {
         return failedFor.compareTo(grace) >= 0 ? new Verdict(target, subtrees.size(), failedFor, grace) : null;
     }
 
-    /** Returns the latest time of all reports, because every reporter must have waited long enough. */
+    /**
+     * Returns the latest failed-since time of an OSD's failure reports, because every reporter must have waited for the
+     * grace period.
+     */
     private static long failedSince(TreeMap<Integer, Long> said) {
         return said.values().stream().mapToLong(Long::longValue).max().orElseThrow();
     }
 
-    /** Returns the OSD's bucket of a type, or the OSD itself if there is none. */
+    /** Returns the name of the OSD's CRUSH ancestor of the given type, or the OSD's own name if there is none. */
     private static String subtree(OsdMap map, int osd, String type) {
         for (CrushContent.Location above : map.crushMap().fullLocation(osd)) {
             if (above.type().equals(type)) {

@@ -12,8 +12,8 @@ final class LaggyHistory {
     private LaggyHistory() {}
 
     /**
-     * Returns the history after a boot. If the process was up before, it was marked down wrongly. If it boots for the
-     * first time, the OSD was really down.
+     * Returns an OSD's laggy probability and interval after a boot. If the same process was up before, the OSD was only
+     * laggy; if the process is new, the OSD was really down.
      *
      * @param bootEpoch the epoch in which this process was first up; 0 for never
      */

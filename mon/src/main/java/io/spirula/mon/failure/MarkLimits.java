@@ -4,8 +4,9 @@ import io.spirula.common.maps.OperatorFlag;
 import io.spirula.common.maps.OsdMap;
 
 /**
- * Limits the number of OSDs that may be marked down or out, and excludes some. If too many OSDs seem to have failed,
- * the monitors themselves are probably disconnected. Callers pass the pending map, so that earlier decisions count.
+ * Decides whether an OSD may be marked down, up, out or in, given the flags (nodown and so on), mon_osd_min_up_ratio
+ * and mon_osd_min_in_ratio. If too many OSDs seem to have failed, the monitors themselves are probably disconnected.
+ * Callers pass the pending map, so that earlier decisions count.
  */
 public final class MarkLimits {
     private MarkLimits() {}

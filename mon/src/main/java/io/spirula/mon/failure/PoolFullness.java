@@ -62,7 +62,10 @@ public final class PoolFullness {
         return corrections;
     }
 
-    /** Returns the worst state among the OSDs that the pool's rule may choose. */
+    /**
+     * Returns the worst fullness flag (full, backfillfull, nearfull) among the OSDs that the pool's CRUSH rule may
+     * choose, or 0.
+     */
     private int state(PgPool pool) {
         return osdsByState.isEmpty() ? 0 : stateByRule.computeIfAbsent(pool.crushRule(), this::stateOfRule);
     }

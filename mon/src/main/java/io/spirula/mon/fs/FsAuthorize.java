@@ -51,7 +51,10 @@ public record FsAuthorize(MdsmapService mdsmap, AuthService auth, ConfigService 
         }
     }
 
-    /** The reply has the secret. So a sender that does not manage keys must be able to create a key as good as this. */
+    /**
+     * Returns whether the sender may change an existing key. The reply reveals the secret, so a sender without the caps
+     * for {@code ceph auth} must be allowed to create a key with the same access.
+     */
     private static boolean mayChange(CommandCall call, EntityAuth known) {
         MonCaps sender = call.sender().caps();
         return sender.managesKeys()

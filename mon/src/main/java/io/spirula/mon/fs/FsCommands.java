@@ -35,7 +35,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The commands that create and remove file systems, and change their pools. Source of their answers: mon/FSCommands.cc.
+ * The commands that create and remove file systems, and change their pools. Replies follow Ceph's mon/FSCommands.cc.
  */
 public record FsCommands(
         OsdmapService osdmap,
@@ -267,7 +267,10 @@ public record FsCommands(
         return Outcome.committed("");
     }
 
-    /** Renames a file system, and in the same commit all that the monitors keep under its name, apart from keys. */
+    /**
+     * Handles {@code fs rename}. The same commit updates the pools' tags, the subvolume auth IDs and
+     * {@code mds_join_fs}, but not the caps that {@code fs authorize} granted.
+     */
     private Outcome rename(CommandCall call) {
         String from = call.string("fs_name");
         String to = call.string("new_fs_name");
@@ -306,7 +309,10 @@ public record FsCommands(
                 + " need to be reauthorized to new file system name.");
     }
 
-    /** The grants of {@code fs subvolume authorize} follow a rename, as Ceph's do, which name no file system. */
+    /**
+     * Rewrites the file system's name in the MDS caps from {@code fs subvolume authorize}. In Ceph these caps name no
+     * file system, so they survive a rename, too.
+     */
     private void renameInSubvolumeKeys(String from, String to) {
         String prefix = ConfigKeyService.tenantsOf(from);
         for (String record : configKeys.allLatest(prefix).keySet()) {

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The capabilities of a key, as {@code fs authorize} sees them. A grant for the same directory or file system gets the
- * new letters, and keeps its other conditions. All other grants stay as they are. Ceph: MDSAuthCaps::merge,
+ * Merges the grants of {@code fs authorize} into a key's caps. A grant for the same path or file system gets the new
+ * permissions and keeps its other conditions. All other grants stay as they are. Ceph: MDSAuthCaps::merge,
  * OSDCap::merge, MonCap::merge.
  *
  * @param caps the capabilities by service
@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 record FsGrants(Map<String, String> caps) {
     private static final String NAME = "[A-Za-z0-9_.-]+";
 
-    /** One grant of a valid capability. A comma before a digit belongs to a list of groups. */
+    /** Matches one grant of a valid cap string. A comma before a digit belongs to a list of gids. */
     private static final Pattern GRANT = Pattern.compile("(?:\"[^\"]*\"|'[^']*'|,\\d|[^,;\"']++)++");
 
     private static final Pattern MON =
@@ -40,14 +40,21 @@ record FsGrants(Map<String, String> caps) {
                     + "(?:\\s+path=(?<path>\"[^\"]*\"|'[^']*'|\\S+))?(?<squash>\\s+root_squash)?(?<rest>(?:\\s.*)?)",
             Pattern.DOTALL);
 
-    /** @param path one word of a capability */
+    /**
+     * A path with the permissions that {@code fs authorize} grants for it.
+     *
+     * @param path the path, quoted if necessary so that it is one token of a cap
+     */
     record Directory(String path, String letters, boolean rootSquash) {}
 
     static boolean meansAll(String fileSystem) {
         return fileSystem.equals("all") || fileSystem.equals("*");
     }
 
-    /** Returns whether the key has only grants that the command makes, for file systems that pass a test. */
+    /**
+     * Returns whether the key has only grants of the form that {@code fs authorize} writes, all for file systems that
+     * match the predicate.
+     */
     boolean isOnlyFor(Predicate<String> fileSystems) {
         return caps.keySet().equals(Set.of("mds", "mon", "osd"))
                 && hasOnly("mon", MON, fileSystems, m -> m.group("letters").equals("r"))
@@ -68,7 +75,10 @@ record FsGrants(Map<String, String> caps) {
                         && fileSystems.test(Objects.requireNonNullElse(m.group("fs"), "*")));
     }
 
-    /** Returns the capabilities for the three services with more directories. Throws a Refusal if one is invalid. */
+    /**
+     * Returns the mon, osd and mds caps with grants for the directories added. Throws a Refusal if an existing cap is
+     * invalid.
+     */
     Map<String, String> with(String fileSystem, List<Directory> directories) {
         String only = meansAll(fileSystem) ? "" : fileSystem;
         List<String> mon = grants("mon");
@@ -85,7 +95,7 @@ record FsGrants(Map<String, String> caps) {
                     grant -> grant.replaceFirst("^(allow \\S+ fsname=\\S+ path=)(?!/volumes/)/+(?=[^/\\s])", "$1"));
         }
         boolean mustWrite = directories.stream().anyMatch(directory -> writes(directory.letters));
-        // Ceph takes the letters for the OSDs from the last command alone, after which other directories are read-only.
+        // Ceph derives the OSD permissions from the last command alone, which can make other paths read-only.
         boolean mayWrite = mds.stream()
                 .map(MDS::matcher)
                 .anyMatch(m -> m.matches()
@@ -167,7 +177,7 @@ record FsGrants(Map<String, String> caps) {
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
-    /** Returns a capability with some grants. One that has not changed keeps its spelling. */
+    /** Joins grants into a service's cap string. Returns the original string if the grants have not changed. */
     private String text(String service, List<String> grants) {
         return grants.equals(grants(service)) ? caps.getOrDefault(service, "") : String.join(", ", grants);
     }

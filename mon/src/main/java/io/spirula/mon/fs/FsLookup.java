@@ -42,12 +42,17 @@ public record FsLookup(MdsmapService mdsmap) {
         return id;
     }
 
-    /** Throws a Refusal unless the sender may change the file system with a name. Standby daemons have an empty one. */
+    /**
+     * Throws a Refusal unless the sender may change the named file system. The empty name stands for standby daemons
+     * and global settings.
+     */
     void checkChange(CommandCall call, String name) {
         refuseIf(!call.sender().caps().changesFileSystem(name), Errno.EPERM, "Permission denied: '" + name + "'");
     }
 
-    /** Throws a Refusal if the recovery from a daemon's failure would take long, unless the sender is sure. */
+    /**
+     * Throws a Refusal if a failover of the MDS would take long, unless the command has {@code --yes-i-really-mean-it}.
+     */
     void checkFailure(CommandCall call, MdsInfo daemon) {
         refuseIf(
                 mdsmap.isSlowToReplace(daemon) && !call.flag("yes_i_really_mean_it"),
@@ -82,7 +87,7 @@ public record FsLookup(MdsmapService mdsmap) {
         return text.matches("\\d{1,9}");
     }
 
-    /** Returns the daemon with a role, a global id or a name, or null. */
+    /** Returns the MDS that {@code text} names by role, global id or name, or null. */
     public static @Nullable MdsInfo daemon(FsMap map, String text) {
         MdsInfo holder;
         try {

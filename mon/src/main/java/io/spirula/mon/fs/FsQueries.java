@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The commands that show file systems and metadata servers. Source of their answers: mon/MDSMonitor.cc. */
+/** The commands that show file systems and metadata servers. Replies follow Ceph's mon/MDSMonitor.cc. */
 public record FsQueries(OsdmapService osdmap, MdsmapService mdsmap, FsLookup lookup) {
 
     public void register(CommandCatalog commands) {
@@ -47,7 +47,7 @@ public record FsQueries(OsdmapService osdmap, MdsmapService mdsmap, FsLookup loo
         commands.on("fs feature ls", FsQueries::features);
     }
 
-    /** Returns a text, or JSON that ends with a newline. */
+    /** Returns {@code text} for the plain format and {@code value} as JSON otherwise, terminated by a newline. */
     private static Outcome answer(CommandCall call, String text, Object value) {
         String out = call.format().equals("plain")
                 ? text

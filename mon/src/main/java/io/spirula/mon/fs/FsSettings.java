@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that change the settings of file systems. Source of their answers: mon/FSCommands.cc. */
+/** The commands that change the settings of file systems. Replies follow Ceph's mon/FSCommands.cc. */
 public record FsSettings(MdsmapService mdsmap, FsLookup lookup) {
     private static final int MAX_RANKS = 256;
     private static final int MIN_FILE_SIZE = 65_536;
@@ -194,7 +194,7 @@ public record FsSettings(MdsmapService mdsmap, FsLookup lookup) {
         return Outcome.committed("");
     }
 
-    /** Returns features with one of them added, or removed if it has no name. */
+    /** Returns a copy of a CompatSet with a feature added, or removed if {@code name} is null. */
     static CompatSet withFeature(CompatSet set, boolean incompatible, long feature, @Nullable String name) {
         Map<Long, String> changed = new TreeMap<>(incompatible ? set.incompat() : set.compat());
         changed.compute(feature, (f, old) -> name);

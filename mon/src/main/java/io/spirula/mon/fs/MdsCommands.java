@@ -18,7 +18,7 @@ import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.mdsmap.Roles;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that change the roles of metadata servers. Source of their answers: mon/MDSMonitor.cc. */
+/** The commands that change the roles of metadata servers. Replies follow Ceph's mon/MDSMonitor.cc. */
 public record MdsCommands(MdsmapService mdsmap, LogService log, FsLookup lookup) {
 
     public void register(CommandCatalog commands) {
@@ -31,7 +31,9 @@ public record MdsCommands(MdsmapService mdsmap, LogService log, FsLookup lookup)
         commands.on("mds compat rm_incompat", c -> removeFeature(c, true));
     }
 
-    /** Returns a daemon, or null. Throws a Refusal unless the sender may change it. */
+    /**
+     * Returns the MDS that {@code who} names, or null. Throws a Refusal unless the sender may change its file system.
+     */
     private @Nullable MdsInfo toChange(CommandCall call, String who) {
         FsMap map = lookup.pending(call);
         MdsInfo daemon = FsLookup.daemon(map, who);

@@ -32,7 +32,10 @@ public record SubvolumeKeys(AuthService auth, ConfigKeyService records, ConfigSe
     private static final List<String> LEVELS = List.of("r", "rw");
     private static final String MONITORS = "allow r";
 
-    /** Runs a command about the keys of a subvolume. Must be called when a proposal is possible. */
+    /**
+     * Runs {@code fs subvolume authorize}, {@code deauthorize} or {@code authorized_list}. Must be called while Paxos
+     * is writeable.
+     */
     public Outcome run(CommandCall call, SubvolumePlace place) {
         if (!(place.path() + place.pool() + place.namespace()).matches("[A-Za-z0-9_./-]+")
                 || !call.string("vol_name").matches("[A-Za-z0-9_.-]+")) {
@@ -56,12 +59,13 @@ public record SubvolumeKeys(AuthService auth, ConfigKeyService records, ConfigSe
     }
 
     /**
-     * Returns the level of a grant for a subvolume, or null for any other grant. {@code fs authorize} may have added
-     * letters and conditions. The grants that upstream Ceph writes name no file system.
+     * Returns the access level ({@code r} or {@code rw}) of an MDS grant for a subvolume, or null for any other grant.
+     * {@code fs authorize} may have added permissions and conditions. The grants that upstream Ceph writes name no file
+     * system.
      */
     private static @Nullable String levelOf(String grant, String volume, SubvolumePlace place) {
         if (!grant.contains(place.path())) {
-            return null; // A listing looks at the grants of all keys.
+            return null; // Fast path: a listing checks the grants of all keys.
         }
         Matcher parts = Pattern.compile("allow (\\S+)( fsname=" + Pattern.quote(volume) + ")? path="
                         + Pattern.quote(place.path()) + "( .*)?")
@@ -82,7 +86,10 @@ public record SubvolumeKeys(AuthService auth, ConfigKeyService records, ConfigSe
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
-    /** Returns capabilities with the grants for a subvolume replaced by those of a level, or removed if it is null. */
+    /**
+     * Returns a copy of the caps with the subvolume's grants set to an access level, or removed if {@code level} is
+     * null.
+     */
     private static SortedMap<String, String> with(
             Map<String, String> caps, String volume, SubvolumePlace place, @Nullable String level) {
         List<String> mds = grants(caps, "mds");
@@ -137,7 +144,10 @@ public record SubvolumeKeys(AuthService auth, ConfigKeyService records, ConfigSe
         return Outcome.committed("", Bytes.of(shown ? key.toBase64() + "\n" : ""));
     }
 
-    /** Returns whether a key permits nothing but what these commands grant. Their sender may not learn other keys. */
+    /**
+     * Returns whether the caps grant only access to subvolumes. The secret of any other key must not be shown to the
+     * sender.
+     */
     private static boolean isForSubvolumesOnly(Map<String, String> caps) {
         List<String> mds = grants(caps, "mds");
         List<String> osd = grants(caps, "osd");
@@ -169,7 +179,10 @@ public record SubvolumeKeys(AuthService auth, ConfigKeyService records, ConfigSe
         return Outcome.committed("");
     }
 
-    /** Makes the keys of a volume's subvolumes follow a pool's new name. The old one may go to another pool. */
+    /**
+     * Rewrites a renamed pool's name in the OSD caps of a volume's subvolume clients, because another pool may take the
+     * old name.
+     */
     void renamePool(String volume, String from, String to) {
         String prefix = ConfigKeyService.tenantsOf(volume);
         Pattern pool = Pattern.compile("^(allow rw? pool=)" + Pattern.quote(from) + "(?= |$)");

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Gives the pools of a renamed volume their usual names, for the manager's {@code fs volume rename}. */
 public record VolumePools(OsdmapService osdmap, MdsmapService mdsmap, SubvolumeKeys keys) {
-    /** Renames the pools, and changes the keys that name them. Must be called when a proposal is possible. */
+    /** Renames the pools, and changes the keys that name them. Must be called while Paxos is writeable. */
     public Outcome rename(CommandCall call) {
         String name = call.string("new_vol_name");
         FsMap map = mdsmap.pending();

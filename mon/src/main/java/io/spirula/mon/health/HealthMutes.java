@@ -79,7 +79,7 @@ public final class HealthMutes extends PaxosService {
         }
     }
 
-    /** Removes the mutes that end now, given the failed checks. Must be called when a proposal is possible. */
+    /** Removes the mutes that end now, given the failed checks. Must be called while Paxos is writeable. */
     void tick(Map<String, HealthCheck> checks) {
         for (HealthMute mute : new TreeMap<>(pending).values()) {
             HealthCheck check = checks.get(mute.code());

@@ -108,7 +108,7 @@ public final class HealthService {
         return status(audible(all));
     }
 
-    /** Returns the health with the checks that had failed at the last {@link #tick}. */
+    /** Returns the cluster's health as of the last {@link #tick}. */
     public ClusterHealth last() {
         return of(before);
     }

@@ -74,8 +74,8 @@ public final class LogService extends PaxosService implements ClusterLog {
     private final ClusterLogClient own;
     private final ArrayDeque<LogEntry> entries = new ArrayDeque<>();
     /**
-     * The keys of all entries in {@link #entries} and {@link #pending}. They reveal entries that are sent again because
-     * their acknowledgement was lost.
+     * The keys of all entries in {@link #entries} and {@link #pending}. Used to drop duplicates that are resent after a
+     * lost acknowledgement.
      */
     private final Set<Key> known = new HashSet<>();
 
@@ -228,7 +228,7 @@ public final class LogService extends PaxosService implements ClusterLog {
         return !channel.equals(LogEntry.AUDIT) || reader.managesKeys() || reader.allows("log", "rx");
     }
 
-    /** Adds a subscriber. It receives only entries from now on. */
+    /** Subscribes a session to the cluster log. It receives only future entries. */
     public void subscribed(Session session, String what) {
         session.subscribe(what, version() + 1, false);
     }
@@ -242,7 +242,7 @@ public final class LogService extends PaxosService implements ClusterLog {
         return SUBSCRIPTIONS.containsKey(what);
     }
 
-    /** Adds an entry of this monitor. */
+    /** Writes an entry from this monitor to the cluster log. */
     @Override
     public void log(LogEntry.Level level, String text) {
         own.log(level, text);
@@ -286,7 +286,10 @@ public final class LogService extends PaxosService implements ClusterLog {
                 .replaceAll("?");
     }
 
-    /** Returns a message whose entries name their real sender. */
+    /**
+     * Returns a copy of a log message whose entries carry the authenticated sender's name and address, so that they
+     * cannot be forged.
+     */
     public static LogMessage attributed(LogMessage m, Session sender) {
         List<LogEntry> entries = m.entries().stream()
                 .limit(MAX_ENTRIES_A_MESSAGE)

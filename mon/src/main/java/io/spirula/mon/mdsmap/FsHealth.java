@@ -15,7 +15,9 @@ import java.util.stream.Collectors;
 
 /** The health checks of file systems and their daemons. Ceph: FSMap::get_health_checks, MMDSBeacon.h. */
 public final class FsHealth {
-    /** The codes and summaries of the daemons' complaints, in the order of their numbers from 1. */
+    /**
+     * The health check code and summary for each MDS health metric, in the order of the metric types, which start at 1.
+     */
     private static final List<String> COMPLAINTS = List.of(
             "MDS_TRIM MDSs behind on trimming",
             "MDS_CLIENT_RECALL clients failing to respond to cache pressure",
@@ -31,7 +33,7 @@ public final class FsHealth {
             "MDS_SLOW_METADATA_IO MDSs report slow metadata IOs",
             "MDS_CLIENTS_LAGGY client(s) laggy due to laggy OSDs");
 
-    /** A check whose summary begins with the number of its details, and so has two forms. */
+    /** A raised health check, with the singular and plural forms of its summary. */
     private record Raised(String severity, String one, String several, List<String> details) {}
 
     private final Map<String, Raised> raised = new TreeMap<>();

@@ -22,15 +22,18 @@ import org.jspecify.annotations.Nullable;
  * next daemons read their journals.
  */
 public final class FsRestoration {
-    /** More than the average time between two epochs of any cluster. */
+    /**
+     * The divisor that turns the current time in seconds into a file system map epoch higher than any that a real
+     * cluster has reached.
+     */
     private static final int SECONDS_AN_EPOCH = 10;
 
     private FsRestoration() {}
 
     /**
-     * Returns the changes that leave one map in a backup's store, which may be empty. Its epoch is higher than all
-     * earlier ones: clients ignore lower ones, and Ceph's daemon makes the ids of its requests to the OSDs of the
-     * epoch.
+     * Returns the transaction that replaces the file system maps of a backup's store (which may be empty) by one map
+     * with all ranks failed. Its epoch is higher than all earlier ones, because clients ignore lower epochs and Ceph's
+     * MDS derives its OSD request ids from the epoch.
      */
     public static StoreTransaction changes(KeyValueStore backup, OsdMap pools, Instant now) {
         StoreTransaction changes =
@@ -74,8 +77,9 @@ public final class FsRestoration {
     }
 
     /**
-     * Returns one line for each file system and each data pool that the pools' tags name and a store's map lacks, with
-     * the command that brings it back. Tags outlive {@code fs rm}, so only the operator knows whether that is wanted.
+     * Returns advice for the operator: one line, with the command that recovers it, for each file system or data pool
+     * that the pools' application tags name but the store's file system map lacks. Tags outlive {@code fs rm}, so only
+     * the operator knows whether recovery is wanted.
      */
     public static List<String> advice(KeyValueStore store, OsdMap pools) {
         FsMap map = newest(store);
@@ -105,7 +109,10 @@ public final class FsRestoration {
         return lines;
     }
 
-    /** Returns the file system for which a pool has been given the role {@code data} or {@code metadata}, or null. */
+    /**
+     * Returns the file system name in a pool's {@code cephfs} application tag {@code data} or {@code metadata}, or
+     * null.
+     */
     public static @Nullable String tag(OsdMap pools, long id, String role) {
         var pool = pools.pool(id);
         var tags = pool == null ? null : pool.applications().get("cephfs");

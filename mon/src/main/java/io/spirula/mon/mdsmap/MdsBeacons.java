@@ -37,12 +37,12 @@ public final class MdsBeacons {
         service.listen(map -> service.health.keySet().retainAll(map.daemons().keySet()));
     }
 
-    /** Returns the complaints in the last beacon of a daemon. */
+    /** Returns the health metrics in the last beacon of an MDS. */
     public List<MdsHealthMetric> health(long gid) {
         return service.health.getOrDefault(gid, List.of());
     }
 
-    /** Handles the beacon of a session that {@linkplain #isDaemon may speak for} the daemon. */
+    /** Handles an MDS beacon. The caller has checked the sender with {@link #isDaemon}. */
     public void received(Session session, MdsBeacon m) {
         boolean valid = m.fsid().equals(fsid) && session.addrs().front().port() != 0;
         if (!valid || !proposals.whenWriteable(() -> handle(session, m))) {
@@ -50,7 +50,7 @@ public final class MdsBeacons {
         }
     }
 
-    /** Handles the report of a session that {@linkplain #isDaemon may speak for} the daemon. */
+    /** Updates the export targets of an MDS. The caller has checked the sender with {@link #isDaemon}. */
     public void received(Session session, MdsLoadTargets m) {
         proposals.whenWriteable(() -> {
             MdsInfo daemon = service.pending().daemons().get(m.gid());
@@ -61,7 +61,7 @@ public final class MdsBeacons {
         session.finished();
     }
 
-    /** Returns whether a session may speak for the daemon with a global id. */
+    /** Returns whether a session has MDS caps and is authenticated with the given global id. */
     public static boolean isDaemon(Session session, long gid) {
         return session.caps().allows("mds", "x") && session.peer().globalId() == gid;
     }
@@ -131,7 +131,7 @@ public final class MdsBeacons {
         if (!daemon.equals(known)) {
             service.change(map -> Roles.put(map, daemon));
         }
-        // A daemon that has not seen its latest map or state asks for a state on the basis of an old one.
+        // Ignore a state request from an MDS that has not seen its latest map or state.
         MdsMap view = service.map().viewOf(m.gid());
         MdsInfo committed = view.daemons().get(m.gid());
         boolean informed = view.epoch() == m.epochSeen() && committed != null && committed.state() == daemon.state();

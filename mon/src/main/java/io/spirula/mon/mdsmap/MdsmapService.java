@@ -40,7 +40,7 @@ public final class MdsmapService extends PaxosService {
     static final String METADATA = "mds_metadata";
     private static final Pattern SUBSCRIPTION = Pattern.compile("fsmap(\\.user)?|mdsmap(\\.\\d{1,9})?");
 
-    /** The complaints in the daemons' last beacons, by global id. */
+    /** The health metrics in the last beacon of each MDS, by global id. */
     final Map<Long, List<MdsHealthMetric>> health = new TreeMap<>();
 
     private final Clock clock;
@@ -70,7 +70,7 @@ public final class MdsmapService extends PaxosService {
         return map;
     }
 
-    /** Returns the next map, with the changes that have not been committed yet. */
+    /** Returns the pending file system map, with the changes that have not been committed yet. */
     public FsMap pending() {
         return pending;
     }
@@ -80,14 +80,14 @@ public final class MdsmapService extends PaxosService {
         return epoch == map.epoch() ? map : stored(Long.toString(epoch), FsMap.CODEC);
     }
 
-    /** Changes the next map. */
+    /** Changes the pending file system map. */
     public void change(UnaryOperator<FsMap> change) {
         FsMap changed = change.apply(pending); // It may refuse a command.
         propose();
         pending = changed;
     }
 
-    /** Changes one file system in the next map. */
+    /** Changes one file system in the pending map. */
     public void change(int id, Consumer<MdsMap.Builder> change) {
         change(next -> Roles.change(next, id, change));
     }
@@ -112,7 +112,7 @@ public final class MdsmapService extends PaxosService {
         pendingMetadata.put(gid, metadata);
     }
 
-    /** Returns the facts that a daemon reported about itself when it started. */
+    /** Returns the metadata that an MDS reported when it booted. */
     public Map<String, String> metadata(long gid) {
         return DaemonMetadata.decode(store().get(METADATA, Long.toString(gid)));
     }

@@ -25,7 +25,10 @@ import java.util.TreeMap;
 public final class Ranks {
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    /** The delay of a tick after which the silence of daemons may be this monitor's fault. */
+    /**
+     * The delay of a tick after which missing MDS beacons are blamed on this monitor, so that the grace periods
+     * restart.
+     */
     private static final Duration STALL = Duration.ofSeconds(3);
 
     private final MdsmapService service;
@@ -103,7 +106,7 @@ public final class Ranks {
         gids.forEach(gid -> heardNanos.putIfAbsent(gid, now));
         double grace = config.get(MDS_BEACON_GRACE) * 1e9;
         double recently = Math.max(config.get(MDS_BEACON_INTERVAL) * 1e9, grace / 2);
-        // If no daemon at all is heard, the fault may lie with the network of the monitors.
+        // If no MDS at all has sent a recent beacon, the monitors' own network may have failed.
         boolean mayReplace = heardNanos.values().stream().anyMatch(heard -> now - heard < recently);
         List<Long> silent = gids.stream()
                 .filter(gid -> now - heardNanos.getOrDefault(gid, now) >= grace)
@@ -143,7 +146,7 @@ public final class Ranks {
         return true;
     }
 
-    /** Replaces at most one daemon for which a standby daemon with a stronger preference for the file system exists. */
+    /** Replaces at most one MDS of a file system by a standby with a higher affinity ({@code mds_join_fs}). */
     private void preferAffinity(int id) {
         MdsMap fs = fileSystem(id);
         if (!fs.isResizable()) {

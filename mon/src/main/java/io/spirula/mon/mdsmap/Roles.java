@@ -30,7 +30,7 @@ public final class Roles {
                 : change(map, role, fs -> fs.daemons.put(daemon.gid(), daemon));
     }
 
-    /** Gives a rank to a standby daemon or to the rank's follower. */
+    /** Assigns a rank to a standby MDS or to the rank's standby-replay daemon. */
     static FsMap promote(FsMap map, MdsInfo daemon, int id, int rank) {
         return change(map.with(b -> b.standbys.remove(daemon.gid())), id, fs -> {
             MdsState state = fs.stopped.remove(rank)
@@ -44,7 +44,7 @@ public final class Roles {
         });
     }
 
-    /** Makes a standby daemon follow a rank. */
+    /** Makes a standby MDS the standby-replay daemon of a rank. */
     static FsMap follow(FsMap map, MdsInfo daemon, int id, int rank) {
         return change(
                 map.with(b -> b.standbys.remove(daemon.gid())),
@@ -73,7 +73,7 @@ public final class Roles {
         });
     }
 
-    /** Removes a rank that has stopped cleanly, with its daemon and its follower. */
+    /** Removes a rank that has stopped cleanly, with its MDS and its standby-replay daemon. */
     static FsMap stop(FsMap map, int id, int rank) {
         return change(map, id, fs -> {
             fs.up.remove(rank);
@@ -84,7 +84,8 @@ public final class Roles {
     }
 
     /**
-     * Returns the daemon that would take over a rank: its follower, or else a standby daemon. Null if there is none.
+     * Returns the MDS that would take over a rank: its standby-replay daemon, or else a standby. Returns null if there
+     * is none.
      */
     public static @Nullable MdsInfo replacement(FsMap map, int id, int rank) {
         MdsInfo follower = map.fileSystem(id).follower(rank);

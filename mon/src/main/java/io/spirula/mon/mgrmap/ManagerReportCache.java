@@ -21,7 +21,7 @@ public final class ManagerReportCache {
     /** The time after which requests go on with an older report, so that a busy manager cannot block the monitor. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    /** Ceph: mon_mgr_beacon_grace. */
+    /** The time without a reply after which the manager counts as down. Ceph: mon_mgr_beacon_grace. */
     private static final Duration GRACE = Duration.ofSeconds(30);
 
     /** Asks the manager for a report. */
@@ -42,7 +42,7 @@ public final class ManagerReportCache {
     /** The tasks that wait for the request in flight. */
     private List<LongConsumer> waiting = new ArrayList<>();
 
-    /** The tasks that came after that request was sent, and therefore need another one. */
+    /** The tasks that arrived after the in-flight report request was sent, and therefore need another request. */
     private List<LongConsumer> next = new ArrayList<>();
 
     private boolean nextWithPgDump;
@@ -66,7 +66,7 @@ public final class ManagerReportCache {
         return latest.digest();
     }
 
-    /** Returns the manager's members of {@code ceph report}, as of the last request that asked for them. */
+    /** Returns the PG dump for {@code ceph report}, from the last manager report that included one. */
     public Json pgDump() {
         return pgDump;
     }
@@ -76,12 +76,12 @@ public final class ManagerReportCache {
         return active && late && reactor.clock().nanoTime() - requestedNanos > GRACE.toNanos();
     }
 
-    /** Accepts reports from now on, because this monitor leads. */
+    /** Starts to accept the manager's reports, because this monitor has become the leader. */
     public void activate() {
         active = true;
     }
 
-    /** Forgets the report, because another monitor leads. */
+    /** Discards the cached manager report, because another monitor has become the leader. */
     public void deactivate() {
         active = false;
         latest = ManagerReport.EMPTY;
@@ -97,9 +97,9 @@ public final class ManagerReportCache {
     }
 
     /**
-     * Runs a task after the manager has reported on everything that this monitor knows now, or after two seconds.
+     * Requests a fresh report from the manager, and runs a task when it arrives or after two seconds.
      *
-     * @param task receives the nanoseconds that the manager has spent on the report
+     * @param task receives its share of the nanoseconds that the manager has spent on the report
      */
     public void refresh(boolean withPgDump, LongConsumer task) {
         if (!active || late) {

@@ -129,7 +129,7 @@ public final class MgrmapService extends PaxosService {
         pending = latest().with(map.epoch() + 1, b -> b.modules = modules);
     }
 
-    /** Publishes the address of a module's pages, or removes it if {@code url} is empty. */
+    /** Publishes the URL of a manager module's HTTP service, or removes it if {@code url} is empty. */
     public void serve(String module, String url) {
         if (latest().services().getOrDefault(module, "").equals(url)) {
             return;

@@ -26,10 +26,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** The commands of {@code ceph mgr}, which show and change managers. Source of their answers: mon/MgrMonitor.cc. */
+/** The commands of {@code ceph mgr}, which show and change managers. Replies follow Ceph's mon/MgrMonitor.cc. */
 public record MonCommands(
         MonmapService monmap, MgrmapService mgrmap, Supplier<QuorumStatus> quorum, Map<String, String> metadata) {
-    /** The properties in the metadata that only monitors have, because a manager has no store. */
+    /** The metadata keys that only monitors report, because a manager has no store. */
     private static final List<String> OF_MONITORS =
             List.of("compression_algorithms", "device_ids", "device_paths", "devices");
 

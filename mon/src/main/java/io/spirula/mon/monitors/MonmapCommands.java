@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * The commands of {@code ceph mon} that show and change the monitor map and show the monitors' metadata. Source of
- * their answers: mon/MonmapMonitor.cc.
+ * The commands of {@code ceph mon} that show and change the monitor map and show the monitors' metadata. Replies follow
+ * Ceph's mon/MonmapMonitor.cc.
  */
 public record MonmapCommands(MonmapService monmap, Supplier<QuorumStatus> quorum) {
     /** The default port of msgr2. Ceph: CEPH_MON_PORT_IANA. */

@@ -26,7 +26,7 @@ import java.util.stream.LongStream;
 
 /**
  * The commands that change settings in the monitor map: features, the election strategy, and a monitor's rank, weight,
- * addresses and location. Source of their answers: mon/MonmapMonitor.cc.
+ * addresses and location. Replies follow Ceph's mon/MonmapMonitor.cc.
  */
 public record MonmapSettings(MonmapService monmap, OsdmapService osdmap) {
     private static final List<String> STRATEGIES = List.of("", "classic", "disallow", "connectivity");

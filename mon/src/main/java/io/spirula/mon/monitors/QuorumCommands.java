@@ -21,7 +21,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * The commands that show the quorum, and those that check whether a monitor may be removed. Source of their answers:
+ * The commands that show the quorum, and those that check whether a monitor may be removed. Replies follow Ceph's
  * mon/Monitor.cc and mon/MonmapMonitor.cc.
  */
 public record QuorumCommands(

@@ -66,7 +66,7 @@ public final class StoreScrub {
         log.accept(LogEntry.Level.DEBUG, "scrub ok: keys " + keys);
     }
 
-    /** Counts a key. Returns false if the turn's limit is reached, and records the key for the next turn. */
+    /** Counts a store key. Returns false if the batch is full, and remembers the key as the start of the next batch. */
     private boolean visit(String prefix, String key, int[] read) {
         if (++read[0] > keysAtOnce) {
             nextPrefix = prefix;

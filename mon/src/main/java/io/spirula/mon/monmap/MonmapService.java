@@ -72,7 +72,10 @@ public final class MonmapService extends PaxosService {
         }
     }
 
-    /** Sets the monitors that are expected to form the first quorum. Does nothing later. */
+    /**
+     * Sets the seed map with the monitors that are expected to form the first quorum. Does nothing once the map has an
+     * epoch.
+     */
     public void expect(MonMap seed) {
         if (map.epoch() == 0) {
             map = seed;

@@ -26,7 +26,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The commands of {@code ceph osd blocklist}, also under their former name. Source of their answers: mon/OSDMonitor.cc.
+ * The commands of {@code ceph osd blocklist} and its old alias {@code blacklist}. Replies follow Ceph's
+ * mon/OSDMonitor.cc.
  */
 public final class BlocklistCommands {
     /** The latest time that an OSD map can hold. */
@@ -92,7 +93,7 @@ public final class BlocklistCommands {
             Instant wanted = Collections.min(List.of(LAST_TIME, clock.now().plusNanos((long) (seconds * 1e9))));
             Instant before = osdmap.blocklistEnds()
                     .of(addr, (range ? map.rangeBlocklist() : map.blocklist()).getOrDefault(addr, wanted));
-            // An earlier end amounts to a removal, which the profiles of clients do not permit.
+            // An earlier expiry amounts to a removal, which the profiles of clients do not permit.
             Instant until = before.isAfter(wanted) && !call.sender().caps().allows("osd", "w") ? before : wanted;
             osdmap.change(range ? inc -> inc.blockRange(addr, until) : inc -> inc.block(addr, until));
             osdmap.blocklistEnds().set(addr, until);

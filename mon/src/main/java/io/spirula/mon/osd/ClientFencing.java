@@ -22,8 +22,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The rules for keys that may use the blocklist only to fence the holders of locks. A connected client can hold such a
- * lock only if it may write the same objects. Every OSD map carries the entries, so their number is limited.
+ * Restricts clients that may add blocklist entries only to fence lock holders, as with {@code profile rbd}. A connected
+ * client may be blocklisted only if it can write the same objects as the sender. Every OSD map carries the entries, so
+ * their number is limited.
  */
 final class ClientFencing {
     private static final int ENTRIES_MAX = 10_000;
@@ -33,8 +34,9 @@ final class ClientFencing {
     private static final Duration EXPIRY_MAX = Duration.ofDays(366);
 
     /**
-     * The sender of an entry. The manager breaks locks that tenants have written, so it acts for one namespace, which
-     * it names in the command's input as {@code POOL_ID/NAMESPACE}. Other senders have an empty pool.
+     * The client that adds a blocklist entry. The manager breaks locks that tenants have written, so it acts for one
+     * namespace, which it names in the command's input as {@code POOL_ID/NAMESPACE}. For other senders, {@code pool} is
+     * empty.
      */
     private record Sender(EntityName key, String pool, String namespace) {
         static Sender of(CommandCall call) {
@@ -66,7 +68,10 @@ final class ClientFencing {
         this.sessions = sessions;
     }
 
-    /** Counts an entry for its sender, or refuses it. */
+    /**
+     * Charges a new blocklist entry to its sender's quota. Throws a Refusal if the sender may not blocklist the address
+     * or exceeds the quota.
+     */
     void admit(CommandCall call, EntityAddr addr, double seconds, OsdMap map) {
         Sender sender = Sender.of(call);
         refuseIf(addr.port() != 0, Errno.EACCES, "access denied: an address with a port is a daemon's");
@@ -102,7 +107,10 @@ final class ClientFencing {
                 || target.type() == EntityType.CLIENT && !isGatewayKey(target) && sharesObjects(sender, target, map);
     }
 
-    /** A gateway creates pools and writes all of them, but is neither an administrator nor a user of images. */
+    /**
+     * Returns whether a key's caps look like an RGW's: it may create pools and write all of them, but is neither an
+     * administrator nor an rbd client.
+     */
     private boolean isGatewayKey(EntityName key) {
         MonCaps mon = MonCaps.of(auth.caps(key, "mon"), key, null);
         String osd = auth.caps(key, "osd");

@@ -7,7 +7,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;
 import java.util.Objects;
 
-/** The commands that set and clear flags of the OSD map, such as noout. Source of their answers: mon/OSDMonitor.cc. */
+/** The commands that set and clear flags of the OSD map, such as noout. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record OsdFlagCommands(OsdmapService osdmap) {
 
     private static final String PGLOG_HARDLIMIT = "pglog_hardlimit";

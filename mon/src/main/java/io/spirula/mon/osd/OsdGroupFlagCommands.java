@@ -16,7 +16,7 @@ import java.util.TreeSet;
 
 /**
  * The commands that set noup, nodown, noin and noout for some OSDs, for a node of the CRUSH map, or for a device class.
- * Source of their answers: mon/OSDMonitor.cc.
+ * Replies follow Ceph's mon/OSDMonitor.cc.
  */
 public record OsdGroupFlagCommands(OsdmapService osdmap) {
     private static final Map<String, Integer> FLAGS =

@@ -27,7 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/** The commands that create, destroy, purge and remove OSDs. Source of their answers: mon/OSDMonitor.cc. */
+/** The commands that create, destroy, purge and remove OSDs. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record OsdLifeCommands(OsdmapService osdmap, OsdSecrets keys, CrushEdits crush, Config config) {
     private static final String SURE =
             "Are you SURE?  Did you verify with 'ceph osd safe-to-destroy'?  This will mean real, permanent data loss, as"

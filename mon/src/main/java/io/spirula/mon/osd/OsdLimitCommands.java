@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * The commands that set the full ratios and the minimum releases of OSDs and clients. Source of their answers:
+ * The commands that set the full ratios and the minimum releases of OSDs and clients. Replies follow Ceph's
  * mon/OSDMonitor.cc.
  */
 public record OsdLimitCommands(OsdmapService osdmap, Sessions sessions) {
@@ -95,7 +95,7 @@ public record OsdLimitCommands(OsdmapService osdmap, Sessions sessions) {
     }
 
     /**
-     * Returns a description of the connected clients that lack features of a release, or an empty text if there are
+     * Returns a description of the connected clients that lack features of a release, or an empty string if there are
      * none.
      */
     static String tooOld(ConnectedFeatures connected, CephRelease release) {

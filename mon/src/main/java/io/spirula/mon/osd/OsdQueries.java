@@ -41,7 +41,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** The commands that show the OSD map. Source of their answers: mon/OSDMonitor.cc. */
+/** The commands that show the OSD map. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record OsdQueries(
         OsdmapService osdmap, HealthService health, ManagerReportCache reports, ReadBalance readBalance) {
     public void register(CommandCatalog commands) {
@@ -121,7 +121,10 @@ public record OsdQueries(
         return Answers.of(call, () -> map.print().replaceAll("\n+", "\n"), () -> json(map));
     }
 
-    /** An earlier map has no read balance, because that takes the mapping of all groups. */
+    /**
+     * Returns an OSD map as JSON. Only the current map includes read balance scores, because they require mapping all
+     * PGs.
+     */
     private Object json(OsdMap map) {
         ReadBalance balance = map.epoch() == osdmap.map().epoch() ? readBalance : null;
         return MapPrinting.dumped(f -> MapPrinting.osdMap(map, balance, f));

@@ -64,7 +64,10 @@ public record OsdSecrets(AuthService auth, ConfigKeyService values) {
         return "dm-crypt/osd/" + uuid + "/luks";
     }
 
-    /** Refuses secrets that would replace stored ones. For an existing OSD, also refuses those that are not stored. */
+    /**
+     * Throws a Refusal if the secrets of {@code osd new} differ from stored ones. For an existing OSD, every given
+     * secret must already be stored.
+     */
     void check(int osd, Uuid uuid, Given given, boolean isNew) {
         check(OsdIds.name(osd), given.cephx, isNew);
         check(lockbox(uuid), given.lockbox, isNew);
@@ -94,7 +97,10 @@ public record OsdSecrets(AuthService auth, ConfigKeyService values) {
         }
     }
 
-    /** Removes an OSD's secrets, and its private values, which the next OSD with its id must not read. */
+    /**
+     * Removes an OSD's secrets and its {@code daemon-private} config-key entries, which the next OSD with its id must
+     * not read.
+     */
     void remove(int osd, Uuid uuid) {
         for (EntityName name : List.of(OsdIds.name(osd), lockbox(uuid))) {
             if (auth.find(name) != null) {

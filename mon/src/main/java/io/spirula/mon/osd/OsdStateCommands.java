@@ -25,7 +25,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The commands that mark OSDs down, out, in or lost, and those that reweight them. Source of their answers:
+ * The commands that mark OSDs down, out, in or lost, and those that reweight them. Replies follow Ceph's
  * mon/OSDMonitor.cc.
  */
 public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
@@ -43,11 +43,11 @@ public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
     }
 
     /**
-     * Brings each OSD that a command names into a state, and reports what became of it.
+     * Marks each OSD that a command names (down, out and so on), and returns a reply with the result for each.
      *
      * @param ofAll selects the OSDs that {@code all} stands for
      * @param reached tests whether an OSD is in the state already
-     * @param done the report's words for a change, such as {@code marked down}
+     * @param done the reply's text for a change, such as {@code marked down}
      */
     private Outcome mark(
             CommandCall call, String state, IntPredicate ofAll, IntPredicate reached, String done, IntConsumer change) {

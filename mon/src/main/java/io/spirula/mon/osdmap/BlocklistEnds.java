@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The times at which entries of the blocklist expire. An OSD map keeps the time with which an entry was first added,
- * and clients check its encoding. So the store records the time that was asked for last.
+ * The expiry times of blocklist entries. An OSD map keeps the time with which an entry was first added, and clients
+ * verify the map's encoding, so the most recently requested time is stored separately.
  */
 public final class BlocklistEnds {
     private static final String PREFIX = "osd_blocklist_end";
@@ -25,13 +25,16 @@ public final class BlocklistEnds {
         this.store = store;
     }
 
-    /** Returns the end of an entry whose time in the OSD map is {@code mapped}. */
+    /**
+     * Returns the expiry time of a blocklist entry: the separately stored one, or else {@code mapped}, the time in the
+     * OSD map.
+     */
     public Instant of(EntityAddr addr, Instant mapped) {
         Bytes stored = store.get(PREFIX, addr.toString());
         return pending.getOrDefault(addr.toString(), stored == null ? mapped : new Decoder(stored).time());
     }
 
-    /** Records the end of an entry that the pending OSD map adds. */
+    /** Records the expiry time of a blocklist entry that the pending OSD map adds. */
     public void set(EntityAddr addr, Instant end) {
         pending.put(addr.toString(), end);
     }

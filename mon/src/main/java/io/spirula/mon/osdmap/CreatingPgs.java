@@ -22,9 +22,9 @@ public record CreatingPgs(SortedMap<PgId, Creating> pgs) {
     public static final Codec<CreatingPgs> CODEC = Codec.struct(1, 1, CreatingPgs::encode, CreatingPgs::decode);
 
     /**
-     * A placement group that is being created.
+     * A PG that is being created.
      *
-     * @param createdEpoch the epoch in which the pool was created or the group was added to it
+     * @param createdEpoch the epoch in which the pool was created or the PG was added to it
      * @param primary the OSD that creates it, or -1 if there is none
      * @param sinceEpoch the epoch since which this OSD is the primary
      */

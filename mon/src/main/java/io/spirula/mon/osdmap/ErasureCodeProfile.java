@@ -61,7 +61,11 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
         return map.erasureCodeProfiles().getOrDefault(name, name.equals(DEFAULT) ? defaults(config) : new TreeMap<>());
     }
 
-    /** Completes a profile with its plugin's defaults. Throws {@link Refusal} if the plugin does not accept it. */
+    /**
+     * Completes an erasure code profile with its plugin's defaults.
+     *
+     * @throws Refusal if the plugin does not accept the profile
+     */
     public static ErasureCodeProfile of(Map<String, String> given) {
         String plugin = orInvalid(
                 given.get("plugin"),
@@ -163,8 +167,8 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
     }
 
     /**
-     * Checks that a rule can place all chunks. Stock checks the first condition only, and then creates pools whose
-     * groups never have all their chunks.
+     * Checks that a CRUSH rule can place all chunks. Upstream Ceph checks only the first condition, and then creates
+     * pools whose PGs stay undersized.
      */
     private void checkSpread(int domains, int devicesPerDomain, boolean isDevice) {
         invalidIf(

@@ -52,16 +52,16 @@ public final class OsdReports {
 
     /**
      * Marks OSDs out that have been down too long, and marks OSDs down that have not sent a beacon for too long. Must
-     * be called when a proposal is possible.
+     * be called while Paxos is writeable.
      */
     public void tick() {
         failures.tick();
     }
 
     /**
-     * Handles a message if it is an OSD's report. Returns false otherwise.
+     * Handles a message if it is one that OSDs send to the monitors. Returns false otherwise.
      *
-     * @param deny ends a report whose sender lacks the rights
+     * @param deny called if the sender is not an OSD or lacks the caps
      */
     public boolean dispatch(Session session, Message message, Runnable deny) {
         int osd = OsdIds.of(session.name());

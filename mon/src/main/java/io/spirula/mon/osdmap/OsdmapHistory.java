@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Rebuilds the OSD maps in a monitor's store from the copies of the OSDs. {@link OsdmapService} reads the result. */
 public record OsdmapHistory(KeyValueStore store) {
-    /** Returns the data of an epoch's OSD map that the store lacks. */
+    /** Returns the transaction that adds an epoch's full and incremental OSD maps, as far as the store lacks them. */
     public StoreTransaction missing(int epoch, Bytes full, @Nullable Bytes incremental) {
         StoreTransaction lacking = new StoreTransaction();
         String number = Integer.toString(epoch);
@@ -44,7 +44,11 @@ public record OsdmapHistory(KeyValueStore store) {
         return epochs;
     }
 
-    /** Returns the newest epoch in the store. Throws StoreFailure if there is none. */
+    /**
+     * Returns the newest epoch in the store.
+     *
+     * @throws StoreFailure if there is none
+     */
     public int newest() {
         return epochs().last();
     }
@@ -79,26 +83,26 @@ public record OsdmapHistory(KeyValueStore store) {
                 .put(OsdmapService.CREATING, "creating", CreatingPgs.CODEC.toBytes(creating(first, newest, now)));
     }
 
-    /** Returns whether {@link #complete} writes all keys of a prefix. */
+    /** Returns whether {@link #complete} regenerates all keys of a store prefix, so that backups can omit them. */
     public static boolean isRebuilt(String prefix) {
         return prefix.equals(OsdmapService.PREFIX) || prefix.equals(OsdmapService.CREATING);
     }
 
-    /** Returns the change that led to an epoch that the store has. */
+    /** Returns the encoded incremental OSD map of an epoch, which must be in the store. */
     public Bytes increment(int epoch) {
         return Objects.requireNonNull(store.get(OsdmapService.PREFIX, Integer.toString(epoch)));
     }
 
-    /** Returns the encoded map of an epoch that the store has. */
+    /** Returns the encoded full OSD map of an epoch, which must be in the store. */
     public Bytes full(int epoch) {
         Bytes full = store.get(OsdmapService.PREFIX, OsdmapService.FULL + epoch);
         if (full == null) {
-            throw new IllegalStateException("OSD map " + epoch + " was there");
+            throw new IllegalStateException("the store lacks OSD map " + epoch);
         }
         return full;
     }
 
-    /** Returns the map of an epoch that the store has. */
+    /** Returns the OSD map of an epoch, which must be in the store. */
     public OsdMap map(int epoch) {
         return OsdMap.CODEC.fromBytes(full(epoch));
     }

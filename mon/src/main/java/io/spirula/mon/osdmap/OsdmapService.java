@@ -61,7 +61,10 @@ public final class OsdmapService extends PaxosService {
     /** The most maps in one message. Ceph: osd_map_message_max. */
     private static final int MAX_MAPS_A_MESSAGE = 40;
 
-    /** Maps are not trimmed while a placement group is unclean, so all of them may not fit into memory. */
+    /**
+     * The maximum bytes of OSD maps queued for one client. Maps are not trimmed while a PG is unclean, so the whole
+     * history may not fit into memory.
+     */
     private static final long UNDELIVERED_BYTES_MAX = 8 << 20;
 
     private final Clock clock;
@@ -74,8 +77,8 @@ public final class OsdmapService extends PaxosService {
     private OsdMapIncremental.Builder pending;
     private @Nullable OsdMap pendingMap;
     /**
-     * The placement groups of {@link #creating} that have been created since it was read. {@link #leftByPool} has the
-     * number of the others. Handling each report is therefore fast, even for many placement groups.
+     * The PGs of {@link #creating} that OSDs have reported as created since it was read. {@link #leftByPool} counts the
+     * remaining PGs, so that each report is handled quickly even with many PGs.
      */
     private final TreeSet<PgId> made = new TreeSet<>();
     /** The placement groups whose creation the next epoch requests again. */
@@ -188,7 +191,7 @@ public final class OsdmapService extends PaxosService {
                 || purgedSnaps.contains(pool, snap);
     }
 
-    /** Records an id that no snapshot will have as removed, so that the ranges of removed snapshots stay few. */
+    /** Marks an unused snapshot id as purged, so that the ranges of purged snapshots stay contiguous. */
     public void skipSnap(long pool, long snap) {
         propose();
         skippedSnaps.merge(pool, IntervalSet.of(snap, 1), IntervalSet::plus);
@@ -263,7 +266,9 @@ public final class OsdmapService extends PaxosService {
         purged.forEach((pool, snaps) -> purgedSnaps.add(transaction, pool, snaps, increment.epoch()));
     }
 
-    /** Sets the times of the last change of an OSD's states up and in. */
+    /**
+     * Sets {@code last_up_change}, {@code last_in_change} and the OSDs' {@code down_stamp} in the pending incremental.
+     */
     private void stampChanges(Instant now) {
         OsdMapIncremental inc = pending.build();
         boolean upChange = !inc.newUpClient().isEmpty()
@@ -346,7 +351,7 @@ public final class OsdmapService extends PaxosService {
 
     /**
      * Ends the creation of pools whose placement groups all exist. OSDs create placement groups only for pools that are
-     * being created. Must be called when a proposal is possible.
+     * being created. Must be called while Paxos is writeable.
      */
     @Override
     public void tick() {
@@ -406,7 +411,10 @@ public final class OsdmapService extends PaxosService {
         sendIncrements(session, first, Long.MAX_VALUE);
     }
 
-    /** Stops when too many bytes wait for the peer. Returns the first epoch that was not sent. */
+    /**
+     * Sends incremental OSD maps from epoch {@code first} until {@code undeliveredBytesMax} bytes are queued on the
+     * connection. Returns the first epoch that was not sent.
+     */
     private int sendIncrements(Session session, int first, long undeliveredBytesMax) {
         BooleanSupplier hasRoom = () -> session.connection().undeliveredBytes() < undeliveredBytesMax;
         int at = first;
@@ -425,7 +433,7 @@ public final class OsdmapService extends PaxosService {
         return at;
     }
 
-    /** Sends an OSD the maps that it lacks. It has at least the epoch {@code has}. */
+    /** Sends an OSD the maps after epoch {@code has}, except those that this session has already received. */
     void sendNewerMaps(Session session, int has) {
         int known = Math.max(has, session.osdEpoch());
         if (known < map.epoch()) {
@@ -440,7 +448,7 @@ public final class OsdmapService extends PaxosService {
         return pendingNow.isUp(osd) && pendingNow.osd(osd).client().equals(session.addrs());
     }
 
-    /** Returns the requested epochs, as far as they exist. Ceph: MMonGetOSDMap. */
+    /** Returns the requested full and incremental OSD maps, as far as the store has them. Ceph: MMonGetOSDMap. */
     public OsdMapMessage maps(int fullFirst, int fullLast, int incrementalFirst, int incrementalLast) {
         Map<Integer, Bytes> fulls = range(fullFirst, fullLast, this::encodedFull);
         return message(range(incrementalFirst, incrementalLast, this::encodedIncrement), fulls);

@@ -81,10 +81,13 @@ record PurgedSnaps(KeyValueStore store) {
         }
     }
 
-    /** A part of the record, by epoch and pool, and the epoch that it reaches. */
+    /** A page of purged snapshots by epoch and pool, with the last epoch that it covers. */
     record Listing(int last, Map<Integer, Map<Long, IntervalSet>> snaps) {}
 
-    /** Lists the epochs after {@code start} up to {@code last}, and fewer if they have many snapshots. */
+    /**
+     * Lists the snapshots purged in the epochs after {@code start} up to {@code last}. Stops early if there are too
+     * many.
+     */
     Listing list(int start, int last) {
         Map<Integer, Map<Long, IntervalSet>> byEpoch = new TreeMap<>();
         int[] reached = {last};

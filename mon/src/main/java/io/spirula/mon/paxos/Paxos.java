@@ -199,8 +199,8 @@ public final class Paxos {
     }
 
     /**
-     * Returns the changes that remove all but the newest {@code keep} versions, at most {@code most} at once. Returns
-     * no changes if there is little to remove. The changes must be proposed together with others.
+     * Returns the transaction that trims the oldest {@code most} Paxos versions if at least {@code keep} remain, or
+     * else an empty one. It must be proposed together with other changes.
      */
     public StoreTransaction trim(int keep, int most) {
         StoreTransaction t = new StoreTransaction();

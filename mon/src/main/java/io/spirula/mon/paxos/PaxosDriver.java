@@ -91,7 +91,10 @@ public final class PaxosDriver {
         sender = with;
     }
 
-    /** Exchanges reports on each monitor's clients. Peons send theirs with each acknowledgement of a lease. */
+    /**
+     * Sets the callbacks that produce and consume the report on a monitor's client sessions, which peons attach to each
+     * lease acknowledgement.
+     */
     public void tellWithLeases(Supplier<Bytes> own, BiConsumer<Integer, Bytes> heard) {
         ownFeatures = own;
         heardFeatures = heard;

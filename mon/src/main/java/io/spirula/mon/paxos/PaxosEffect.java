@@ -22,11 +22,11 @@ public sealed interface PaxosEffect {
     /** Announces that reads may be answered. */
     record MayRead() implements PaxosEffect {}
 
-    /** Starts a timeout, which ends a running one of the same kind. */
+    /** Starts a Paxos timer, replacing a running one of the same kind. */
     record Arm(PaxosEvent.Timeout which, Duration after) implements PaxosEffect {}
 
     record Disarm(PaxosEvent.Timeout which) implements PaxosEffect {}
 
-    /** Announces that the quorum has failed. The monitor then searches the others again. */
+    /** Announces that the quorum has failed. The monitor then probes its peers again. */
     record Bootstrap(String why) implements PaxosEffect {}
 }

@@ -92,7 +92,7 @@ final class PaxosWire {
             case MonPaxos.BEGIN -> {
                 Bytes value = m.values().get(m.lastCommitted() + 1);
                 if (value == null) {
-                    throw new MalformedInput("a proposal without a value");
+                    throw new MalformedInput("a Paxos begin message has no value");
                 }
                 yield new PaxosMessage.Begin(m.proposal(), m.lastCommitted() + 1, value);
             }

@@ -19,7 +19,7 @@ public sealed interface Phase {
     }
 
     /**
-     * The data of a leader.
+     * The state that a Paxos leader has in all its phases.
      *
      * @param pn the leader's proposal number
      * @param leases the leases, which change with every reply

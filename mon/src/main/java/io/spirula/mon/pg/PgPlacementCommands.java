@@ -27,7 +27,7 @@ import java.util.function.BiConsumer;
 
 /**
  * The commands that set upmaps and temporary mappings, and those that make placement groups peer again or be created
- * again. Source of their answers: mon/OSDMonitor.cc.
+ * again. Replies follow Ceph's mon/OSDMonitor.cc.
  */
 public record PgPlacementCommands(OsdmapService osdmap) {
 

@@ -1,5 +1,5 @@
 /**
- * The commands about placement groups ({@code ceph pg}): statistics, lists, upmaps, and requests to scrub, repair or
- * recover.
+ * The monitor commands that override the mapping of PGs (upmap, pg_temp, primary_temp), or make PGs peer or be created
+ * again.
  */
 package io.spirula.mon.pg;

@@ -9,8 +9,8 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;
 
 /**
- * The commands of cache tiering, which is not supported: they refuse to create tiers, and find none to remove. Source
- * of the answers: mon/OSDMonitor.cc.
+ * The commands of cache tiering, which is not supported: they refuse to create tiers, and find none to remove. Replies
+ * follow Ceph's mon/OSDMonitor.cc.
  */
 public record CacheTierCommands(OsdmapService osdmap) {
 

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that manage erasure code profiles. Source of their answers: mon/OSDMonitor.cc. */
+/** The commands that manage erasure code profiles. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
     private static final int BEST_STRIPE_UNIT = 4096;
 
@@ -93,7 +93,7 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
         return NoEffect.noted(Outcome.committed(""), idle);
     }
 
-    /** Returns the settings that may decide what the chunks are: all but those for new CRUSH rules. */
+    /** Returns the profile settings that may affect the encoding of chunks: all except {@code crush-*}. */
     private static Map<String, String> codeSettings(Map<String, String> profile) {
         Map<String, String> settings = new TreeMap<>(profile);
         settings.keySet().removeIf(key -> key.startsWith("crush-"));
@@ -116,7 +116,7 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
         try {
             return stored == null ? null : ErasureCodeProfile.of(stored).values();
         } catch (Refusal e) {
-            return stored; // An invalid option has made it. It must be possible to replace it.
+            return stored; // The profile came from an invalid option, and must remain replaceable.
         }
     }
 

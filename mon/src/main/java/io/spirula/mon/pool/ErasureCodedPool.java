@@ -26,7 +26,7 @@ import io.spirula.mon.osdmap.ErasureCodeProfile;
 record ErasureCodedPool(
         String profileName, ErasureCodeProfile profile, int size, int minSize, int stripeWidth, String rule) {
     /**
-     * Evaluates a profile. Throws {@link Refusal}.
+     * Derives a new pool's settings from its erasure code profile. Throws {@link Refusal} if they are invalid.
      *
      * @param call the command that creates the pool
      */

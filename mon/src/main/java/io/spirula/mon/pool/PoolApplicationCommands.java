@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that set the applications of pools and their metadata. Source of their answers: mon/OSDMonitor.cc. */
+/** The commands that set the applications of pools and their metadata. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record PoolApplicationCommands(OsdmapService osdmap) {
     /** The settings of hooks and events that are numbers. A mistake in one would turn events off. */
     private static final Set<String> NUMERIC_KEYS = Set.of("events", "hook_timeout_ms");

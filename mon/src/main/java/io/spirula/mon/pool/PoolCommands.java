@@ -21,7 +21,7 @@ import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.osdmap.OsdmapService;
 import java.util.Objects;
 
-/** The commands that list, rename and remove pools. Source of their answers and limits: mon/OSDMonitor.cc. */
+/** The commands that list, rename and remove pools. Replies and limits follow Ceph's mon/OSDMonitor.cc. */
 public record PoolCommands(OsdmapService osdmap, MdsmapService mdsmap, Config config, ReadBalance readBalance) {
     public void register(CommandCatalog commands) {
         commands.on("osd pool ls", this::list);

@@ -36,7 +36,7 @@ import io.spirula.mon.service.StrictNumbers;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The command {@code osd pool create}. Source of its answers and limits: mon/OSDMonitor.cc, prepare_new_pool. */
+/** The command {@code osd pool create}. Replies and limits follow Ceph's mon/OSDMonitor.cc, prepare_new_pool. */
 public record PoolCreateCommand(OsdmapService osdmap, CrushEdits crush, Config config, Clock clock) {
     private static final int MAX_NAME = 1024;
     private static final List<String> NUMBERS = List.of(
@@ -95,7 +95,11 @@ public record PoolCreateCommand(OsdmapService osdmap, CrushEdits crush, Config c
         return (int) size;
     }
 
-    /** @param coded what an erasure-coded pool takes from its profile; null for a replicated pool */
+    /**
+     * Builds the new pool from the command's arguments and the configured defaults.
+     *
+     * @param coded the settings derived from the erasure code profile; null for a replicated pool
+     */
     private PgPool newPool(CommandCall call, @Nullable ErasureCodedPool coded, OsdMap map) {
         int ruleId = coded == null ? rule(call, map) : 0;
         int pgNum = checkedPgNum(call, "pg_num", config.get(OSD_POOL_DEFAULT_PG_NUM));

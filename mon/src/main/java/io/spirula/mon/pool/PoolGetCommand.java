@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The command {@code osd pool get}. Source of its answers: mon/OSDMonitor.cc. */
+/** The command {@code osd pool get}. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record PoolGetCommand(OsdmapService osdmap) {
     /** The pool flags that the command shows as separate settings, in the order of {@code osd pool get POOL all}. */
     static final List<PoolFlag> FLAGS = List.of(

@@ -21,8 +21,8 @@ import java.util.Map;
 record PoolPgNums(Config config) {
 
     /**
-     * Returns the pool with one of the numbers changed in {@code epoch}, or unchanged if it has the number already.
-     * Throws Refusal if the number is not allowed.
+     * Returns the pool with pg_num, pgp_num or their {@code _actual} variant set in {@code epoch}. Throws Refusal if
+     * the value is not allowed.
      */
     PgPool.Builder set(OsdMap map, long id, PgPool pool, String variable, String value, int epoch) {
         boolean placement = variable.startsWith("pgp");
@@ -76,9 +76,7 @@ record PoolPgNums(Config config) {
                         + " (you may adjust 'mon max pool pg num' for higher values)");
     }
 
-    /**
-     * Sets the actual number of placement groups. A decrease by one takes effect when the last group is ready to merge.
-     */
+    /** Sets the actual pg_num. A decrease by one takes effect when the last PG is ready to merge. */
     private PgPool.Builder actual(PgPool pool, long wanted, int epoch) {
         if (wanted == pool.pgNum()) {
             return pool.toBuilder();

@@ -11,7 +11,7 @@ import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.service.StrictNumbers;
 
-/** The commands that set and show the quotas of pools. Source of their answers: mon/OSDMonitor.cc. */
+/** The commands that set and show the quotas of pools. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record PoolQuotaCommands(OsdmapService osdmap, ManagerReportCache reports) {
     public void register(CommandCatalog commands) {
         commands.on("osd pool set-quota", this::setQuota);

@@ -14,7 +14,7 @@ import java.util.Map;
  * OSDMonitor::update_pools_status.
  */
 public record PoolQuotas(OsdmapService osdmap, ManagerReportCache reports, LogService log) {
-    /** Updates the marks of all pools. Must be called when a proposal is possible. */
+    /** Sets or clears the {@code full_quota} flag of each pool. Must be called while Paxos is writeable. */
     public void tick() {
         Map<Long, PgDigest.Pool> known = reports.digest().pools();
         osdmap.pendingMap().pools().forEach((id, pool) -> {

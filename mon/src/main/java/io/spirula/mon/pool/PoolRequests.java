@@ -49,13 +49,22 @@ import org.jspecify.annotations.Nullable;
  * MGetPoolStats, MPoolOp.
  */
 public final class PoolRequests {
-    /** The ranges of removed snapshots that may wait in the OSD map for their data to be deleted. */
+    /**
+     * The number of ranges in a pool's {@code removed_snaps_queue} from which removals by unprivileged clients are
+     * throttled.
+     */
     private static final int REMOVED_RANGES_MAX = 10_000;
 
-    /** The snapshots that each key may add to a full queue, because other keys may have filled it. */
+    /**
+     * The number of snapshots that each client entity may add to a full {@code removed_snaps_queue}, because other
+     * clients may have filled it.
+     */
     private static final int REMOVALS_GUARANTEED = 200;
 
-    /** A key that removes snapshots. The manager's key has a share for each namespace for which it acts. */
+    /**
+     * A client entity that removes snapshots of a pool. The manager has a separate quota for each namespace for which
+     * it acts.
+     */
     private record Remover(EntityName key, long pool, String namespace) {}
 
     private final Map<Remover, IntervalSet> beyondLimit = new LinkedHashMap<>();
@@ -130,7 +139,7 @@ public final class PoolRequests {
                 new GetPoolStatsReply(m.tid(), digest.version(), osdmap.map().fsid(), stats, perPool));
     }
 
-    /** Returns whether a session has the right that {@link #removeSnaps} requires. */
+    /** Returns whether a session has the mon cap that {@link #removeSnaps} requires. */
     public static boolean mayRemoveSnaps(Session session) {
         return session.caps().allows("osd", "osd pool rmsnap", Map.of(), "rw");
     }
@@ -219,7 +228,7 @@ public final class PoolRequests {
                 "a file system uses the pool");
         switch (m.op()) {
             case PoolOp.CREATE_UNMANAGED_SNAP -> {
-                // The manager takes the pool from an image's header, and the first id rules out pool snapshots.
+                // The manager takes the pool from an image's header, and the first snap id disables pool snapshots.
                 refuseIf(
                         session.name().equals(ModuleClient.RBD.entity()) && !pool.isUnmanagedSnapsMode(),
                         Errno.EPERM,
@@ -273,7 +282,10 @@ public final class PoolRequests {
         return osdmap.map().removedSnapsQueue().getOrDefault(pool, IntervalSet.EMPTY);
     }
 
-    /** Forgets purged snapshots. Cleans up after deleted pools, if this monitor leads. */
+    /**
+     * Releases the quota that purged snapshots used. On the leader, also prunes the snapshot owner records of deleted
+     * pools.
+     */
     public void tick() {
         beyondLimit.replaceAll((who, own) -> own.intersect(queued(who.pool)));
         beyondLimit.values().removeIf(IntervalSet::isEmpty);

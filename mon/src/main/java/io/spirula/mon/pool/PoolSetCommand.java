@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The command {@code osd pool set}. Source of its answers and limits: mon/OSDMonitor.cc, prepare_command_pool_set. */
+/** The command {@code osd pool set}. Replies and limits follow Ceph's mon/OSDMonitor.cc, prepare_command_pool_set. */
 public record PoolSetCommand(OsdmapService osdmap, Config config) {
     /** The settings of cache tiers, which are refused because Spirula has none. */
     static final List<String> TIERS = List.of(
@@ -44,7 +44,7 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
             "hit_set_grade_decay_rate",
             "hit_set_search_last_n");
 
-    /** The algorithms that OSDs use for those of Ceph that they lack. */
+    /** The compression algorithm that the OSDs substitute for each Ceph algorithm that they lack. */
     private static final Map<String, String> SUBSTITUTES = Map.of("snappy", "lz4", "zlib", "zstd");
 
     private static final List<String> PG_NUMS = List.of("pg_num", "pg_num_actual", "pgp_num", "pgp_num_actual");

@@ -12,7 +12,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.osdmap.OsdmapService;
 
-/** The commands that create and remove snapshots of pools. Source of their answers: mon/OSDMonitor.cc. */
+/** The commands that create and remove snapshots of pools. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record PoolSnapCommands(OsdmapService osdmap, MdsmapService mdsmap, PoolSnaps snaps) {
 
     public void register(CommandCatalog commands) {

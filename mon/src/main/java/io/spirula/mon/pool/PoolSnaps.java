@@ -19,7 +19,7 @@ import java.util.TreeMap;
 public record PoolSnaps(OsdmapService osdmap, Clock clock) {
     private static final int NAME_BYTES_MAX = 255;
 
-    /** The limit for all pools together, because every OSD map lists their snapshots. */
+    /** The maximum number of pool snapshots in the cluster, because every OSD map lists all of them. */
     private static final int SNAPS_MAX = 2_000;
 
     private static Optional<PoolSnap> find(PgPool pool, String name) {
@@ -27,7 +27,7 @@ public record PoolSnaps(OsdmapService osdmap, Clock clock) {
     }
 
     /**
-     * Creates a snapshot of the whole pool. Throws Refusal if that exceeds a limit.
+     * Creates a pool snapshot. Throws Refusal if its name is too long or the cluster has too many.
      *
      * @return false if the pool has a snapshot with this name
      */
@@ -68,14 +68,14 @@ public record PoolSnaps(OsdmapService osdmap, Clock clock) {
         return true;
     }
 
-    /** Returns a new id for a snapshot that a client manages. A pool's first one is 2, as in Ceph. */
+    /** Allocates the id of a self-managed snapshot. A pool's first id is 2, as in Ceph. */
     long createSelfManaged(long id, PgPool pool) {
         long snap = Math.max(pool.snapSeq(), 1) + 1;
         change(id, pool.toBuilder().snapSeq(snap).flag(PoolFlag.SELFMANAGED_SNAPS, true));
         return snap;
     }
 
-    /** Removes a snapshot that a client manages. The OSDs delete its data. */
+    /** Removes a self-managed snapshot. The OSDs trim its data. */
     void removeSelfManaged(long id, PgPool pool, long snap) {
         long sequence = pool.snapSeq() + 1;
         change(id, pool.toBuilder().snapSeq(sequence));

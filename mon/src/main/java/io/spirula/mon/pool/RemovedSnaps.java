@@ -11,11 +11,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Takes snapshots off the OSD map's queue of removed ones after all placement groups of their pool have deleted their
- * data. Ceph: OSDMonitor::try_prune_purged_snaps.
+ * Prunes snapshots from the OSD map's {@code removed_snaps_queue} after all PGs of their pool have trimmed them. Ceph:
+ * OSDMonitor::try_prune_purged_snaps.
  */
 public record RemovedSnaps(OsdmapService osdmap, ManagerReportCache reports, Config config) {
-    /** Updates the queue. Must be called when a proposal is possible. */
+    /**
+     * Prunes up to {@code mon_max_snap_prune_per_epoch} purged snapshots from {@code removed_snaps_queue}. Must be
+     * called while Paxos is writeable.
+     */
     public void tick() {
         long most = config.get(MON_MAX_SNAP_PRUNE_PER_EPOCH);
         long left = most > 0 ? most : Long.MAX_VALUE;

@@ -20,10 +20,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides who may create and remove self-managed snapshots. Their ids belong to the whole pool, so the store records
- * for which parts of the pool an id was created. A key that may write only some parts removes only their ids.
+ * Authorizes the creation and removal of self-managed snapshots. Snapshot ids are pool-wide, so the store records for
+ * which namespaces and object prefixes each id was created. A client whose caps cover only some of them may remove only
+ * their ids.
  *
- * <p>Spirula's client sends its namespace as the request's name. That counts only if the key may write the whole pool.
+ * <p>Spirula's client sends its namespace in the request's name field, which is used only if the client may write the
+ * whole pool.
  */
 record SnapshotOwners(OsdmapService osdmap, AuthService auth, Proposals proposals, KeyValueStore store) {
     private static final String PREFIX = "osd_snap_owner";
@@ -31,10 +33,10 @@ record SnapshotOwners(OsdmapService osdmap, AuthService auth, Proposals proposal
     private static final int NAMESPACE_CHARACTERS_MAX = 256;
     private static final int PRUNED_AT_ONCE = 1000;
 
-    /** Returns the parts of the pool for which a client may manage snapshots. */
+    /** Returns the namespaces and object prefixes of the pool for which a client may manage snapshots. */
     List<OsdCaps.Part> partsOf(Session session, PoolOp m) {
         if (session.caps().text().isEmpty()) {
-            return List.of(); // Only a ticket has opened this session, and the key may have another secret by now.
+            return List.of(); // The session was opened with a ticket alone; the key may have been rotated since.
         }
         String pool = osdmap.map().poolName(m.pool());
         Map<String, String> arguments = pool == null ? Map.of() : Map.of("poolname", pool);
@@ -59,7 +61,9 @@ record SnapshotOwners(OsdmapService osdmap, AuthService auth, Proposals proposal
         proposals.commitBeside(new StoreTransaction().put(PREFIX, m.pool() + "_" + snap, value.toBytes()));
     }
 
-    /** Removes the record of a snapshot. Throws Refusal if the client may not remove the snapshot. */
+    /**
+     * Removes the owner record of a self-managed snapshot. Throws Refusal if the client may not remove the snapshot.
+     */
     void remove(Session session, PoolOp m) {
         String key = m.pool() + "_" + m.snap();
         Bytes stored = store.get(PREFIX, key);
@@ -78,10 +82,10 @@ record SnapshotOwners(OsdmapService osdmap, AuthService auth, Proposals proposal
         }
     }
 
-    /** Removes some records of deleted pools. */
+    /** Removes one batch of the snapshot owner records of deleted pools. */
     void prune() {
         StoreTransaction erased = new StoreTransaction();
-        // The keys of a pool end before its id with a tilde.
+        // All store keys of a pool sort before "POOL_~".
         for (long pool = firstPoolFrom(""); pool >= 0 && erased.isEmpty(); pool = firstPoolFrom(pool + "_~")) {
             String start = pool + "_";
             if (osdmap.map().pool(pool) == null) {
@@ -95,7 +99,7 @@ record SnapshotOwners(OsdmapService osdmap, AuthService auth, Proposals proposal
         proposals.commitBeside(erased);
     }
 
-    /** Returns the pool of the first record from a key on, or -1. */
+    /** Returns the pool id of the first snapshot owner record at or after the store key {@code start}, or -1. */
     private long firstPoolFrom(String start) {
         long[] pool = {-1};
         store.scan(PREFIX, start, (key, value) -> {

@@ -1,5 +1,5 @@
 /**
- * The commands about pools ({@code ceph osd pool}): creation, settings, quotas, snapshots and applications. Also the
- * autoscaler and the stepwise changes of the number of placement groups.
+ * The commands and client requests about pools ({@code ceph osd pool}): creation, settings, quotas, snapshots,
+ * applications and erasure code profiles.
  */
 package io.spirula.mon.pool;

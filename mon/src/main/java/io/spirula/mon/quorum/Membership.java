@@ -224,7 +224,10 @@ public final class Membership {
                 m.strategy() == MonMap.CONNECTIVITY ? Optional.of(connectivity.links()) : Optional.empty());
     }
 
-    /** Searches the other monitors, starting from the beginning. */
+    /**
+     * Leaves the quorum, cancels any election or store sync, and probes the other monitors again. Ceph:
+     * Monitor::bootstrap.
+     */
     public void bootstrap(String why) {
         if (state == MonState.SHUTDOWN) {
             return;
@@ -463,8 +466,8 @@ public final class Membership {
     }
 
     /**
-     * Pings the leader, or the source of a copy, regularly. A monitor that sends nothing for a long time would
-     * otherwise not detect a broken link.
+     * Sends a periodic keepalive to the leader or to the provider of a store sync. A monitor that sends nothing for a
+     * long time would otherwise not detect a broken link.
      */
     private void ping() {
         if (state == MonState.PEON) {

@@ -37,7 +37,7 @@ public final class StoreSync {
     private static final String PREFIX = "mon_sync";
     private static final String IN_SYNC = "in_sync";
     private static final Set<String> OWN = Set.of(PREFIX, "monitor", "mkfs", "spirula_mon_store");
-    /** The limits of one message. Ceph: mon_sync_max_payload_size and mon_sync_max_payload_keys. */
+    /** The limits of one store sync chunk. Ceph: mon_sync_max_payload_size and mon_sync_max_payload_keys. */
     private static final int CHUNK_BYTES = 1 << 20;
 
     private static final int CHUNK_KEYS = 2_000;
@@ -101,7 +101,10 @@ public final class StoreSync {
         return store.get(PREFIX, IN_SYNC) != null;
     }
 
-    /** Returns whether a key belongs to a single monitor. */
+    /**
+     * Returns whether a store key is local to one monitor, such as its election epoch or Paxos promise, and is
+     * therefore not synchronized.
+     */
     public static boolean isOwn(String prefix, String key) {
         return OWN.contains(prefix) || PaxosRecord.isOwnPromise(prefix, key);
     }
@@ -109,9 +112,10 @@ public final class StoreSync {
     // ---- the receiving monitor
 
     /**
-     * Starts to copy another monitor's store, and erases this one.
+     * Erases this monitor's store and starts a full sync from another monitor.
      *
-     * @param kept the data that is needed to start again after an interruption; it is written together with the mark
+     * @param kept the data needed to restart after an interruption; it is written together with the {@code in_sync}
+     *     marker
      */
     public void start(Connection from, StoreTransaction kept) {
         cancel();
@@ -141,14 +145,15 @@ public final class StoreSync {
         });
     }
 
-    /** Cancels the copy. The store remains marked as incomplete. */
+    /** Cancels the store sync. The store remains marked as incomplete. */
     public void cancel() {
         copying = null;
         timer.cancel();
     }
 
     /**
-     * Pings the source to detect a broken link. This monitor only waits for messages, so nothing else would detect it.
+     * Sends a keepalive to the sync provider. This monitor only waits for chunks, so nothing else would detect a broken
+     * link.
      */
     public void ping() {
         Copying c = copying;
@@ -164,8 +169,8 @@ public final class StoreSync {
     }
 
     /**
-     * Handles the loss of a connection. The process of the other monitor has ended or has been replaced, and does not
-     * know the copy any more.
+     * Fails the store sync if the connection was to its provider, whose process has ended or restarted and no longer
+     * knows the sync cookie.
      */
     public void lost(Connection connection) {
         if (copying != null && copying.from == connection) {
@@ -268,7 +273,7 @@ public final class StoreSync {
         return bytes >= CHUNK_BYTES || t.changes().size() >= CHUNK_KEYS;
     }
 
-    /** Adds the next keys to a message. Returns true if there are more. */
+    /** Adds the next store keys to a sync chunk. Returns true if more keys remain. */
     private boolean scanInto(Reader reader, StoreTransaction t) {
         long[] bytes = {0};
         boolean[] more = {false};

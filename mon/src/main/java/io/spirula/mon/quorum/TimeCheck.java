@@ -49,7 +49,10 @@ public final class TimeCheck {
         this.allowedSeconds = allowedSeconds;
     }
 
-    /** The results of the measurement. The number of a round is odd while it is running. */
+    /**
+     * The clock skews and latencies of the monitors, in seconds by rank. The round number is odd while a time check is
+     * running.
+     */
     public record Status(
             long round,
             double allowedSeconds,
@@ -76,7 +79,7 @@ public final class TimeCheck {
                 .toPlainString();
     }
 
-    /** Starts measuring after this monitor has become the leader. */
+    /** Starts periodic time checks after this monitor has become the leader. */
     public void lead(int electionEpoch, int self, List<Integer> members) {
         stop();
         epoch = electionEpoch;
@@ -89,7 +92,7 @@ public final class TimeCheck {
         }
     }
 
-    /** Stops measuring because this monitor does not lead any more. */
+    /** Stops the time checks because this monitor is no longer the leader. */
     public void stop() {
         timer.cancel();
         epoch = 0;

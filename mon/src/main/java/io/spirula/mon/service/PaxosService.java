@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A service whose data has versions that Paxos commits, such as a cluster map. Changes are collected in a pending
- * state, which {@linkplain Proposals} commit as the next version. After every commit, a new pending state is created.
- * Ceph: PaxosService.
+ * state, which {@link Proposals} commits as the next version. After every commit, a new pending state is created. Ceph:
+ * PaxosService.
  */
 public abstract class PaxosService {
     public static final String FIRST_COMMITTED = "first_committed";

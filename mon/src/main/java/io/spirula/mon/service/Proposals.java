@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 public final class Proposals implements PaxosDriver.Listener {
     private static final int MAX_WAITING = 100_000;
     private static final Duration PROPOSE_INTERVAL = Duration.ofSeconds(1);
-    /** The interval of proposals that placement groups wait for. Ceph has them wait as long as any other. */
+    /**
+     * The minimum interval between proposals that peering PGs wait for (up_thru, pg_temp). Ceph uses
+     * paxos_propose_interval for these, too.
+     */
     private static final Duration AWAITED_INTERVAL = Duration.ofMillis(100);
 
     private static final Duration MIN_WAIT = Duration.ofMillis(50);
@@ -102,7 +105,7 @@ public final class Proposals implements PaxosDriver.Listener {
         }
     }
 
-    /** Commits changes that do not belong to a version of any service. */
+    /** Adds store changes that belong to no service's version to the next Paxos proposal. Does nothing on a peon. */
     public void commitBeside(StoreTransaction changes) {
         if (leading && !changes.isEmpty()) {
             beside.append(changes);
@@ -177,8 +180,8 @@ public final class Proposals implements PaxosDriver.Listener {
     }
 
     /**
-     * Proposes the pending changes after a shorter time, because placement groups do not serve clients before they are
-     * committed.
+     * Proposes the pending changes with a shorter batching delay than {@link #requestSoon}, because peering PGs cannot
+     * serve clients before the commit.
      */
     public void requestAwaited() {
         request(AWAITED_INTERVAL);

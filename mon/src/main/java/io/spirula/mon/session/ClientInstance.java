@@ -7,9 +7,9 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * A connected client, as the blocklist names it.
+ * A connected client, identified as in a blocklist entry.
  *
- * @param address the nonce that the client states, at the host of its socket, which it cannot choose
+ * @param address the IP address of the client's socket, which it cannot forge, with the nonce that it announces
  */
 record ClientInstance(EntityAddr address, EntityName key) {
     static final Codec<ClientInstance> CODEC = Codec.of(

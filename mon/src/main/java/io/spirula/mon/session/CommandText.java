@@ -20,10 +20,10 @@ public final class CommandText {
     private static final Pattern CREDENTIAL_OR_VALUE =
             Pattern.compile("(" + CREDENTIALS + "|(?<![a-z])(val|value|args))" + END);
 
-    /** The commands whose values go into maps that every client reads. */
+    /** Matches the commands whose values are not secret, because they go into maps that every client can read. */
     private static final Pattern PUBLIC = Pattern.compile("osd |mon |mds freeze|fs (set|flag|required_client)");
 
-    /** The arguments that say what a command of {@link MonOps#SECRET} sets. */
+    /** The arguments of a {@link MonOps#SECRET} command that name the option or key, and may therefore be logged. */
     private static final Set<String> NOT_SECRET = Set.of("who", "name", "key", "var");
 
     private CommandText() {}

@@ -109,7 +109,7 @@ public final class Session {
         }
     }
 
-    /** Returns the host name that the peer has given, or an empty text. */
+    /** Returns the host name that the peer has given, or an empty string. */
     public String hostname() {
         return hostname;
     }

@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 
 /** All sessions of a monitor in the order of their creation. */
 public final class Sessions {
-    /** A peon with more sessions lists its clients only once in a tick, because each commit renews its lease. */
+    /**
+     * The session count above which a peon sends its client list to the leader only once per tick, instead of with
+     * every lease acknowledgement.
+     */
     private static final int ALWAYS_LISTED_MAX = 256;
 
     private final Set<Session> all = new LinkedHashSet<>();
@@ -60,18 +63,21 @@ public final class Sessions {
         return sum;
     }
 
-    /** Removes what other monitors have reported, after a new election. */
+    /** Discards the client features and client lists that peons have reported. Called after an election. */
     public void forgetElsewhere() {
         elsewhere.clear();
         clientsElsewhere.clear();
     }
 
-    /** Makes the next {@link #report} list the clients, however many they are. */
+    /** Makes the next {@link #report} include the client list, regardless of its size. */
     public void listClientsSoon() {
         isListDue = true;
     }
 
-    /** Returns the features of this monitor's own clients, and at times their list, for the leader. */
+    /**
+     * Encodes a peon's report for the leader: the feature bits of its clients, and the client list if it is short or
+     * due.
+     */
     public Bytes report() {
         Encoder out = new Encoder().put(ConnectedFeatures.CODEC, ConnectedFeatures.of(all));
         if (isListDue || all.size() <= ALWAYS_LISTED_MAX) {
@@ -92,7 +98,7 @@ public final class Sessions {
         }
     }
 
-    /** Returns the keys of the clients, here and at peons, that an entry of the blocklist names. */
+    /** Returns the entity names of the clients, at this monitor or at peons, whose address equals a blocklist entry. */
     public List<EntityName> keysAt(EntityAddr entry) {
         return Stream.concat(Stream.of(ClientInstance.of(all)), clientsElsewhere.values().stream())
                 .flatMap(List::stream)

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The command {@code ceph report}, which dumps all maps and statistics with a checksum. Source of the answer:
+ * The command {@code ceph report}, which dumps all maps and statistics with a checksum. Replies follow Ceph's
  * Monitor.cc and the dumps of its services.
  */
 public record ReportCommand(
@@ -86,7 +86,10 @@ public record ReportCommand(
         return Outcome.output(bytes).withText("report " + Integer.toUnsignedString(bytes.crc32c(-1)));
     }
 
-    /** Returns the ranges as stock has them: members of one object that all have the name {@code interval}. */
+    /**
+     * Returns a pool's purged snapshot ranges in upstream Ceph's format: one JSON object whose members are all named
+     * {@code interval}.
+     */
     private Object purgedSnaps(long pool) {
         return Json.raw(reports.digest().pool(pool).purgedSnaps().ranges().entrySet().stream()
                 .map(e -> "\"interval\":{\"start\":\"%x\",\"length\":\"%x\"}".formatted(e.getKey(), e.getValue()))

@@ -57,7 +57,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The commands that show the state of the cluster, such as {@code ceph status}. Source of their answers: mon/Monitor.cc
+ * The commands that show the state of the cluster, such as {@code ceph status}. Replies follow Ceph's mon/Monitor.cc
  * and mon/HealthMonitor.cc.
  */
 public final class StatusCommands {
@@ -291,7 +291,10 @@ public final class StatusCommands {
         return Answers.object(byHost);
     }
 
-    /** Omits the events of tasks that the sender may not list, because they name images. */
+    /**
+     * Returns the progress events that the sender may see. Omits the events of rbd tasks that it may not list, because
+     * they reveal image names.
+     */
     private List<ManagerReport.ProgressBar> visibleEvents(CommandCall call) {
         MgrCaps caps = call.sender().caps().managesKeys()
                 ? MgrCaps.ALL
@@ -319,7 +322,7 @@ public final class StatusCommands {
         return all;
     }
 
-    /** Returns the progress section of {@code ceph -s}, or an empty text if there are no events. */
+    /** Returns the progress section of {@code ceph -s}, or an empty string if there are no events. */
     private static String progressText(List<ManagerReport.ProgressBar> events) {
         return events.isEmpty()
                 ? ""

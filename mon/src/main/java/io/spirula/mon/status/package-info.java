@@ -1,5 +1,2 @@
-/**
- * The commands about the whole cluster: {@code ceph status}, {@code df}, {@code report}, {@code versions}.
- * {@code Commands} registers the commands of all packages.
- */
+/** The commands about the whole cluster: {@code ceph status}, {@code df}, {@code report}, {@code versions}. */
 package io.spirula.mon.status;

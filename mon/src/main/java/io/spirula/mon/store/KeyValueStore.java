@@ -23,8 +23,9 @@ public interface KeyValueStore extends AutoCloseable {
     void scanAll(String fromPrefix, String fromKey, Visitor visitor);
 
     /**
-     * Applies all changes atomically. They are durable when this method returns. Throws {@link StoreFailure} if they
-     * are not.
+     * Applies a transaction atomically. It is durable when this method returns.
+     *
+     * @throws StoreFailure if the write fails
      */
     void apply(StoreTransaction transaction);
 

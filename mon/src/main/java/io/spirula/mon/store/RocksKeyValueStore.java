@@ -51,7 +51,11 @@ public final class RocksKeyValueStore implements KeyValueStore {
         synced = new WriteOptions().setSync(true);
     }
 
-    /** Opens an existing store. Throws {@link StoreFailure} with a one-line message if that fails. */
+    /**
+     * Opens an existing monitor store.
+     *
+     * @throws StoreFailure with a one-line message if the store is missing, locked or damaged
+     */
     public static RocksKeyValueStore open(Path folder) {
         if (!exists(folder)) {
             throw new StoreFailure("no monitor store at '" + folder + "': run ceph-mon --mkfs first");
@@ -71,8 +75,9 @@ public final class RocksKeyValueStore implements KeyValueStore {
     }
 
     /**
-     * Returns whether a directory contains any files, which may be an intact or a damaged store. Throws
-     * UncheckedIOException if it cannot be read.
+     * Returns whether a directory contains any files, which may be an intact or a damaged store.
+     *
+     * @throws UncheckedIOException if it cannot be read
      */
     public static boolean exists(Path folder) {
         try (Stream<Path> files = Files.list(folder)) {
@@ -80,20 +85,20 @@ public final class RocksKeyValueStore implements KeyValueStore {
         } catch (NoSuchFileException | NotDirectoryException e) {
             return false;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the folder '" + folder + "': " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot read the directory '" + folder + "': " + e.getMessage(), e);
         }
     }
 
     /**
-     * Creates an empty store that only its owner can read, because it holds all keys. The first transaction must
-     * contain the mark of the format.
+     * Creates an empty store that only its owner can read, because it holds all cephx keys. The first transaction must
+     * contain {@link StoreFormat#mark}.
      */
     public static RocksKeyValueStore create(Path folder) {
         try {
             Files.setPosixFilePermissions(
                     Files.createDirectories(folder), PosixFilePermissions.fromString("rwx------"));
         } catch (IOException e) {
-            throw new StoreFailure("cannot create the folder '" + folder + "': " + e.getMessage(), e);
+            throw new StoreFailure("cannot create the directory '" + folder + "': " + e.getMessage(), e);
         }
         return openWith(folder, true);
     }
@@ -137,7 +142,7 @@ public final class RocksKeyValueStore implements KeyValueStore {
 
     private static StoreFailure unmarked(String where, IOException e) {
         return new StoreFailure(
-                "the store at '" + where + "' cannot be used: cannot write how far its log is: " + e.getMessage(), e);
+                "the store at '" + where + "' cannot be used: cannot write its WAL sync mark: " + e.getMessage(), e);
     }
 
     private void checkLog() {
@@ -154,8 +159,7 @@ public final class RocksKeyValueStore implements KeyValueStore {
             return new StoreFailure("the store at '" + where + "' is locked: another monitor process is using it", e);
         }
         if (status != null && status.getSubCode() == Status.SubCode.NoSpace || detail.contains("No space left")) {
-            return new StoreFailure(
-                    "there is no room left for the store at '" + where + "': make some and start again", e);
+            return new StoreFailure("no space left for the store at '" + where + "': free some space and restart", e);
         }
         if (status != null && status.getCode() == Status.Code.Corruption
                 || detail.contains("orruption")
@@ -201,7 +205,9 @@ public final class RocksKeyValueStore implements KeyValueStore {
         visit(key(fromPrefix, fromKey), prefix -> true, visitor);
     }
 
-    /** Visits the keys from {@code start} on, as long as their prefixes are wanted. */
+    /**
+     * Visits the keys from {@code start} on, until a key's prefix fails {@code wanted} or the visitor returns false.
+     */
     private void visit(byte[] start, Predicate<String> wanted, Visitor visitor) {
         try (RocksIterator it = db.newIterator()) {
             for (it.seek(start); it.isValid(); it.next()) {

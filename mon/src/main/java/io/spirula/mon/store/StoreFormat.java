@@ -6,7 +6,10 @@ import io.spirula.common.encoding.MalformedInput;
 
 /** Marks a store with the version of its format. */
 public final class StoreFormat {
-    /** The current version. It increases with every change that older programs would misinterpret. */
+    /**
+     * The current format version of the monitor store. It increases with every change that older releases would
+     * misinterpret.
+     */
     public static final long VERSION = 1;
 
     private static final String PREFIX = "spirula_mon_store";
@@ -19,7 +22,11 @@ public final class StoreFormat {
         return new StoreTransaction().put(PREFIX, KEY, VERSION);
     }
 
-    /** Checks that this program can use the store. Throws {@link StoreFailure} if it cannot. */
+    /**
+     * Checks that a monitor store has the format version of this release.
+     *
+     * @throws StoreFailure if it does not
+     */
     public static void check(KeyValueStore store, String where) {
         Bytes mark = store.get(PREFIX, KEY);
         if (mark == null) {

@@ -85,7 +85,7 @@ public final class StoreTransaction {
             return switch (kind) {
                 case 1 -> new Put(d.string(), d.string(), d.name());
                 case 2 -> new Erase(d.string(), d.string());
-                default -> throw new MalformedInput("no change of kind " + kind);
+                default -> throw new MalformedInput("unknown store transaction op " + kind);
             };
         }));
         return t;

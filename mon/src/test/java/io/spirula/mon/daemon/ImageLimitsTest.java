@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the tasks and schedules of one tenant leave room for those of the others. */
+/** Tests that the tasks and schedules of one tenant do not use up the limits of other tenants. */
 class ImageLimitsTest {
     private final TestMonitor mon = new TestMonitor(new ModuleClients((config, clock) -> images(), null));
     private final List<CompletableFuture<Images.Found>> lookups = new ArrayList<>();

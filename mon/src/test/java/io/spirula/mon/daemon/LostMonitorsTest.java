@@ -39,7 +39,8 @@ class LostMonitorsTest {
     private static final Uuid OSD = Uuid.parse("aaaaaaaa-0000-4000-8000-000000000000");
 
     /**
-     * A map from stock's {@code monmaptool --create --addv a v2:127.0.0.1:3300}, which has no release and no features.
+     * A map from upstream Ceph's {@code monmaptool --create --addv a v2:127.0.0.1:3300}, which has no release and no
+     * features.
      */
     private static final String CREATED_BY_STOCK = """
         0906a0000000000000001111222233334444444444440000000078a9286b52065f1678a9286b52065f160101080000000000

@@ -131,7 +131,8 @@ class MappingsByHandTest {
     }
 
     /**
-     * Stock Ceph keeps such an upmap while the OSD is in the CRUSH hierarchy, so the placement group lacks a replica.
+     * Upstream Ceph keeps such an upmap while the OSD is in the CRUSH hierarchy, so the placement group lacks a
+     * replica.
      */
     @Test
     void aMappingToAnOsdThatIsRemovedGoesAlsoWhereCrushStillHasTheOsd() {

@@ -92,7 +92,7 @@ class PoolResizingTest {
         assertThat(numbers(pool())).containsExactly(16, 16, 4);
         assertThat(pool().lastForceOpResendPreluminous()).isPositive();
         mon.pass(Duration.ofSeconds(30));
-        assertThat(pool().pgpNum()).as("nobody has heard of the new groups").isEqualTo(4);
+        assertThat(pool().pgpNum()).as("no OSD has reported the new PGs").isEqualTo(4);
         allAreClean(100);
         assertThat(pool().pgpNum())
                 .as("one at a time: more would misplace too much")
@@ -108,13 +108,13 @@ class PoolResizingTest {
         allAreClean(2000);
         set("pg_num", "16");
         mon.pass(Duration.ofSeconds(6));
-        assertThat(pool().pgNum()).as("one group more for the only OSD").isEqualTo(5);
+        assertThat(pool().pgNum()).as("one more PG for the only OSD").isEqualTo(5);
         mon.pass(Duration.ofSeconds(30));
-        assertThat(pool().pgNum()).as("nobody has heard of the new group").isEqualTo(5);
+        assertThat(pool().pgNum()).as("no OSD has reported the new PG").isEqualTo(5);
         allAreClean(2000);
         assertThat(pool().pgNum()).isEqualTo(6);
         allAreClean(900);
-        assertThat(pool().pgNum()).as("the groups are small now").isEqualTo(16);
+        assertThat(pool().pgNum()).as("the PGs are small now").isEqualTo(16);
     }
 
     @Test

@@ -150,7 +150,7 @@ public final class ScaleBenchmark {
         }
         mon.reactor.settle();
         System.out.printf(
-                "%d OSDs up, %d groups, full map of %d bytes%n",
+                "%d OSDs up, %d PGs, full map of %d bytes%n",
                 map().numUpOsds(),
                 mon.mgr().reports().pgMap().pgs().size(),
                 map().encoded().size());

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests snapshots in the OSD map: their ids, and how long removed ones stay queued. The ids are those of stock Ceph.
+ * Tests snapshots in the OSD map: their ids, and how long removed ones stay queued. The ids are those of upstream Ceph.
  */
 class SnapshotsTest {
     private static final int POOL = 1;
@@ -149,7 +149,7 @@ class SnapshotsTest {
         IntervalSet removed = IntervalSet.of(create(), 1);
         remove(2);
         report(0, CLEAN, removed);
-        assertThat(queue()).as("nothing is known of the second group").isEqualTo(removed);
+        assertThat(queue()).as("the second PG has not reported").isEqualTo(removed);
         report(1, CLEAN, IntervalSet.EMPTY);
         assertThat(queue()).isEqualTo(removed);
         report(1, PgState.PEERED, removed);
@@ -165,7 +165,7 @@ class SnapshotsTest {
         assertThat(map().epoch()).isEqualTo(before + 1);
         assertThat(map().newPurgedSnaps()).isEqualTo(Map.of((long) POOL, removed));
         mon.pass(TICK);
-        assertThat(map().epoch()).as("the groups' old reports change nothing").isEqualTo(before + 1);
+        assertThat(map().epoch()).as("the PGs' old reports change nothing").isEqualTo(before + 1);
         assertThat(remove(2)).isZero();
         assertThat(queue()).isEqualTo(IntervalSet.EMPTY);
     }

@@ -63,8 +63,8 @@ class ConnectionTrackerTest {
     }
 
     /**
-     * Uses the scores that a stock monitor sent, and its output for the same state. One of three monitors had been
-     * stopped for nine seconds.
+     * Uses the scores that an upstream Ceph monitor sent, and its output for the same state. One of three monitors had
+     * been stopped for nine seconds.
      */
     @Test
     void whatAStockMonitorKnowsIsWrittenAgainByteForByteAndDumpedAsStockDoes() throws IOException {

@@ -94,7 +94,7 @@ class FullDiskTest {
                             }
                         }
                     }
-                    mon.endsSaying("ceph-mon: ", "no room left", "start again");
+                    mon.endsSaying("ceph-mon: ", "no space left", "restart");
                 }
                 assertThat(acknowledged).isNotEmpty();
                 disk.makeRoom();
