@@ -94,7 +94,7 @@ for jar in $jars; do
   esac
   path=$path:$home/lib/$jar used=${used:+$used:}$jar
 done
-if [ "$cache" = ceph-mds ] && [ -d "$home/lib/fs-hooks" ]; then # jars with hooks, see docs/internals/mds.md
+if [ "$cache" = ceph-mds ] && [ -d "$home/lib/fs-hooks" ]; then # jars with hooks, see docs/use/cephfs-hooks.md
   path="$path:$home/lib/fs-hooks/*"
 fi
 if [ "$cache" = ceph-osd ] && [ -d "$home/lib/rados-classes" ]; then # jars with object classes, see docs/use/object-classes.md

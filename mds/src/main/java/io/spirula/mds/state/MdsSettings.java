@@ -18,7 +18,7 @@ import io.spirula.common.config.Config;
 import java.time.Duration;
 
 /**
- * The options of a metadata server. docs/internals/mds.md lists their names.
+ * The options of a metadata server. docs/reference/mds.md lists their names.
  *
  * @param cacheItems the number of inodes and directory entries above which the cache is trimmed
  * @param exportPause the least time for which a subtree stays with rank 0 after its return

@@ -1,7 +1,8 @@
 package io.spirula.mds.state;
 
 /**
- * The limits that the MDS derives from the size of its heap; docs/internals/mds.md lists them. All sizes are estimates of memory.
+ * The limits that the MDS derives from the size of its heap; docs/reference/limits.md lists them. All sizes are
+ * estimates of memory.
  */
 public record MemoryLimits(long heapBytes) {
     public MemoryLimits {

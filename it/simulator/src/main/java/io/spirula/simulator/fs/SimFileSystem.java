@@ -44,7 +44,7 @@ final class SimFileSystem {
         servers.forEach(SimMds::restart);
     }
 
-    /** Follows the steps of docs/internals/mds.md for a rank that cannot start. */
+    /** Follows the steps of docs/operate/cephfs-repair.md for a rank that cannot start. */
     void createAnew(String removed) {
         command(fsCommand("fs fail"), "");
         command(fsCommand("fs rm").put("yes_i_really_mean_it", true), "");
