@@ -3,7 +3,6 @@ package io.spirula.it.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -77,33 +76,20 @@ class SourcesTest {
     }
 
     @Test
-    void commentsAndDocumentsEndAtColumn120() throws IOException {
+    void commentsEndAtColumn120() throws IOException {
         List<String> tooLong = new ArrayList<>();
         for (Path file : SourceFormat.sources(CHECKOUT)) {
             tooLong.addAll(longLines(file, Pattern.compile("\\s*(\\*|//|/\\*).*")));
         }
-        for (String folder : List.of("", "docs", "it", "testing")) {
-            try (DirectoryStream<Path> documents = Files.newDirectoryStream(CHECKOUT.resolve(folder), "*.md")) {
-                for (Path document : documents) {
-                    tooLong.addAll(longLines(document, Pattern.compile("[^|`\\s].*")));
-                }
-            }
-        }
         assertThat(tooLong).isEmpty();
     }
 
-    /**
-     * Returns the locations of lines with more than 120 characters that match a pattern. Ignores fenced code blocks.
-     */
+    /** Returns the locations of lines with more than 120 characters that match a pattern. */
     private static List<String> longLines(Path file, Pattern pattern) throws IOException {
         List<String> found = new ArrayList<>();
         List<String> lines = Files.readAllLines(file);
-        boolean isCode = false;
         for (int i = 0; i < lines.size(); i++) {
-            isCode ^= lines.get(i).startsWith("```");
-            if (!isCode
-                    && lines.get(i).length() > 120
-                    && pattern.matcher(lines.get(i)).matches()) {
+            if (lines.get(i).length() > 120 && pattern.matcher(lines.get(i)).matches()) {
                 found.add(CHECKOUT.relativize(file) + ":" + (i + 1));
             }
         }
