@@ -150,7 +150,7 @@ public record AutoscaleModule(ClusterView cluster, PgMap pgMap, MonitorClient mo
                 .put("would_adjust", a.wouldAdjust());
     }
 
-    /** Formats a number as Python does, always with a decimal point. */
+    /** Returns a JSON number formatted as Python prints a float: always with a decimal point. */
     private static Object floating(double value) {
         boolean whole = value == Math.rint(value) && Math.abs(value) < 1e16;
         return Json.raw(whole ? String.format(Locale.ROOT, "%.1f", value) : Json.number(value, 17));

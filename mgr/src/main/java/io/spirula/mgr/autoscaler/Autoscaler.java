@@ -16,11 +16,11 @@ import java.util.function.ToLongFunction;
 
 /**
  * Computes the recommended number of placement groups for each pool, from the share of the capacity that the pool uses
- * or is expected to use. Pools without the flag bulk get the number that their use requires. The remaining number is
+ * or is expected to use. Pools without the flag bulk get the number that their use requires. The remaining PG budget is
  * divided among the bulk pools, larger ones first. Source: the manager's module pg_autoscaler.
  */
 public final class Autoscaler {
-    /** The factor by which a number must differ from the recommended one before it is changed. */
+    /** The factor by which a pool's pg_num must differ from the recommended one before the autoscaler changes it. */
     private static final double THRESHOLD = 3.0;
 
     private static final int MIN_PG_NUM = 32;
@@ -33,7 +33,7 @@ public final class Autoscaler {
     private final Set<Integer> overlapping = new LinkedHashSet<>();
     private final List<Advice> advices = new ArrayList<>();
 
-    /** The number of placement groups available for the pools whose rules use the same OSDs. */
+    /** A CRUSH subtree: the OSDs that some pools share, with their capacity and the PG budget that is left. */
     private static final class Subtree {
         private final Set<Integer> osds = new LinkedHashSet<>();
         private int pools;
@@ -45,15 +45,15 @@ public final class Autoscaler {
     }
 
     /**
-     * The recommendation for one pool.
+     * The autoscaler's pg_num recommendation for one pool.
      *
      * @param storedBytes the bytes that clients have stored
      * @param rate the bytes on disk for each stored byte
      * @param actualRatio the share of the capacity in use
      * @param ratio the share of the capacity in use, or the expected share if that is higher
      * @param targetRatio the share that the operator expects, relative to those of other pools
-     * @param ideal the recommended number before it is rounded to a power of two
-     * @param wouldAdjust whether the number differs enough to be changed, and may be changed
+     * @param ideal the recommended pg_num before it is rounded to a power of two
+     * @param wouldAdjust whether pg_num is far enough off to be changed, and the pool's autoscale mode is {@code on}
      */
     public record Advice(
             long pool,
@@ -92,7 +92,7 @@ public final class Autoscaler {
     }
 
     /**
-     * Returns the recommendations for all pools except those whose rules use overlapping parts of the cluster.
+     * Returns the recommendations for all pools except pools whose CRUSH rules use overlapping subtrees.
      *
      * @param stored returns the stored bytes of a pool
      * @param groupsPerOsd the target number of placement groups per OSD (mon_target_pg_per_osd)
@@ -164,7 +164,7 @@ public final class Autoscaler {
                 even.put(id, pool);
             }
         });
-        // The smaller pools get equal shares of the remaining number.
+        // The smaller pools get equal shares of the remaining PG budget.
         Map<Subtree, Double> shares = new LinkedHashMap<>();
         even.values().forEach(pool -> shares.putIfAbsent(subtree(pool), evenRatio(pool)));
         even.forEach((id, pool) -> adviseOf(id, pool, shares.getOrDefault(subtree(pool), 0.0), false));

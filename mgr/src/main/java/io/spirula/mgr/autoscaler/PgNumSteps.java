@@ -27,14 +27,14 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Changes the number of placement groups of pools to their targets in steps. If all groups are active, adds several at
- * once. If the last group and the one that it merges into are ready, removes one. Changes pgp_num so that only a
- * limited share of the data is misplaced at any time. Source: mgr/DaemonServer.cc, adjust_pgs.
+ * Moves each pool's pg_num and pgp_num towards their targets in steps. Splits several PGs per step if all PGs of the
+ * pool are active, and merges one PG when it and its merge target are clean. Changes pgp_num so that only a limited
+ * share of the data is misplaced at any time. Source: mgr/DaemonServer.cc, adjust_pgs.
  */
 public final class PgNumSteps implements ManagerModule {
-    /** The number of objects from which on splitting a placement group takes an OSD noticeable time. */
+    /** The number of objects above which a PG counts as large: splitting it takes an OSD noticeable time. */
     private static final long LARGE_GROUP = 1000;
-    /** The maximum number of new placement groups per OSD in one change of the map, if the groups are large. */
+    /** The maximum number of new PGs per OSD in one OSD map epoch, if the pool's PGs are large. */
     private static final long SPLITS_AN_OSD = 1;
 
     private final ClusterView cluster;
@@ -51,7 +51,7 @@ public final class PgNumSteps implements ManagerModule {
         beat = new Periodic(clock);
     }
 
-    /** Performs the steps that are possible now. */
+    /** Requests the pg_num and pgp_num changes that are possible now, at most once per mgr_tick_period. */
     @Override
     public void tick() {
         if (!beat.isDue(config.get(MGR_TICK_PERIOD))) {
@@ -68,7 +68,7 @@ public final class PgNumSteps implements ManagerModule {
                 || pool.pgpNum() != Math.min(pool.pgNumPending(), pool.pgpNumTarget());
     }
 
-    /** The state of the cluster when the steps are computed. */
+    /** One pass over all pools that adjusts pg_num and pgp_num, based on one OSD map and the current PG statistics. */
     private final class Snapshot {
         private final OsdMap map;
         private final double mostMisplaced = config.get(TARGET_MAX_MISPLACED_RATIO);
@@ -131,16 +131,16 @@ public final class PgNumSteps implements ManagerModule {
         }
 
         /**
-         * Returns the number of placement groups that one map change may add to a pool. An OSD splits all of its groups
-         * in the pool before it serves clients again, and large groups have long logs. Stock Ceph limits the number
-         * only by mgr_max_pg_num_change.
+         * Returns the number of placement groups that one map change may add to a pool. An OSD splits all of its PGs in
+         * the pool before it serves clients again, and large PGs have long logs. Upstream Ceph limits the number only
+         * by mgr_max_pg_num_change.
          */
         private long mostAtOnce(long id, PgPool pool) {
             boolean isLarge = pgMap.objects(id) > LARGE_GROUP * pool.pgNum();
             return isLarge ? Math.max(1, SPLITS_AN_OSD * map.numInOsds() / pool.size()) : Long.MAX_VALUE;
         }
 
-        /** Merges the last placement group of a pool if possible. */
+        /** Requests the merge of a pool's last PG if it and its merge target are ready. Returns whether it did. */
         private boolean merge(long id, PgPool pool) {
             boolean waits = pool.pgNum() != pool.pgNumPending() || pool.pgNum() == pool.pgpNum();
             int last = pool.pgNum() - 1;
@@ -195,8 +195,7 @@ public final class PgNumSteps implements ManagerModule {
             int most = Math.max((int) (pool.pgNum() * room), 1);
             int next = Math.clamp(target, Math.max(now - most, 0), now + most);
             if (pool.pgpNumTarget() == pool.pgNumTarget() && pool.pgpNumTarget() < pool.pgNum()) {
-                // Do not get far ahead of the merges, because the groups that wait for them would gather on a few
-                // OSDs.
+                // Do not get far ahead of the merges: the PGs that wait to merge would pile up on a few OSDs.
                 int ahead = Math.max(8, (int) (pool.pgNum() * mostMisplaced));
                 return Math.max(next, pool.pgNum() - ahead);
             }

@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Measures how unevenly data is distributed, from 0 (evenly) to less than 1. For each root that rules use, computes by
- * how much OSDs exceed their share in placement groups, objects and bytes, and returns the average. Source: the
- * manager's module balancer, calc_eval and calc_stats.
+ * Measures how unevenly data is distributed, from 0 (evenly) to less than 1. For each CRUSH root that rules use,
+ * computes by how much OSDs exceed their share in placement groups, objects and bytes, and returns the average. Source:
+ * the manager's module balancer, calc_eval and calc_stats.
  */
 public final class BalanceScore {
     private static final Map<String, ToDoubleFunction<PgStats>> METRICS = Map.of(
@@ -28,7 +28,7 @@ public final class BalanceScore {
     private BalanceScore() {}
 
     /**
-     * Returns the score of some pools.
+     * Returns how unevenly the given pools are distributed over OSDs, from 0 (evenly) to less than 1.
      *
      * @param metrics the quantities to compare: pgs, objects or bytes
      */
@@ -107,7 +107,10 @@ public final class BalanceScore {
         return score / Math.max(weight, 1);
     }
 
-    /** Returns the error function of a non-negative number. Uses a series without cancellation. */
+    /**
+     * Returns the Gauss error function of a non-negative number. Sums a series of positive terms, which loses no
+     * precision by cancellation.
+     */
     static double erf(double x) {
         if (x > 6) {
             return 1;

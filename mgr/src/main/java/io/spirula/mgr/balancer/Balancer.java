@@ -77,7 +77,7 @@ public final class Balancer {
     /** A set of upmap changes that can be executed. */
     record Plan(OsdMap map, List<Long> pools, NavigableMap<PgId, List<UpmapItem>> changes) {}
 
-    /** A running optimization, which handles one pool at each step. */
+    /** An upmap optimization in progress. Each step optimizes one pool. */
     private final class Work {
         private final OsdMap map = cluster.osdMap();
         private final List<Long> pools;
@@ -174,7 +174,9 @@ public final class Balancer {
                 .put("optimize_result", result)
                 .put("plans", plans.keySet());
     }
-    /** Starts an optimization if one is due. */
+    /**
+     * Starts an automatic upmap optimization if the balancer is on, its sleep interval has passed and PGs may be moved.
+     */
     public void tick() {
         if (work != null || !beat.isDue(config.get(MGR_BALANCER_SLEEP_INTERVAL))) {
             return;
@@ -238,7 +240,10 @@ public final class Balancer {
                 : value.compareTo(begin) >= 0 || value.compareTo(end) < 0;
     }
 
-    /** Runs a whole optimization immediately and stores the plan. */
+    /**
+     * Runs a whole upmap optimization synchronously and stores the plan under {@code name}, for {@code balancer
+     * optimize}.
+     */
     Outcome optimize(String name, List<Long> pools) {
         monitor.throwIfClosed();
         Outcome obstacle = obstacle();
@@ -281,7 +286,8 @@ public final class Balancer {
                 cluster.osdMap().pools().isEmpty() ? Outcome.refused(Errno.ENOENT, "No pools available") : null;
             case "none" ->
                 Outcome.refused(Errno.ENOEXEC, "Please do \"ceph balancer mode\" to choose a valid mode first");
-            case "crush-compat" -> Outcome.refused(Errno.EOPNOTSUPP, "mode crush-compat is not there: choose upmap");
+            case "crush-compat" ->
+                Outcome.refused(Errno.EOPNOTSUPP, "mode crush-compat is not supported: choose upmap");
             default -> Outcome.refused(Errno.EINVAL, "Unrecognized mode " + mode());
         };
     }
@@ -315,7 +321,7 @@ public final class Balancer {
         plans.remove(plan);
     }
 
-    /** Abandons the running optimization. */
+    /** Aborts the automatic optimization in progress without executing its plan. */
     void cancel() {
         work = null;
     }

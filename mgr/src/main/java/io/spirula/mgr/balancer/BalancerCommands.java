@@ -60,7 +60,7 @@ public record BalancerCommands(
         commands.on("balancer eval-verbose", this::evaluate);
         commands.on("balancer show", c -> {
             plan(c);
-            return Outcome.output("upmap plan"); // Stock Ceph prints no more for a single plan.
+            return Outcome.output("upmap plan"); // Upstream Ceph prints no more for a single plan.
         });
         commands.on("balancer dump", this::dump);
         commands.on("balancer ls", c -> Answers.indented(balancer.plans().keySet()));

@@ -90,7 +90,7 @@ public final class UpmapOptimizer {
         return (has == null ? 0 : has.size()) - (target == null ? 0 : target);
     }
 
-    /** Makes one change that improves the distribution. Returns false if there is none. */
+    /** Moves one PG replica so that the distribution becomes more even. Returns false if no move helps. */
     private boolean improve() {
         List<Integer> order = new ArrayList<>(targets.keySet());
         Map<Integer, Double> deviations = new HashMap<>();
@@ -121,7 +121,7 @@ public final class UpmapOptimizer {
         return from - to > 1 + 1e-9;
     }
 
-    /** Removes an upmap that moved a placement group to an OSD with an excess. */
+    /** Removes one upmap item that moved a PG to the given overfull OSD. Returns false if no removal helps. */
     private boolean takeBackTo(int osd) {
         for (PgId pg : List.copyOf(groups.getOrDefault(osd, new TreeSet<>()))) {
             UpmapItem item = find(pg, i -> i.to() == osd);
@@ -133,7 +133,7 @@ public final class UpmapOptimizer {
         return false;
     }
 
-    /** Removes an upmap that moved a placement group away from an OSD with a deficit. */
+    /** Removes one upmap item that moved a PG away from an underfull OSD. Returns false if no removal helps. */
     private boolean takeBackFrom(List<Integer> lacking) {
         for (int osd : lacking) {
             if (deviation(osd) >= -maxDeviation) {

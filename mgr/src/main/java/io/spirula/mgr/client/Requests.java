@@ -7,7 +7,10 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Ways to make requests to a cluster. All methods throw RadosException. */
+/**
+ * Helpers for blocking librados calls that tolerate an expected errno. All methods throw RadosException for other
+ * errors.
+ */
 public final class Requests {
     private Requests() {}
 
@@ -16,7 +19,7 @@ public final class Requests {
         return unless(Errno.ENOENT, request);
     }
 
-    /** Returns the result of a request, or null if it fails with an errno. */
+    /** Returns the result of a librados request, or null if it fails with the given errno. */
     public static <T> @Nullable T unless(int errno, Supplier<@Nullable T> request) {
         try {
             return request.get();
@@ -28,7 +31,7 @@ public final class Requests {
         }
     }
 
-    /** Runs a request for which ENOENT means that nothing is left to do. */
+    /** Runs a librados request and ignores ENOENT, as for the removal of an object that is already gone. */
     public static void ifExists(Runnable request) {
         orNull(() -> {
             request.run();
@@ -36,7 +39,10 @@ public final class Requests {
         });
     }
 
-    /** Waits for a request, which has its own deadline. */
+    /**
+     * Blocks until an asynchronous librados request completes, and returns its result. The request must have its own
+     * timeout.
+     */
     public static <T> T await(CompletableFuture<T> request) {
         try {
             return request.join();

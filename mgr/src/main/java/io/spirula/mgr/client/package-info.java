@@ -1,2 +1,2 @@
-/** Blocking requests to a cluster, for the modules' clients and for tools. */
+/** Helpers for blocking librados calls, used by the manager modules and by tools. */
 package io.spirula.mgr.client;

@@ -14,7 +14,7 @@ public final class ClusterView {
         state = first;
     }
 
-    /** Replaces the state. Called on the manager's reactor. */
+    /** Stores the monitor's new state (maps, quorum, config-key values). Called on the manager's reactor. */
     public void update(MonitorState next) {
         state = next;
     }
@@ -23,7 +23,7 @@ public final class ClusterView {
         return state;
     }
 
-    /** Returns whether the monitor leads, so that the manager may change the cluster. */
+    /** Returns whether this manager is active: its monitor is the leader, so the manager may change the cluster. */
     public boolean isActive() {
         return state.role() == MonitorState.Role.ACTIVE;
     }

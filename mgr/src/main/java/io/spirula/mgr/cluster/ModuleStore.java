@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * on the manager's reactor.
  */
 public record ModuleStore(ClusterView cluster, MonitorClient monitor) {
-    /** Returns the committed value of a key, or null. */
+    /** Returns the committed value of a key in the config-key store, or null. */
     public @Nullable Bytes value(String key) {
         return cluster.state().store().get(key);
     }
 
-    /** Returns the value that a key has after the changes that are staged or in flight, or null. */
+    /** Returns the value of a config-key including changes that are staged or in flight to the monitor, or null. */
     public @Nullable Bytes latest(String key) {
         MonitorChange.StoreValue pending = monitor.pendingValue(key);
         return pending == null ? value(key) : pending.value();
@@ -33,12 +33,12 @@ public record ModuleStore(ClusterView cluster, MonitorClient monitor) {
         }
     }
 
-    /** Stages a value. */
+    /** Stages a write to the config-key store, which the next {@link MonitorClient#commit()} sends to the monitor. */
     public void put(String key, Bytes value) {
         monitor.stage(new MonitorChange.StoreValue(key, value));
     }
 
-    /** Stages the removal of a key. */
+    /** Stages the removal of a config-key, which the next {@link MonitorClient#commit()} sends to the monitor. */
     public void remove(String key) {
         monitor.stage(new MonitorChange.StoreValue(key, null));
     }

@@ -49,7 +49,7 @@ public final class MonitorClient {
     private final CommandCall.Caller self;
     private final SortedMap<Long, Consumer<Outcome>> inFlight = new TreeMap<>();
 
-    /** The newest value of each key that has been sent and not yet answered. */
+    /** The newest write of each config-key that is in flight to the monitor. */
     private final Map<String, MonitorChange.StoreValue> uncommitted = new HashMap<>();
 
     private List<MonitorChange> staged = new ArrayList<>();
@@ -57,7 +57,9 @@ public final class MonitorClient {
     private int inBackground;
     private boolean measuring;
 
-    /** The error for commands that try to change something now, or null if changes are allowed. */
+    /**
+     * The error that an attempt to stage a change throws, or null if changes are allowed. See {@link #withoutChanges}.
+     */
     private @Nullable Refusal closed;
 
     /** @param name the manager's name, which the audit log shows for its commands */
@@ -75,36 +77,41 @@ public final class MonitorClient {
         staged.add(change);
     }
 
-    /** Stages a command of the monitors. An argument is a string, a number, a boolean or a list of strings. */
+    /**
+     * Queues a monitor command for the next commit. An argument is a string, a number, a boolean or a list of strings.
+     */
     public void stageCommand(String prefix, Map<String, ?> arguments) {
         stage(new MonitorChange.RunCommand(call(prefix, arguments, Bytes.EMPTY, self)));
     }
 
-    /** Returns a command as if a client had sent it. */
+    /** Builds a parsed command from a prefix and arguments, as if {@code sender} had sent it as JSON. */
     public static CommandCall call(String prefix, Map<String, ?> arguments, Bytes input, CommandCall.Caller sender) {
         Json json = Json.object().put("prefix", prefix);
         new TreeMap<String, Object>(arguments).forEach(json::put);
         return CommandCall.parse(List.of(Json.render(json, "json").utf8()), input, sender);
     }
 
-    /** Stages a value of the central configuration for a section, such as {@code mgr}. */
+    /** Queues a {@code config set} for the next commit. {@code section} is its target, such as {@code mgr}. */
     public void setOption(String section, String name, String value) {
         stageCommand("config set", Map.of("who", section, "name", name, "value", value, "force", true));
     }
 
-    /** Stages a setting of a pool, as {@code osd pool set} takes it. */
+    /** Queues an {@code osd pool set} for the next commit. */
     public void setPool(String pool, String setting, Object value) {
         stageCommand("osd pool set", Map.of("pool", pool, "var", setting, "val", value.toString()));
     }
 
-    /** Stages the address of a module's pages, unless the manager map has it. An empty one removes it. */
+    /**
+     * Queues the URL of a module's HTTP service for the MgrMap, unless the map already has it. An empty URL removes the
+     * entry.
+     */
     public void publishService(String module, String url) {
         if (!cluster.mgrMap().services().getOrDefault(module, "").equals(url)) {
             stage(new MonitorChange.PublishService(module, url));
         }
     }
 
-    /** Returns the newest change of a key that is not committed yet, or null. */
+    /** Returns the newest staged or in-flight write of a config-key, or null if there is none. */
     MonitorChange.@Nullable StoreValue pendingValue(String key) {
         for (MonitorChange change : staged.reversed()) {
             if (change instanceof MonitorChange.StoreValue value && value.key().equals(key)) {
@@ -124,7 +131,8 @@ public final class MonitorClient {
     }
 
     /**
-     * Commits the staged changes. When the reply comes, the {@link ClusterView} has them.
+     * Sends the staged changes to the monitor to be committed. When {@code reply} is called, the {@link ClusterView}
+     * already shows them.
      *
      * @param reply receives the first refusal, or else the outcome of the last change
      */
@@ -169,13 +177,19 @@ public final class MonitorClient {
         return done;
     }
 
-    /** Stages one change and commits it. The future fails with a Refusal if it is refused. */
+    /**
+     * Sends one change, with any others that are staged, to the monitor. The future fails with a Refusal if the monitor
+     * rejects it.
+     */
     public CompletableFuture<Outcome> submit(MonitorChange change) {
         stage(change);
         return commit();
     }
 
-    /** Commits the changes that a module's task has staged, and logs a refusal. The module tries again by itself. */
+    /**
+     * Commits the changes that a module's background task has staged, and only logs an error. The module retries by
+     * itself.
+     */
     public void commitInBackground(String module) {
         inBackground++;
         commit(outcome -> {
@@ -187,12 +201,15 @@ public final class MonitorClient {
         });
     }
 
-    /** Returns whether a module's last changes are in flight, so that it would repeat them on an outdated map. */
+    /**
+     * Returns whether changes staged by a module are still in flight to the monitor. A module that ran now would see an
+     * outdated map and repeat them.
+     */
     public boolean isCommittingInBackground() {
         return inBackground > 0;
     }
 
-    /** Runs {@code work} without allowing it to change anything. If it tries to, it gets the given refusal. */
+    /** Runs {@code work} in read-only mode: an attempt to stage a change throws {@code refusal}. */
     public Outcome withoutChanges(Refusal refusal, Supplier<Outcome> work) {
         closed = refusal;
         try {
@@ -209,12 +226,18 @@ public final class MonitorClient {
         }
     }
 
-    /** Has the monitor check, audit and run a command that has arrived at the manager's address. */
+    /**
+     * Forwards a command that a client sent to the manager to the monitor, which checks the caps, audits it and runs
+     * it.
+     */
     public void clientCommand(MonitorLink.Client client, Message command, Consumer<Outcome> reply) {
         request(answer -> link.clientCommand(client, command, answer), reply);
     }
 
-    /** Has the monitor check, audit and run any command, for a user of the management API. */
+    /**
+     * Forwards a command of a management API user to the monitor, which checks it against {@code permit}, audits it and
+     * runs it.
+     */
     public void run(CommandCall call, Permit permit, Consumer<Outcome> reply) {
         request(answer -> link.run(call, permit, answer), reply);
     }
@@ -246,7 +269,10 @@ public final class MonitorClient {
         replies.forEach(reply -> reply.accept(NOT_READY));
     }
 
-    /** Runs the work of a command, and counts its time against the share of the sender's key. */
+    /**
+     * Runs {@code work} and charges its run time to the cephx entity that sent the command, for fair scheduling of
+     * requests.
+     */
     public void runFor(EntityName key, Runnable work) {
         if (measuring) {
             work.run();

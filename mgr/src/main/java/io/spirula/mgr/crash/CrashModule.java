@@ -44,8 +44,8 @@ import java.util.function.Predicate;
 
 /**
  * The commands of {@code ceph crash}, which manage reports of crashed daemons. The reports are in the config-key store,
- * where stock's manager stores them. As in Ceph's module, errors have positive numbers, which tools do not treat as
- * errors. Source: pybind/mgr/crash/module.py.
+ * under the same keys as in upstream Ceph. As in Ceph's module, errors have positive numbers, which tools do not treat
+ * as errors. Source: pybind/mgr/crash/module.py.
  */
 public final class CrashModule implements ManagerModule {
     private static final String KEYS = "mgr/crash/crash/";
@@ -85,7 +85,7 @@ public final class CrashModule implements ManagerModule {
         commands.on("crash archive-all", this::archiveAll);
     }
 
-    /** Returns an error with a positive number, as Ceph's crash module does. */
+    /** Returns a command result with a positive errno, as Ceph's crash module does for errors. */
     private static Outcome failed(int errno, String text) {
         return new Outcome(errno, text, Bytes.EMPTY, false);
     }
@@ -180,8 +180,8 @@ public final class CrashModule implements ManagerModule {
     }
 
     /**
-     * Returns a signature that is equal for crashes at the same place: the names of the functions without offsets, and
-     * the failed assertion without thread, time and line.
+     * Returns a crash's {@code stack_sig}, which is equal for crashes at the same code location: a hash of the names of
+     * the functions without offsets, and the failed assertion without thread, time and line.
      */
     private static String signature(ObjectNode crash) {
         StringBuilder functions = new StringBuilder();

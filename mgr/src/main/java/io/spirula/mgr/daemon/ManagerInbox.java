@@ -11,11 +11,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The manager's reactor, as its parts and its monitor use it. Bounds the states that wait for a busy manager, and drops
- * all tasks after the manager has stopped.
+ * Wraps the manager's reactor. Coalesces the monitor's state updates while the manager is overloaded, and drops all
+ * tasks after the manager has stopped.
  */
 final class ManagerInbox implements Reactor {
-    /** The number of waiting tasks from which on a new state replaces the one before. */
+    /** The task queue length from which a new monitor state replaces the queued one instead of being queued too. */
     private static final int STATES_MAX = 64;
 
     private static final int TASKS_MAX = 100_000;
@@ -24,7 +24,7 @@ final class ManagerInbox implements Reactor {
     private final Consumer<MonitorState> receiver;
     private final AtomicInteger waiting = new AtomicInteger();
 
-    /** The newest state while states are skipped. One waiting task takes it. */
+    /** The newest monitor state while updates are coalesced, otherwise null. One queued task delivers it. */
     private final AtomicReference<@Nullable MonitorState> newest = new AtomicReference<>();
 
     private volatile boolean closed;
@@ -34,7 +34,10 @@ final class ManagerInbox implements Reactor {
         this.receiver = receiver;
     }
 
-    /** Passes a state to the receiver before all later tasks, unless a newer one replaces it. Called by one thread. */
+    /**
+     * Queues a monitor state for delivery before all later tasks; under overload a newer state may replace it. Must
+     * always be called by the same thread.
+     */
     void update(MonitorState state) {
         if (waiting.get() < STATES_MAX && newest.get() == null) {
             execute(() -> receiver.accept(state));
@@ -43,12 +46,12 @@ final class ManagerInbox implements Reactor {
         }
     }
 
-    /** Returns whether so many tasks wait that commands must be refused. */
+    /** Returns whether the manager's task queue is so long that new commands must be rejected. */
     boolean isFull() {
         return waiting.get() >= TASKS_MAX;
     }
 
-    /** Drops all waiting and future tasks, and runs a last one. */
+    /** Discards all queued and future tasks, and runs {@code last} on the reactor as the final task. */
     void close(Runnable last) {
         if (!closed) {
             closed = true;

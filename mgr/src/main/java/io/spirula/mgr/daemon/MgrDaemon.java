@@ -86,7 +86,10 @@ import java.util.stream.Stream;
 public final class MgrDaemon implements ManagerLink {
     private static final Duration TICK = Duration.ofSeconds(5);
 
-    /** The limits of the manager's messenger. Only bytes count, because each waiting request adds some. */
+    /**
+     * The options of the manager's messenger. Its throttle limits only bytes, not messages, because every queued
+     * request counts for some bytes.
+     */
     private static final MessengerOptions MESSENGER = MessengerOptions.mon().withHeldMax(20L << 20, 0);
 
     private static final AuthClient NO_CONNECTIONS = peerType -> {
@@ -152,12 +155,15 @@ public final class MgrDaemon implements ManagerLink {
         return (link, context) -> new MgrDaemon(env, link, context);
     }
 
-    /** Returns the manager's commands. */
+    /** Returns the signatures of all commands that the manager serves. */
     public static Stream<CommandSpec> specs() {
         return new CommandCatalog(MgrDaemon.class).specs();
     }
 
-    /** Adds the modules that watch and move PGs. In Ceph, the first and the third are parts of the manager itself. */
+    /**
+     * Adds the modules for PG health, autoscaling, pg_num changes and balancing. In Ceph, PG health and pg_num changes
+     * are part of ceph-mgr itself.
+     */
     private void addPgModules(Config config, Clock clock) {
         PgMap pgMap = reports.pgMap();
         modules.add("pg_health", r -> new PgHealthModule(cluster, pgMap, reports.health(), config, clock));
@@ -166,7 +172,7 @@ public final class MgrDaemon implements ManagerLink {
         modules.add("balancer", r -> new BalancerModule(cluster, pgMap, monitor, config, r, ZoneId.systemDefault()));
     }
 
-    /** Adds the modules that serve operators and clients. Returns the one for metrics. */
+    /** Adds the modules crash, dashboard, volumes, rbd_support and prometheus. Returns the prometheus module. */
     private PrometheusModule addServiceModules(Config config, Clock clock) {
         modules.add("crash", r -> new CrashModule(store(), config, clock));
         modules.add(

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * commands that need it.
  */
 public record ModuleClients(Images.@Nullable Connector images, Subvolumes.@Nullable Connector subvolumes) {
-    /** The clients that connect to the cluster over the network, and have threads of their own. */
+    /** The production clients, which connect to the cluster over the network and run their own threads. */
     public static final ModuleClients REAL = new ModuleClients(RadosImages::new, MdsSubvolumes::new);
 
     /** No clients, for a manager that must not start a thread, as in the simulator. */

@@ -41,7 +41,9 @@ final class ReportSender implements DaemonServer.Listener {
     private final SortedSet<PgId> activePgs = new TreeSet<>();
     private List<HealthCheck> checks = List.of();
 
-    /** Whether a report was sent less than an interval ago. */
+    /**
+     * Whether the last report to the monitor was sent less than {@link #INTERVAL} ago, so that the next one must wait.
+     */
     private boolean resting;
 
     private boolean changed;
@@ -99,7 +101,9 @@ final class ReportSender implements DaemonServer.Listener {
         return cluster.state().role() == MonitorState.Role.STANDBY;
     }
 
-    /** Returns a report with current health checks. */
+    /**
+     * Runs the health checks and returns the report that the monitor has requested. A standby returns an empty report.
+     */
     ManagerReport requested(boolean withPgDump) {
         if (isStandby()) {
             return ManagerReport.EMPTY;
@@ -123,7 +127,7 @@ final class ReportSender implements DaemonServer.Listener {
                 reactor.clock().nanoTime() - startNanos);
     }
 
-    /** Forgets what an earlier activation has found. */
+    /** Drops the cached health checks and active PGs when the manager becomes a standby. */
     void clear() {
         checks = List.of();
         activePgs.clear();

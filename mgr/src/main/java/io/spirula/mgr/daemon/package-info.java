@@ -1,2 +1,2 @@
-/** The manager's constructor tree, and its reports to the monitor. */
+/** The manager daemon, which creates and wires its modules, and its reports to the monitor. */
 package io.spirula.mgr.daemon;

@@ -28,7 +28,7 @@ final class ApiError extends RuntimeException {
         this.code = code;
     }
 
-    /** Returns the error for a command that was refused. */
+    /** Converts the errno and message of a failed Ceph command to an HTTP error. */
     static ApiError ofCommand(int errno, String text) {
         return new ApiError(STATUS.getOrDefault(errno, 400), Errno.nameOf(errno).toLowerCase(Locale.ROOT), text);
     }

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** The commands for the API's certificate. Source: dashboard/module.py. */
+/**
+ * The {@code ceph dashboard} commands that create or set the TLS certificate of the management API. Source:
+ * dashboard/module.py.
+ */
 record CertificateCommands(ModuleStore store, Supplier<List<String>> hosts, Clock clock, RandomGenerator random) {
     private static final int MAX_BYTES = 65_536;
 
@@ -29,7 +32,7 @@ record CertificateCommands(ModuleStore store, Supplier<List<String>> hosts, Cloc
                 "dashboard set-ssl-certificate-key", c -> set(c, ServerSettings.KEY, "SSL certificate key updated"));
     }
 
-    /** Stores a new certificate. */
+    /** Creates a self-signed TLS certificate and stages it, with its private key, in the config-key store. */
     void create() {
         ServerCertificate created = ServerCertificate.selfSigned(
                 "ceph-dashboard", hosts.get(), clock.now(), BigInteger.valueOf(random.nextLong(1, Long.MAX_VALUE)));

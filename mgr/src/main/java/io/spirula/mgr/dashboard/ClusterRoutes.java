@@ -21,7 +21,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The routes for hosts and options. Sources: dashboard/controllers/host.py, cluster_configuration.py. */
+/**
+ * The REST endpoints for hosts and configuration options. Sources: dashboard/controllers/host.py,
+ * cluster_configuration.py.
+ */
 record ClusterRoutes(ManagerAccess manager, Hosts hosts) {
     private static final List<String> SECTIONS = List.of("global", "mon", "mgr", "osd", "mds", "client");
     private static final Parameter HOST = Parameter.required("hostname", STRING, "the name of a host");

@@ -48,10 +48,13 @@ public final class DashboardModule implements ManagerModule {
     private final History history = new History();
     private @Nullable HttpServer server;
     private @Nullable ServerSettings applied;
-    /** The last failure to start, or an empty text. */
+    /**
+     * The last logged error from starting the HTTP server, or an empty string. The same error is not logged twice in a
+     * row.
+     */
     private String reported = "";
 
-    /** The address of the running server, or an empty text. */
+    /** The URL of the running HTTP server, or an empty string. */
     private String uri = "";
 
     public DashboardModule(
@@ -82,7 +85,7 @@ public final class DashboardModule implements ManagerModule {
         certificates.register(commands);
     }
 
-    /** Starts, restarts or stops the server if that is necessary. */
+    /** Starts, restarts or stops the HTTP server so that it matches the module's settings, and publishes its URL. */
     @Override
     public void tick() {
         if (!cluster.mgrMap().modules().contains(MODULE)) {
@@ -106,7 +109,7 @@ public final class DashboardModule implements ManagerModule {
         monitor.publishService(MODULE, uri);
     }
 
-    /** Starts the server. If that fails, the next tick tries again, because a port may become free. */
+    /** Starts the HTTP server. If that fails, the next tick retries, because the port may become free. */
     private void start(ServerSettings settings) {
         String failure = "";
         try {
@@ -153,7 +156,10 @@ public final class DashboardModule implements ManagerModule {
         return new ManagementApi(routes.all(), accounts, access);
     }
 
-    /** Returns the address for browsers. A server that listens everywhere is reached at the manager's address. */
+    /**
+     * Returns the dashboard's URL. If the server is bound to the wildcard address, the URL has the manager's IP
+     * address.
+     */
     private String uri(ServerSettings settings, InetSocketAddress bound) {
         InetAddress ip = bound.getAddress();
         String host =
@@ -162,7 +168,7 @@ public final class DashboardModule implements ManagerModule {
         return (settings.tls() ? "https://" : "http://") + place + "/";
     }
 
-    /** Stops the server, because another manager is active, the module is disabled, or the process ends. */
+    /** Stops the HTTP server, because another manager is active, the module is disabled, or the process ends. */
     @Override
     public void deactivate() {
         if (server != null) {

@@ -10,23 +10,26 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Collects the dump of a map as values instead of text, so that a route can add members to it or replace some. */
+/**
+ * A {@link Formatter} that collects a dump, such as that of the OSD map, as JSON values instead of text, so that a REST
+ * endpoint can add or replace fields.
+ */
 final class DumpBuilder implements Formatter {
-    /** The open objects and arrays, the innermost first. Each takes the values that are written. */
+    /** The stack of open JSON objects and arrays, innermost first. Each element adds a named value to its container. */
     private final ArrayDeque<BiConsumer<String, Object>> open = new ArrayDeque<>();
 
     private DumpBuilder(BiConsumer<String, Object> outermost) {
         open.push(outermost);
     }
 
-    /** Returns the members that a dump writes, in their order. */
+    /** Runs {@code dump} and returns the top-level JSON fields that it writes, in order. */
     static Map<String, Object> members(Consumer<Formatter> dump) {
         Map<String, Object> members = new LinkedHashMap<>();
         dump.accept(new DumpBuilder(members::put));
         return members;
     }
 
-    /** Returns the one object that a dump writes. */
+    /** Runs {@code dump}, which must write exactly one top-level JSON object, and returns that object. */
     static Json single(Consumer<Formatter> dump) {
         return (Json) members(dump).values().iterator().next();
     }

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The routes that the front end of Ceph's dashboard needs in addition, so that it runs on this API. Most say that a
+ * The extra REST endpoints that the web UI of upstream Ceph's dashboard needs to run on this API. Most report that a
  * feature is absent. Sources: dashboard/controllers, dashboard/plugins.
  */
 record FrontEndRoutes(ManagerAccess manager) {

@@ -7,7 +7,7 @@ import io.spirula.mgr.dashboard.account.Role.Scope;
 import io.spirula.mgr.status.FsStatusCommand;
 import java.util.List;
 
-/** The routes for file systems. Source: dashboard/controllers/cephfs.py. */
+/** The REST endpoints for file systems. Source: dashboard/controllers/cephfs.py. */
 record FsRoutes(ManagerAccess manager, FsStatusCommand statusCommand) {
     void register(Routes routes) {
         Routes cephfs = routes.in(Scope.CEPHFS);

@@ -9,7 +9,10 @@ import io.spirula.mgr.dashboard.account.Role.Scope;
 import io.spirula.mgr.stats.ServiceDaemons;
 import java.util.Optional;
 
-/** The routes for the S3 gateway. The path is that of Ceph 18's dashboard, and the document is Spirula's own. */
+/**
+ * The REST endpoint for the multisite sync status of RGW. The path is that of Ceph 18's dashboard; the response format
+ * is Spirula's own.
+ */
 record GatewayRoutes(ManagerAccess manager, ServiceDaemons daemons) {
     private static final ObjectMapper JSON = Jackson.mapper();
 

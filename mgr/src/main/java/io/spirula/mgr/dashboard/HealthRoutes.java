@@ -37,7 +37,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * The routes for the state of the whole cluster. The dashboard polls them, so they use sums that exist already.
+ * The REST endpoints for the health and status of the cluster. The dashboard polls them, so they use precomputed sums.
  * Sources: dashboard/controllers/health.py, summary.py, task.py, logs.py, monitor.py.
  */
 record HealthRoutes(
@@ -111,7 +111,9 @@ record HealthRoutes(
                 .put("begin_time", Stamps.utc(e.startedAt()));
     }
 
-    /** Returns the health with its checks as a list. They are at most one tick of the monitor old. */
+    /**
+     * Returns the cluster's health in JSON, with the health checks as a list. They are at most one monitor tick old.
+     */
     private Json health() {
         ClusterHealth health = manager.state().health();
         return health.json(true)
@@ -190,7 +192,7 @@ record HealthRoutes(
                         Json.list(map.standbys().values(), s -> named(s.info().name())));
     }
 
-    /** Returns the members that the short and the full report of the health have in common. */
+    /** Returns the JSON fields that {@code /api/health/minimal} and {@code /api/health/full} have in common. */
     private Json shared() {
         return Json.object()
                 .put("fs_map", fsMap())

@@ -23,7 +23,7 @@ final class History {
     private static final int MAX_SAMPLES = 4 * 3600 / 5;
 
     /**
-     * The state of the cluster at one time. Rates are per second.
+     * The cluster's capacity, throughput and latency at one time. Rates are per second.
      *
      * @param latencyMs the mean commit latency of the OSDs
      * @param worstLatencyMs the highest commit latency of an OSD
@@ -42,7 +42,7 @@ final class History {
 
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
 
-    /** Adds a sample unless the last one is younger than five seconds. */
+    /** Records the current capacity, throughput and latency, unless the last sample is less than five seconds old. */
     void sample(Instant now, PgMap pgMap, OsdMap map) {
         if (!samples.isEmpty() && Duration.between(samples.getLast().at, now).toMillis() < 4_900) {
             return;
@@ -69,7 +69,10 @@ final class History {
         }
     }
 
-    /** Returns the samples of the last seconds as one list for each value. Means replace samples if there are more. */
+    /**
+     * Returns the samples of the last {@code seconds} as one JSON array per metric. Averages adjacent samples if there
+     * are more than {@code points}.
+     */
     Json json(Instant now, long seconds, int points) {
         List<Sample> recent = samples.stream()
                 .filter(s -> s.at.isAfter(now.minusSeconds(seconds)))

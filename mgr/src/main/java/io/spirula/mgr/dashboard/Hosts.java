@@ -30,7 +30,10 @@ final class Hosts {
         return known;
     }
 
-    /** Returns the names and addresses at which a manager may serve: loopback, and those of the monitors' hosts. */
+    /**
+     * Returns the host names and IP addresses for the dashboard's self-signed certificate: loopback, and those of the
+     * monitors' hosts.
+     */
     List<String> ofManagers() {
         List<String> all = new ArrayList<>(List.of("localhost", "127.0.0.1", "::1"));
         cluster.monMap().monitors().forEach((name, monitor) -> {

@@ -28,16 +28,19 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the requests of the API (method, token, permission, arguments) and passes them to their routes. Every refusal
- * is a JSON object with the reason. Other paths are files of the dashboard.
+ * The HTTP handler of the management API. Validates each request (method, token, permission, arguments) and dispatches
+ * it to its route. Errors are JSON objects with the reason. Paths outside the API serve the dashboard's static files.
  */
 record ManagementApi(List<Route> routes, Accounts accounts, ManagerAccess manager) implements HttpServer.Handler {
     private static final Pattern VERSIONED = Pattern.compile("application/vnd\\.ceph\\.api\\.v\\d+\\.\\d+\\+json");
     private static final Pattern COOKIE = Pattern.compile("(?:^|;\\s*)token=([^;]*)");
 
-    /** A body is parsed before the login, and each of its tokens takes far more memory than its text. */
+    /**
+     * The maximum number of JSON tokens in a request body. Bodies are parsed even without a login, and a parsed token
+     * takes far more memory than its text.
+     */
     private static final int TOKENS_MAX = 20_000;
-    /** The parser's factory keeps thousands of names. */
+    /** The maximum length of a JSON field name, because Jackson's factory caches thousands of names. */
     private static final int NAME_BYTES_MAX = 1024;
 
     private static final ObjectReader JSON = Jackson.mapper()
@@ -87,8 +90,8 @@ record ManagementApi(List<Route> routes, Accounts accounts, ManagerAccess manage
     }
 
     /**
-     * Returns whether a page of another origin sends a request. The browser adds a user's cookie to such requests if
-     * the page comes from another port of this host, for example from a bucket.
+     * Returns whether a request is cross-origin, for CSRF protection. The browser adds a user's cookie to such requests
+     * if the page comes from another port of this host, for example from a bucket.
      */
     static boolean isForeign(PageRequest request) {
         String site = request.header("Sec-Fetch-Site");
@@ -138,7 +141,10 @@ record ManagementApi(List<Route> routes, Accounts accounts, ManagerAccess manage
                 : Json.render(value, "json").utf8();
     }
 
-    /** Returns the type that a client of Ceph's dashboard requests, with its version, or plain JSON. */
+    /**
+     * Returns the response's Content-Type: the versioned Ceph API media type from the {@code Accept} header, or else
+     * plain JSON.
+     */
     private static String contentType(PageRequest request) {
         String accept = request.header("Accept");
         Matcher versioned = VERSIONED.matcher(accept == null ? "" : accept);

@@ -17,11 +17,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the threads of requests access to the manager's data and to the commands of the cluster. */
+/**
+ * Gives HTTP request threads access to the manager's state, which belongs to its reactor, and runs Ceph commands for
+ * them.
+ */
 record ManagerAccess(Reactor reactor, ClusterView cluster, MonitorClient monitor) {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** Returns the monitor's latest state. It is immutable, so the caller may take its time. */
+    /** Returns the monitor's latest state. It is immutable, so any thread may use it. */
     MonitorState state() {
         return cluster.state();
     }
@@ -31,7 +34,10 @@ record ManagerAccess(Reactor reactor, ClusterView cluster, MonitorClient monitor
         return await(done -> done.accept(task.get()));
     }
 
-    /** Runs a task on the reactor and waits until it passes a result. */
+    /**
+     * Runs a task on the reactor and blocks until the task passes a result to its callback. Fails with HTTP 504 after
+     * 30 seconds.
+     */
     <T> T await(Consumer<Consumer<T>> task) {
         try {
             return ReactorCall.await(reactor, task, PATIENCE);
@@ -46,12 +52,21 @@ record ManagerAccess(Reactor reactor, ClusterView cluster, MonitorClient monitor
         reactor.execute(() -> monitor.denied(caller, route));
     }
 
-    /** Runs a command. Throws ApiError if it is refused. */
+    /**
+     * Runs a Ceph command through the monitor and blocks until its result arrives.
+     *
+     * @throws ApiError if the command fails
+     */
     Outcome run(CommandCall call, Permit permit) {
         return checked(await(done -> monitor.run(call, permit, done)));
     }
 
-    /** Runs a command that changes something for a request's user. Returns null, the answer of most such routes. */
+    /**
+     * Runs a mutating Ceph command on behalf of the request's user. Always returns null, which most such routes use as
+     * their response.
+     *
+     * @param arguments alternating names and values; null values are omitted
+     */
     @Nullable
     Object change(ApiCall request, String prefix, @Nullable Object... arguments) {
         changeWithInput(request, "", prefix, arguments);

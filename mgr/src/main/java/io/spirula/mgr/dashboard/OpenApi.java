@@ -12,7 +12,7 @@ import java.util.Map;
 final class OpenApi {
     private OpenApi() {}
 
-    /** Returns the route that serves the description of others. */
+    /** Adds the route {@code /api/openapi.json}, which describes all routes that were registered before it. */
     static void register(Routes routes) {
         Json document = document(routes.all());
         routes.get("/api/openapi.json", "Returns this description of the API", call -> document);

@@ -36,7 +36,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The routes for OSDs and placement groups. Source: dashboard/controllers/osd.py. */
+/** The REST endpoints for OSDs and placement groups. Source: dashboard/controllers/osd.py. */
 record OsdRoutes(ManagerAccess manager, PgMap pgMap) {
     private static final Set<String> MARKS = Set.of("out", "in", "down", "lost");
     private static final int MAX_GROUPS = 1000;
@@ -45,7 +45,7 @@ record OsdRoutes(ManagerAccess manager, PgMap pgMap) {
     void register(Routes routes) {
         String one = "/api/osd/{svc_id}";
         Routes osd = routes.in(Scope.OSD);
-        osd.get("/api/osd", "Lists the OSDs with their place and their use", c -> manager.read(this::list));
+        osd.get("/api/osd", "Lists the OSDs with their CRUSH location and utilization", c -> manager.read(this::list));
         osd.get("/api/osd/tree", "Returns the CRUSH tree with the use of each OSD", c -> manager.read(this::tree));
         osd.get("/api/osd/settings", "Returns the limits for full OSDs", c -> limits());
         osd.get("/api/osd/flags", "Lists the flags that apply to all OSDs", c -> flags());
@@ -58,16 +58,16 @@ record OsdRoutes(ManagerAccess manager, PgMap pgMap) {
                 .required("device_class", STRING, "such as hdd or ssd");
         osd.put(one + "/mark", "Marks an OSD out, in, down or lost", this::mark, ID)
                 .required("action", STRING, "out, in, down or lost");
-        osd.post(one + "/scrub", "Compares the copies of an OSD's data", this::scrub, ID)
+        osd.post(one + "/scrub", "Scrubs an OSD's PGs", this::scrub, ID)
                 .optional("deep", BOOLEAN, "whether to read the data, too");
         osd.post(one + "/reweight", "Changes an OSD's share of the data for a time", this::reweight, ID)
                 .required("weight", NUMBER, "from 0 to 1");
         osd.get(one + "/devices", "Lists the devices of an OSD", c -> List.of(), ID);
         osd.get(one + "/smart", "Returns an OSD's SMART data, which Spirula does not read", c -> Json.object(), ID);
         osd.get("/api/pg", "Lists placement groups", this::groups)
-                .optional("state", STRING, "only groups whose state contains this word; !clean for those without it")
-                .optional("offset", INTEGER, "the number of groups to skip")
-                .optional("limit", INTEGER, "the highest number of groups; 100 by default");
+                .optional("state", STRING, "only PGs whose state contains this word; !clean for those without it")
+                .optional("offset", INTEGER, "the number of PGs to skip")
+                .optional("limit", INTEGER, "the highest number of PGs; 100 by default");
     }
 
     private Object list() {

@@ -8,7 +8,7 @@ import java.util.Locale;
 
 /** A parameter of a route, in the path, the query or the body. */
 record Parameter(String name, Type type, boolean required, String description) {
-    /** The name of a parameter that stands for any further members of the body. */
+    /** The wildcard parameter name: a route that declares it accepts any additional fields in the JSON body. */
     static final String OTHERS = "*";
 
     /** The type of a parameter, with its name in JSON Schema. */
@@ -45,7 +45,11 @@ record Parameter(String name, Type type, boolean required, String description) {
         return new Parameter(name, type, false, description);
     }
 
-    /** Checks a value from a body. Throws ApiError if it has another type. */
+    /**
+     * Returns a value from the JSON body after checking its type.
+     *
+     * @throws ApiError if it does not have this parameter's type
+     */
     JsonNode checked(JsonNode value) {
         if (!type.permits(value)) {
             throw wrong(value.toString());
@@ -53,7 +57,11 @@ record Parameter(String name, Type type, boolean required, String description) {
         return value;
     }
 
-    /** Converts a value from a path or a query. Throws ApiError if it has another type. */
+    /**
+     * Parses a value from the URL's path or query string.
+     *
+     * @throws ApiError if it does not have this parameter's type
+     */
     JsonNode parsed(String text) {
         return switch (type) {
             case INTEGER -> {

@@ -33,8 +33,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routes for pools, CRUSH rules and erasure code profiles. Sources: dashboard/controllers/pool.py, crush_rule.py,
- * erasure_code_profile.py.
+ * The REST endpoints for pools, CRUSH rules and erasure code profiles. Sources: dashboard/controllers/pool.py,
+ * crush_rule.py, erasure_code_profile.py.
  */
 record PoolRoutes(ManagerAccess manager, PgMap pgMap, ReadBalance balance) {
     private static final Parameter NAME = Parameter.required("name", STRING, "a name");
@@ -42,7 +42,7 @@ record PoolRoutes(ManagerAccess manager, PgMap pgMap, ReadBalance balance) {
     private static final Parameter ATTRS =
             Parameter.optional("attrs", STRING, "the members to return, separated by commas");
     private static final Parameter STATS = Parameter.optional("stats", BOOLEAN, "whether to add statistics");
-    /** Members of a request that are not settings of a pool. */
+    /** The fields of a pool request that are not passed on as variables of {@code osd pool set}. */
     private static final Set<String> NO_SETTINGS = Set.of(
             "pool",
             "pool_name",
@@ -113,7 +113,7 @@ record PoolRoutes(ManagerAccess manager, PgMap pgMap, ReadBalance balance) {
         return manager.state().osdMap();
     }
 
-    /** Returns the members that {@code osd dump} has for a pool. Called on the reactor. */
+    /** Returns the JSON fields that {@code osd dump} has for a pool. Called on the reactor. */
     static Map<String, Object> dump(OsdMap map, long id, ReadBalance balance) {
         PgPool pool = Objects.requireNonNull(map.pool(id));
         return DumpBuilder.members(f -> {
@@ -124,7 +124,10 @@ record PoolRoutes(ManagerAccess manager, PgMap pgMap, ReadBalance balance) {
         });
     }
 
-    /** Returns a pool as the dashboard shows it: with names instead of numbers. Called on the reactor. */
+    /**
+     * Returns a pool as the dashboard shows it: with names instead of ids for its type and CRUSH rule. Called on the
+     * reactor.
+     */
     private Json pool(OsdMap map, long id, ApiCall call) {
         PgPool pool = Objects.requireNonNull(map.pool(id));
         Map<String, Object> members = dump(map, id, balance);

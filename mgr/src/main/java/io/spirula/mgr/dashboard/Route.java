@@ -12,13 +12,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A method and a path of the API.
+ * An endpoint of the management API: an HTTP method and a path, with its parameters, access rule and handler.
  *
  * @param path segments in braces are parameters, such as {@code /api/pool/{pool_name}}
  * @param access the users who may use the route
  */
 record Route(String method, String path, String summary, Access access, List<Parameter> parameters, Answer answer) {
-    /** Answers a call with a value for {@link io.spirula.common.command.Json#render}, or with a whole response. */
+    /**
+     * Handles a request of a route. Returns a value for {@link io.spirula.common.command.Json#render}, or a complete
+     * HTTP response.
+     */
     interface Answer {
         @Nullable
         Object to(ApiCall call);
@@ -35,7 +38,7 @@ record Route(String method, String path, String summary, Access access, List<Par
         static final Access USER = new Access(true, null);
     }
 
-    /** Adds parameters while the route is declared. */
+    /** Declares more parameters of this route, and returns the route. Used only during registration. */
     Route with(Parameter... more) {
         parameters.addAll(List.of(more));
         return this;
@@ -49,7 +52,7 @@ record Route(String method, String path, String summary, Access access, List<Par
         return with(Parameter.optional(name, type, description));
     }
 
-    /** Returns whether the route changes something. */
+    /** Returns whether the route may modify state, which holds for every HTTP method but GET. */
     boolean isChange() {
         return !method.equals("GET");
     }
@@ -59,7 +62,7 @@ record Route(String method, String path, String summary, Access access, List<Par
         return method.equals("POST") || method.equals("PUT");
     }
 
-    /** Returns the status of a successful response, which is that of Ceph's dashboard. */
+    /** Returns the HTTP status of a successful response, the same as in Ceph's dashboard. */
     int status() {
         return switch (method) {
             case "POST" -> path.equals("/api/command") ? 200 : 201;
@@ -73,7 +76,10 @@ record Route(String method, String path, String summary, Access access, List<Par
         return path.contains("{" + parameter.name() + "}");
     }
 
-    /** Returns the values of the segments in braces, or null if a path does not belong to this route. */
+    /**
+     * Matches a request path against this route's template. Returns the path parameters by name, or null if it does not
+     * match.
+     */
     @Nullable
     Map<String, String> match(String requested) {
         String[] pattern = path.split("/", -1);
@@ -92,7 +98,11 @@ record Route(String method, String path, String summary, Access access, List<Par
         return values;
     }
 
-    /** Returns a request's arguments by name. Throws ApiError if one is missing, unknown or of another type. */
+    /**
+     * Returns a request's arguments from its path, query string and body, by name.
+     *
+     * @throws ApiError if an argument is missing, unknown or of the wrong type
+     */
     Map<String, JsonNode> arguments(Map<String, String> segments, Map<String, String> query, ObjectNode body) {
         Map<String, JsonNode> arguments = new HashMap<>();
         Set<String> unknown = new TreeSet<>();

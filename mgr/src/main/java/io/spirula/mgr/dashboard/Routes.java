@@ -7,20 +7,20 @@ import java.util.List;
 /**
  * Collects the routes of the API, in the order in which they are matched and described.
  *
- * @param access the access that the routes need which are added through this instance
+ * @param access the access rule of the routes that are added through this instance
  */
 record Routes(List<Route> all, Route.Access access) {
-    /** Creates an empty collection. Its own routes need no login. */
+    /** Creates an empty route table. Routes that are added directly to it need no login. */
     Routes() {
         this(new ArrayList<>(), Route.Access.ANYBODY);
     }
 
-    /** Returns a view that adds routes for every user who has logged in. */
+    /** Returns a view of this route table whose new routes are open to any logged-in user. */
     Routes forUsers() {
         return new Routes(all, Route.Access.USER);
     }
 
-    /** Returns a view that adds routes for the users whose roles cover a scope. */
+    /** Returns a view of this route table whose new routes require a role with permission for {@code scope}. */
     Routes in(Role.Scope scope) {
         return new Routes(all, new Route.Access(true, scope));
     }

@@ -46,8 +46,8 @@ record ServerSettings(
     }
 
     /**
-     * Returns the address to listen on. The default, {@code ::}, also stands for hosts without IPv6. Does not look up
-     * names, because the manager would have to wait for them.
+     * Returns the address to listen on. The default, {@code ::}, means all addresses, also on hosts without IPv6. Does
+     * not resolve host names, because DNS would block the manager's reactor.
      */
     InetSocketAddress socketAddress() {
         return address.equals("::")

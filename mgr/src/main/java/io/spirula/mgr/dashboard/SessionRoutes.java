@@ -11,7 +11,7 @@ import io.spirula.mgr.dashboard.account.Accounts;
 import io.spirula.mgr.dashboard.account.LoginLimit;
 import java.util.concurrent.Semaphore;
 
-/** The routes for logging in and out. Source: dashboard/controllers/auth.py. */
+/** The REST endpoints for logging in and out. Source: dashboard/controllers/auth.py. */
 final class SessionRoutes {
     private final ManagerAccess manager;
     private final Accounts accounts;
@@ -19,11 +19,11 @@ final class SessionRoutes {
     private final Clock clock;
     private final LoginLimit limit = new LoginLimit(10);
 
-    /** The limit of an address for all names together. */
+    /** Limits the failed logins from one IP address, summed over all user names. */
     private final LoginLimit ofAddress = new LoginLimit(100);
     /**
-     * Allows one password comparison at a time: a comparison keeps a core busy, and parallel attempts must count for
-     * the limit.
+     * Serializes password checks: bcrypt keeps a core busy, and parallel attempts must not bypass the limit on failed
+     * logins.
      */
     private final Semaphore comparing = new Semaphore(1, true);
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** The files of the dashboard, which are resources of this package. */
+/** Serves the dashboard's static files (HTML, CSS, JavaScript) from the resources of this package. */
 final class SiteFiles {
     private static final Pattern NAME = Pattern.compile("/[a-z-]+\\.(html|css|js|svg)");
     private static final Map<String, String> TYPES = Map.of(
@@ -18,7 +18,9 @@ final class SiteFiles {
             "js", "text/javascript; charset=utf-8",
             "svg", "image/svg+xml");
 
-    /** The policy by which pages load only files of this server, and other sites cannot show them in a frame. */
+    /**
+     * The Content-Security-Policy: pages load only this server's files, and other sites cannot embed them in a frame.
+     */
     private static final String POLICY =
             "default-src 'self'; frame-ancestors 'none'; base-uri 'none'; form-action 'self'";
 

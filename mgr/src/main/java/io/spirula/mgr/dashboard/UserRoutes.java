@@ -20,7 +20,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The routes for users and roles. Source: dashboard/controllers/user.py and role.py. */
+/** The REST endpoints for users and roles. Source: dashboard/controllers/user.py and role.py. */
 record UserRoutes(ManagerAccess manager, Accounts accounts) {
     private static final Parameter USER = Parameter.required("username", STRING, "the user's name");
     private static final Parameter ROLES = Parameter.optional("roles", ARRAY, "the names of at least one role");
@@ -67,7 +67,11 @@ record UserRoutes(ManagerAccess manager, Accounts accounts) {
         return role.json().put("system", true);
     }
 
-    /** Returns the roles of a request. Throws ApiError if one does not exist. */
+    /**
+     * Returns the role names in a request's argument {@code roles}.
+     *
+     * @throws ApiError if a role does not exist
+     */
     private List<String> roles(ApiCall call) {
         List<String> roles = texts(call.get("roles"));
         List<String> known = Stream.of(Role.values()).map(Role::toString).toList();
@@ -95,7 +99,10 @@ record UserRoutes(ManagerAccess manager, Accounts accounts) {
         return user(name).withoutHash();
     }
 
-    /** Returns the password of a request. The monitors would store it without surrounding blanks. */
+    /**
+     * Returns a request's argument {@code password}. Rejects leading or trailing white space, which the command that
+     * stores it would strip.
+     */
     private static String password(ApiCall call) {
         String password = call.text("password");
         if (!password.equals(password.strip())) {

@@ -7,7 +7,9 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.mgr.stats.PgMap;
 import java.time.Instant;
 
-/** The data for the health checks. */
+/**
+ * The inputs of the PG, pool and OSD health checks: the OSD map, the PG statistics, the options and the current time.
+ */
 public record HealthInput(OsdMap map, PgMap pgs, Config config, Instant now) {
     /** Returns the maximum number of detail lines per check. */
     int mostDetails() {

@@ -66,7 +66,7 @@ public final class PgHealth {
         }
     }
 
-    /** The rules in the order of the states' bits, with Ceph's names. */
+    /** The mapping from PG states to health checks, in the order of the state bits. */
     private static final List<Rule> RULES = List.of(
             new Rule(PgState.ACTIVE, Consequence.UNAVAILABLE, true, PgStats.Stamps::active),
             new Rule(PgState.DOWN, Consequence.UNAVAILABLE, false, null),
@@ -86,7 +86,7 @@ public final class PgHealth {
     private static final long BAD =
             RULES.stream().filter(r -> !r.inverted).mapToLong(Rule::state).reduce(0, (a, b) -> a | b);
 
-    /** The placement groups with one problem: their number by state, and a detail line for some of them. */
+    /** The PGs that raise one health check: their number by state, and detail lines for some of them. */
     private static final class Causes {
         private final Map<Integer, Integer> byRule = new TreeMap<>();
         private final Map<PgId, String> lines = new TreeMap<>();

@@ -90,7 +90,10 @@ public record PingHealth(HealthInput input, Consumer<HealthCheck> checks) {
         return Numbers.fixed(micros / 1000.0, 3);
     }
 
-    /** Returns an OSD with its location, which is the buckets above it without the root and the failure domains. */
+    /**
+     * Formats an OSD's name and CRUSH location for a health message, omitting the root and the bucket of type
+     * mon_osd_reporter_subtree_level.
+     */
     private String where(int osd) {
         String level = input.config().get(MON_OSD_REPORTER_SUBTREE_LEVEL);
         TreeSet<String> above = new TreeSet<>();

@@ -79,7 +79,10 @@ public record PoolHealth(HealthInput input, Consumer<HealthCheck> checks) {
         Warnings.ifAny(checks, "SMALLER_PGP_NUM", details.size() + " pools have pg_num > pgp_num", details);
     }
 
-    /** Checks the pools against two thresholds of their quotas. A pool that has reached a quota has a flag. */
+    /**
+     * Raises POOL_NEAR_FULL and POOL_FULL for pools above the warning and critical thresholds of their quotas. Skips a
+     * quota that is already reached, because the OSD map flags that pool as full.
+     */
     private void quotas() {
         float warnAt = input.config().get(MON_POOL_QUOTA_WARN_THRESHOLD) / 100f;
         float critAt = input.config().get(MON_POOL_QUOTA_CRIT_THRESHOLD) / 100f;

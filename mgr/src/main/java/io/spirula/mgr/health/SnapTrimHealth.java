@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks for placement groups that delete the data of removed snapshots too slowly. Source: PGMap::get_health_checks.
- */
+/** Checks for placement groups whose snap trim queue is too long. Source: PGMap::get_health_checks. */
 final class SnapTrimHealth {
     private SnapTrimHealth() {}
 

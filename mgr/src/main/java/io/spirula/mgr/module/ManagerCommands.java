@@ -36,7 +36,7 @@ public final class ManagerCommands {
     private final CommandTable table = new CommandTable();
     private final Map<String, ModuleHandler> delegated = new HashMap<>();
 
-    /** @param catalog has the handlers of the commands that belong to no module; the modules add theirs */
+    /** @param catalog holds the handlers of the commands that belong to no module; the modules add their own */
     public ManagerCommands(CommandCatalog catalog, Modules modules, MonitorClient monitor, Clock clock) {
         this.catalog = catalog;
         this.modules = modules;
@@ -46,17 +46,21 @@ public final class ManagerCommands {
         catalog.addTo(table);
     }
 
-    /** Returns the catalog in which modules register the handlers that answer at once. */
+    /** Returns the catalog in which modules register their synchronous command handlers. */
     public CommandCatalog catalog() {
         return catalog;
     }
 
-    /** Registers a handler that replies later, in place of the catalog's answer. */
+    /** Registers an asynchronous handler for a command prefix. It takes precedence over the catalog's handler. */
     public void delegate(String prefix, ModuleHandler handler) {
         delegated.put(prefix, handler);
     }
 
-    /** @param allowed tells whether the sender may use the command with given arguments, such as a pool */
+    /**
+     * Runs a manager command, and passes its result to {@code reply} after its changes are committed.
+     *
+     * @param allowed tests whether the sender's caps permit the command with the given arguments, such as a pool
+     */
     public void run(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply) {
         monitor.runFor(call.sender().name(), () -> {
             Outcome refusal;

@@ -12,16 +12,19 @@ public interface ManagerModule {
     /** Registers the module's commands. Called once, before {@link #start}. */
     default void register(ManagerCommands commands) {}
 
-    /** Begins the work that a standby does, too. Called when the manager starts, and when the module is restarted. */
+    /**
+     * Starts the work that also runs in a standby manager. Called when the manager starts, and when the module is
+     * restarted.
+     */
     default void start() {}
 
     /** Does the module's regular work. Called every few seconds while the manager is active. */
     default void tick() {}
 
-    /** Handles a new OSD map, also in a standby. */
+    /** Called for each new OSD map, in both active and standby managers. */
     default void follow(OsdMap map) {}
 
-    /** Adds the module's failed health checks. */
+    /** Passes the health checks that the module currently raises to {@code checks}. */
     default void check(Consumer<HealthCheck> checks) {}
 
     /** Stops the work that another manager may take over, because the monitor has left the quorum. */
@@ -30,6 +33,6 @@ public interface ManagerModule {
     /** Drops the state that only the active manager has. Called after {@link #pause}. */
     default void deactivate() {}
 
-    /** Ends the work that {@link #start} has begun. Called after {@link #deactivate}. */
+    /** Stops the work that {@link #start} has started. Called after {@link #deactivate}. */
     default void stop() {}
 }

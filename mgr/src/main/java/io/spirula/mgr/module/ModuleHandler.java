@@ -6,13 +6,16 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Runs a command of a manager module that checks the sender's capabilities for its arguments and replies later. */
+/**
+ * An asynchronous handler of a manager module's command. It checks the sender's caps against the command's arguments
+ * itself.
+ */
 @FunctionalInterface
 public interface ModuleHandler {
     /**
-     * Runs a call whose arguments match its signature.
+     * Runs a command whose arguments have been validated, and passes the result to {@code reply} when it is done.
      *
-     * @param allowed tells whether the sender may use the command with given arguments, such as a pool
+     * @param allowed tests whether the sender's caps permit the command with the given arguments, such as a pool
      */
     void handle(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply);
 }

@@ -12,26 +12,34 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The key of a client through which a module works. The monitor creates it when it is first needed. */
+/**
+ * The cephx key with which a manager module connects to the cluster as a client. The monitor creates it on first use.
+ */
 public record ModuleKey(ClusterView cluster, MonitorClient monitor, ModuleClient client) {
     private @Nullable EntityAuth known() {
         return cluster.state().keys().get(client.entity());
     }
 
-    /** Returns the committed key, or null if there is none. */
+    /** Returns the module's cephx key, or null if the monitors have not committed one yet. */
     public @Nullable CryptoKey committed() {
         EntityAuth auth = known();
         return auth == null ? null : auth.key();
     }
 
-    /** Returns a future that completes when the key has been committed, or fails with a Refusal. */
+    /**
+     * Asks the monitor to create the module's cephx key if necessary. The future completes when the key is committed,
+     * or fails with a Refusal.
+     */
     public CompletableFuture<?> created() {
         return client.needsNewKey(known())
                 ? monitor.submit(new MonitorChange.CreateKey(client))
                 : CompletableFuture.allOf();
     }
 
-    /** Returns the client's configuration, with a key and the current monitors. */
+    /**
+     * Returns the configuration for the module's client: the manager's options with the client's name, its cephx key
+     * and the current monitor addresses.
+     */
     public Config config(Config manager, CryptoKey key) {
         String monitors = cluster.monMap().members().stream()
                 .map(member -> member.addrs().toString())

@@ -16,8 +16,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The unanswered commands of one module of the manager. A command counts against its sender's key until its work has
- * ended, even if its session has ended earlier. All methods run on the reactor.
+ * Queues the asynchronous commands of one manager module, and limits their memory and concurrency per cephx entity. A
+ * command counts against its sender until it completes, even if the sender's session has closed. All methods run on the
+ * reactor.
  */
 public final class ModuleQueue {
     private static final long BYTES_OF_A_KEY_MAX = 4 << 20;
@@ -37,14 +38,17 @@ public final class ModuleQueue {
     private final int runningMax;
     private final Map<EntityName, Share> shares = new TreeMap<>();
 
-    /** @param runningMax the number of commands of one key that run at a time */
+    /** @param runningMax the maximum number of commands of one cephx entity that run concurrently */
     public ModuleQueue(Reactor reactor, MonitorClient monitor, int runningMax) {
         this.reactor = reactor;
         this.monitor = monitor;
         this.runningMax = runningMax;
     }
 
-    /** Runs a command in its turn, or refuses it. The work may complete on any thread, but not with an exception. */
+    /**
+     * Queues a command, or rejects it if its sender has too many queued. The future of {@code work} may complete on any
+     * thread, but must not fail.
+     */
     public void submit(CommandCall call, Supplier<CompletableFuture<Outcome>> work, Consumer<Outcome> reply) {
         EntityName key = call.sender().name();
         long bytes = call.words().stream()
@@ -83,7 +87,10 @@ public final class ModuleQueue {
         }
     }
 
-    /** Answers all commands at once. The results of those that are running will be ignored. */
+    /**
+     * Replies to all queued and running commands with {@code answer}. The later results of the running commands are
+     * ignored.
+     */
     public void abort(Outcome answer) {
         List<Job> all = new ArrayList<>();
         for (Share share : shares.values()) {

@@ -91,7 +91,7 @@ public final class Modules {
         monitor.discard();
     }
 
-    /** Starts those failed modules again whose names pass a test. */
+    /** Restarts the failed modules whose names match a predicate. */
     public void restart(Predicate<String> which) {
         for (String name : failures.keySet().stream().filter(which).toList()) {
             failures.remove(name);
@@ -119,7 +119,10 @@ public final class Modules {
         return List.copyOf(checks);
     }
 
-    /** The manager's reactor, for the tasks of one module. */
+    /**
+     * Wraps the manager's reactor for one module: a task that throws stops the module, and a stopped module's tasks are
+     * dropped.
+     */
     private final class ModuleReactor implements Reactor {
         private final String name;
 

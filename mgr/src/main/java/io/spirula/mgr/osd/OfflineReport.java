@@ -28,18 +28,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines how stopping some OSDs would affect the placement groups. Ceph: DaemonServer::_check_offlines_pgs,
- * offline_pg_report. Ceph ignores members that still recover, and does not ask whether the shards can be decoded.
+ * Determines how stopping some OSDs would affect the PGs, for {@code osd ok-to-stop}. Ceph:
+ * DaemonServer::_check_offlines_pgs, offline_pg_report. Unlike Ceph, also considers OSDs that are still recovering, and
+ * whether the remaining erasure-coded shards can be decoded.
  *
- * @param groups the affected placement groups by what is found about them
+ * @param groups the affected PGs by category
  */
 public record OfflineReport(NavigableSet<Integer> osds, Map<Finding, List<PgId>> groups) {
-    /** A finding about a placement group. From {@link #UNKNOWN_PGS} on, the names are members of the JSON. */
+    /**
+     * The effect on a PG of stopping the OSDs. From {@link #UNKNOWN_PGS} on, the lowercase names are fields of the JSON
+     * output.
+     */
     public enum Finding {
         OK,
-        /** The group would become inactive, or is inactive now. */
+        /** The PG would become inactive, or is inactive now. */
         NOT_OK,
-        /** The group has not been reported. */
+        /** The PG's state is unknown, because no OSD has reported it. */
         UNKNOWN_PGS,
         BAD_NO_POOL_PGS,
         BAD_ALREADY_INACTIVE,
@@ -68,7 +72,7 @@ public record OfflineReport(NavigableSet<Integer> osds, Map<Finding, List<PgId>>
         }
         boolean degraded = (stats.state() & PgState.DEGRADED) != 0;
         List<PgShard> acting = acting(stats, code != null);
-        // If no OSD is reported to have all objects, copies are counted as they are. Shards depend on each other.
+        // If no OSD is reported to have all objects, a replicated PG counts its acting set; an EC PG cannot.
         List<PgShard> complete =
                 degraded && (code != null || !stats.availNoMissing().isEmpty()) ? stats.availNoMissing() : acting;
         if (!stopsAny(acting) && !stopsAny(complete)) {
@@ -98,7 +102,7 @@ public record OfflineReport(NavigableSet<Integer> osds, Map<Finding, List<PgId>>
         return groups.getOrDefault(finding, List.of()).size();
     }
 
-    /** Returns the acting set with the shards as the OSDs name them. */
+    /** Returns a PG's acting set as pairs of OSD and shard, without holes. Replicated pools use {@code NO_SHARD}. */
     private static List<PgShard> acting(PgStats stats, boolean hasShards) {
         List<Integer> acting = stats.mapping().acting();
         return IntStream.range(0, acting.size())
@@ -115,7 +119,10 @@ public record OfflineReport(NavigableSet<Integer> osds, Map<Finding, List<PgId>>
         return members.stream().filter(member -> !osds.contains(member.osd()));
     }
 
-    /** Returns whether some of the members stop, and too few are left. A shard that two OSDs have counts once. */
+    /**
+     * Returns whether stopping the OSDs takes a PG's {@code members} below the pool's min_size. A shard that two OSDs
+     * hold counts once.
+     */
     private boolean isBelowMinSize(List<PgShard> members, PgPool pool) {
         long left = left(members)
                 .map(member -> pool.isErasure() ? member.shard() : member.osd())
@@ -124,7 +131,10 @@ public record OfflineReport(NavigableSet<Integer> osds, Map<Finding, List<PgId>>
         return stopsAny(members) && left < pool.minSize();
     }
 
-    /** Returns whether the shards that are left restore the data. With lrc and shec, their number does not tell. */
+    /**
+     * Returns whether the data can be decoded from the shards on the OSDs that keep running. With lrc and shec,
+     * counting shards is not enough.
+     */
     private boolean isDecodable(List<PgShard> members, ErasureCode code) {
         Set<Integer> data = new TreeSet<>();
         IntStream.range(0, code.dataChunks()).forEach(i -> data.add(code.position(i)));
@@ -136,8 +146,8 @@ public record OfflineReport(NavigableSet<Integer> osds, Map<Finding, List<PgId>>
     }
 
     /**
-     * Returns the result for up to {@code max} OSDs that can be stopped together without harm. Adds neighbours in the
-     * CRUSH hierarchy first.
+     * Extends the set of OSDs to at most {@code max} that are ok to stop together, and returns the report for that set.
+     * Adds neighbours in the CRUSH hierarchy first.
      */
     public OfflineReport grown(int max, OsdMap map, PgMap pgMap) {
         OfflineReport best = this;

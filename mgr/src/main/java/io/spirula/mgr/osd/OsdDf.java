@@ -107,7 +107,7 @@ public final class OsdDf {
         return IntStream.range(0, map.maxOsd()).mapToObj(this::space).reduce(StoreStatfs.ZERO, StoreStatfs::plus);
     }
 
-    /** Includes an OSD in the minimum, maximum and standard deviation. */
+    /** Adds an OSD's utilization to the MIN/MAX VAR and STDDEV of the summary. */
     private void account(int osd) {
         double var = var(osd);
         if (map.isIn(osd)) {
@@ -126,12 +126,15 @@ public final class OsdDf {
         return bytes >> 10;
     }
 
-    /** Writes the nodes and the summary as members of the open object. */
+    /** Writes the nodes and the summary of {@code osd df} into the formatter's open object. */
     void dump(boolean tree, Formatter f) {
         dump(tree, f, id -> {});
     }
 
-    /** Writes the same, and lets {@code more} add members to each node of the hierarchy by its id. */
+    /**
+     * Writes the nodes and the summary of {@code osd df} into the formatter's open object. Calls {@code more} with the
+     * id of each CRUSH node, so that it can add fields to that node.
+     */
     public void dump(boolean tree, Formatter f, IntConsumer more) {
         f.objects("nodes", "item", listed(tree), n -> {
             dump(n, f);

@@ -65,7 +65,10 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
         return new Outcome(-errno, text, output, false);
     }
 
-    /** The OSDs of a command, by the reason why they are safe or unsafe to destroy. */
+    /**
+     * The result of {@code osd safe-to-destroy}: the OSDs, grouped by the reason why they are safe or unsafe to
+     * destroy.
+     */
     public record Verdict(
             List<Integer> safe, List<Integer> active, List<Integer> missing, List<Integer> stored, int groups) {
         /** Returns the reasons why some OSDs are not safe, or an empty text if all are. */
@@ -98,9 +101,9 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
     }
 
     /**
-     * Tells which of some OSDs are safe to destroy.
+     * Classifies the given OSDs as safe or unsafe to destroy.
      *
-     * @throws Refusal if a text is not the id of an OSD
+     * @throws Refusal if a string is not an OSD id
      */
     public Verdict verdict(List<String> ids) {
         return sorted(osds(ids));
@@ -134,7 +137,7 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
         return new Verdict(sorted.safe, sorted.active, sorted.missing, sorted.stored, groups);
     }
 
-    /** Refuses a command unless the OSDs are safe to destroy. {@code advice} follows the reason. */
+    /** Throws a Refusal unless the OSDs are safe to destroy. {@code advice} is appended to the error message. */
     private void requireSafe(Verdict sorted, String advice) {
         long unknown = pgMap.count(state -> state == 0);
         refuseIf(unknown > 0, Errno.EAGAIN, unknown + " pgs have unknown state; cannot draw any conclusions" + advice);

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 /** The command {@code ceph osd status}, which prints a line for each OSD. Source: pybind/mgr/status/module.py. */
 public record OsdStatusCommand(ClusterView cluster, PgMap pgMap) {
 
-    /** Returns the table. Like pacific's module, ignores the requested format. */
+    /** Returns the table of {@code ceph osd status}. Like the module of Ceph Pacific, ignores the requested format. */
     public Outcome handle(CommandCall call) {
         OsdMap map = cluster.osdMap();
         CrushMap crush = map.crushMap();

@@ -47,7 +47,7 @@ public record ReweightCommands(ClusterView cluster, MonitorClient monitor, PgMap
     }
 
     /**
-     * The load of all OSDs and its average.
+     * The utilization of each OSD and the average, as the input of a reweight.
      *
      * @param load the load by OSD: the share of used space, or the number of placement groups relative to the weight
      */

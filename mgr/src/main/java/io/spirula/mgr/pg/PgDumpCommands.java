@@ -36,7 +36,7 @@ public record PgDumpCommands(ClusterView cluster, PgMap pgMap) {
             + " depending on utilization. See http://docs.ceph.com/en/latest/dev/placement-group/#omap-statistics"
             + " for further details.\n";
 
-    /** A row with the sums of one pool or of all. */
+    /** A row of {@code pg dump} with the summed PG statistics of one pool or of the whole cluster. */
     private record Sum(String name, ObjectStats stats, Collection<PgStats> groups) {}
 
     public void register(CommandCatalog commands) {
@@ -122,7 +122,7 @@ public record PgDumpCommands(ClusterView cluster, PgMap pgMap) {
         return out.toString();
     }
 
-    /** Returns a table of sums. Within the whole dump it has no headings. */
+    /** Returns the table of per-pool or total PG statistics. {@code pg dump all} prints it without headings. */
     private static TextTable sums(String first, boolean headings, List<Sum> rows) {
         UnaryOperator<String> shown = heading -> headings ? heading : "";
         return new Columns<Sum>(TextTable.Align.LEFT)

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Explains the state of a placement group in plain sentences: what prevents it from being clean, and how to correct
- * this. Uses the group's last report and the OSD map, so it also works if the group's primary does not answer. Ceph has
- * no such command.
+ * this. Uses the PG's last report and the OSD map, so it also works if the PG's primary does not answer. Ceph has no
+ * such command.
  */
 public final class PgExplanation {
     private final PgId pg;
@@ -46,7 +46,7 @@ public final class PgExplanation {
     /**
      * Returns the explanation, one sentence per element.
      *
-     * @param stats the group's last report, or null if there was none
+     * @param stats the PG's last report, or null if there was none
      */
     public static List<String> of(PgId pg, PgPool pool, @Nullable PgStats stats, OsdMap map, Instant now) {
         PgExplanation explanation = new PgExplanation(pg, pool, stats == null ? PgStats.EMPTY : stats, map, now);
@@ -167,7 +167,7 @@ public final class PgExplanation {
         }
     }
 
-    /** Says so if CRUSH finds no OSD for some shards, whether OSDs are up or not. Returns whether that is the case. */
+    /** Adds a sentence if CRUSH cannot map some shards to any OSD, up or down. Returns whether it added one. */
     private boolean unplacedShards() {
         long placed =
                 map.pgToRawOsds(pg).stream().filter(osd -> osd != UpActing.NONE).count();

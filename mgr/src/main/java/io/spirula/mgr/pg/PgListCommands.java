@@ -91,7 +91,10 @@ public final class PgListCommands {
                 : notListed(call, Errno.EAGAIN, "osd " + osd + " is not up");
     }
 
-    /** Returns an error. In JSON, its output contains the member pg_ready, as in Ceph. */
+    /**
+     * Returns the error result of a {@code pg ls} command. In JSON format, the output still contains the field
+     * pg_ready, as in Ceph.
+     */
     private static Outcome notListed(CommandCall call, int errno, String text) {
         return new Outcome(-errno, text, ready(call), false);
     }

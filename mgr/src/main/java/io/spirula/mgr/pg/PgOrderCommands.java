@@ -29,8 +29,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The commands that request a scrub, a repair or the preferred recovery of placement groups. The manager sends the
- * requests to the primaries. Source of their answers: mgr/DaemonServer.cc.
+ * The commands that request a scrub, a repair or the forced recovery or backfill of placement groups. The manager sends
+ * the requests to the primaries. Source of their answers: mgr/DaemonServer.cc.
  */
 public record PgOrderCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap, OsdSender osds) {
     public void register(CommandCatalog commands) {
@@ -137,8 +137,8 @@ public record PgOrderCommands(ClusterView cluster, MonitorClient monitor, PgMap 
     }
 
     /**
-     * Sends the request to the primaries of the placement groups that have objects to recover. The answer lists the
-     * other groups.
+     * Sends a request to force recovery or backfill, or to cancel that, to the primaries of the PGs to which it
+     * applies. The command's output lists the skipped PGs.
      */
     private Outcome force(List<PgId> wanted, int options) {
         StringBuilder text = new StringBuilder();

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * one for all recovering placement groups. Other modules report events of their own. Source of the semantics: the
  * manager's module {@code progress}.
  *
- * <p>Unlike Ceph, weights each placement group by the largest number of objects that it lacked. The estimate of the
- * remaining time therefore does not depend on small groups.
+ * <p>Unlike Ceph, weights each placement group by the largest number of objects that were degraded or misplaced in it.
+ * The estimate of the remaining time therefore does not depend on small PGs.
  */
 public final class Progress {
     private static final int COMPLETED_KEPT = 50;
@@ -39,11 +39,11 @@ public final class Progress {
             PgState.RECOVERING | PgState.RECOVERY_WAIT | PgState.BACKFILLING | PgState.BACKFILL_WAIT;
 
     /**
-     * A running or completed event.
+     * A running or completed progress event, as {@code ceph progress} shows it.
      *
      * @param osd the OSD that was marked in or out; null for other events
      * @param done the progress from 0 to 1
-     * @param refs what the event of another module is about; empty for data movement
+     * @param refs the subject of another module's event, such as an rbd image; empty for data movement
      * @param failure the reason why the event has failed, or null
      */
     public record Event(
@@ -71,7 +71,10 @@ public final class Progress {
         }
     }
 
-    /** The placement groups of a running event, each with the largest number of objects that it lacked. */
+    /**
+     * The placement groups of a running event, each with the largest number of objects that were degraded or misplaced
+     * in it.
+     */
     private static final class Tracked {
         private Event event;
         private final int startEpoch;
@@ -82,7 +85,7 @@ public final class Progress {
             this.startEpoch = startEpoch;
         }
 
-        /** Updates the progress from the current statistics. */
+        /** Recomputes the event's completed fraction from the current PG statistics. */
         void update(Map<PgId, PgStats> now) {
             double whole = 0;
             double left = 0;
@@ -110,7 +113,7 @@ public final class Progress {
     private final LinkedHashMap<String, Event> reported = new LinkedHashMap<>();
     private final ArrayDeque<Event> completed = new ArrayDeque<>();
     private @Nullable OsdMap followed;
-    /** True after the search for events that began before this manager was active. */
+    /** Whether this manager has already searched for rebalancing that began before it became active. */
     private boolean resumed;
 
     private Instant updated = Instant.EPOCH;
@@ -133,7 +136,10 @@ public final class Progress {
         completed.clear();
     }
 
-    /** Stops tracking because another monitor leads. The next active manager finds the running events again. */
+    /**
+     * Drops all progress events because the manager becomes a standby. The next active manager reconstructs the running
+     * ones.
+     */
     public void end() {
         clear();
         resumed = false;
@@ -156,7 +162,7 @@ public final class Progress {
         }
     }
 
-    /** Completes a reported event. {@code failure} is null after a success. */
+    /** Completes a progress event that was started with {@link #report}. {@code failure} is null after a success. */
     public void finish(String id, @Nullable String failure) {
         Event event = reported.remove(id);
         if (event != null) {
@@ -164,7 +170,10 @@ public final class Progress {
         }
     }
 
-    /** Removes a reported event whose work has been interrupted. */
+    /**
+     * Removes a progress event that was started with {@link #report} without completing it, because its task was
+     * interrupted.
+     */
     public void withdraw(String id) {
         reported.remove(id);
     }
@@ -175,8 +184,8 @@ public final class Progress {
     }
 
     /**
-     * Starts the events of the OSDs that a new map marks out or in. It must see each map: between two ticks, an OSD can
-     * be created and marked out, or be marked out and in again.
+     * Starts a progress event for each OSD that a new OSD map marks out or in. Must be called for every epoch: between
+     * two ticks, an OSD can be created and marked out, or be marked out and in again.
      *
      * @param active whether this monitor's manager is the active one
      */
@@ -251,7 +260,7 @@ public final class Progress {
         List.copyOf(events.values()).stream().filter(t -> isOf(t.event, osd)).forEach(this::complete);
     }
 
-    /** Starts the event of an OSD, unless no placement group is affected. */
+    /** Starts the progress event for the rebalancing after an OSD was marked in or out, unless no PG is affected. */
     private void begin(int osd, String marked, int epoch, List<PgId> affected) {
         if (!affected.isEmpty()) {
             Tracked t = begin("Rebalancing after osd." + osd + " marked " + marked, osd, epoch);
@@ -264,8 +273,8 @@ public final class Progress {
     }
 
     /**
-     * Finds running events when a manager becomes active, because it has not seen earlier changes of the OSD map. If
-     * placement groups that would be mapped to an OSD are not clean, it assumes that the OSD was marked out.
+     * Reconstructs rebalancing events when a manager becomes active, because it has missed earlier OSD maps. Starts an
+     * event for each out OSD if PGs that would map to it are not clean.
      */
     private void resume(OsdMap map, Map<PgId, PgStats> groups) {
         List<Osd> rows = new ArrayList<>(map.osds());
@@ -305,7 +314,7 @@ public final class Progress {
         return affected;
     }
 
-    /** Starts the event about all placement groups when some begin to recover, and adds those that begin later. */
+    /** Starts the "Global Recovery Event" when any PG begins recovery or backfill, and adds every unclean PG to it. */
     private void followAll(OsdMap map, Map<PgId, PgStats> groups) {
         Tracked all = events.values().stream()
                 .filter(t -> t.event.osd() == null)

@@ -75,7 +75,7 @@ public record ProgressCommands(Progress progress, MonitorClient monitor, Supplie
         }
         List<Json> completed = new ArrayList<>();
         for (Progress.Event e : progress.completed()) {
-            Json json = Json.object().put("add_to_ceph_s:", e.isInStatus()); // Stock's key has this colon, too.
+            Json json = Json.object().put("add_to_ceph_s:", e.isInStatus()); // Upstream Ceph's key has this colon, too.
             if (e.failure() != null) {
                 json.put("failed", true).put("failure_message", e.failure());
             }

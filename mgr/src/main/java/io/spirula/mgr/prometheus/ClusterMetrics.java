@@ -32,7 +32,7 @@ public record ClusterMetrics(ClusterState state, MetricsText page) {
             OsdMapFlag.NOSCRUB,
             OsdMapFlag.NODEEP_SCRUB);
 
-    /** Adds all metrics of the cluster to the page. */
+    /** Appends all cluster-wide metrics to the Prometheus response. */
     public void write() {
         health();
         monitors();

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Copies the state of the cluster for a page. Called on the manager's reactor. */
+/** Takes a snapshot of the cluster's state for a Prometheus scrape. Called on the manager's reactor. */
 public final class ClusterReader {
     private final ClusterView cluster;
     private final PgMap pgMap;

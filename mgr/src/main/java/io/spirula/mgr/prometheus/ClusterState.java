@@ -11,7 +11,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * The state of the cluster at one time. It shares no mutable object with the manager, so that any thread can format it.
+ * A snapshot of the cluster's state for one Prometheus scrape. It shares no mutable object with the manager, so that
+ * any thread can format it.
  *
  * @param quorum the ranks of the monitors in the quorum
  * @param leader the leader's rank; -1 while there is no quorum

@@ -13,7 +13,7 @@ import java.util.Map;
 
 /** The metrics of file systems and metadata servers. Source of names and labels: pybind/mgr/prometheus/module.py. */
 public record FsMetrics(FsMap map, List<FsMetrics.Daemon> daemons) {
-    /** The reported counters that are shown. */
+    /** The MDS performance counters that are exported to Prometheus. */
     private static final List<Shown> SHOWN = List.of(
             new Shown("mds.inodes", MetricType.GAUGE, "Inodes in the cache"),
             new Shown("mds_mem.cap", MetricType.GAUGE, "Capabilities that clients hold"),
@@ -30,7 +30,7 @@ public record FsMetrics(FsMap map, List<FsMetrics.Daemon> daemons) {
             return "mds." + info.name();
         }
 
-        /** Returns the address of the daemon's own page of metrics, or an empty text. */
+        /** Returns the address of the MDS's own metrics endpoint, or an empty string if it has none. */
         String page() {
             return metadata.getOrDefault(MetricsText.PAGE_ADDRESS, "");
         }

@@ -13,14 +13,14 @@ public final class HealthHistory {
     /**
      * A health check that failed at least once.
      *
-     * @param last the begin of its last failure
+     * @param last the start of its last failure
      * @param count the number of its failures
      */
     public record Event(String severity, Instant first, Instant last, int count, boolean active) {}
 
     private final TreeMap<String, Event> events = new TreeMap<>();
 
-    /** Applies the checks that fail now. */
+    /** Records the health checks that are raised now, and marks all others as inactive. */
     public void update(SortedMap<String, HealthCheck> checks, Instant now) {
         events.replaceAll(
                 (code, e) -> new Event(e.severity, e.first, e.last, e.count, e.active && checks.containsKey(code)));
@@ -34,7 +34,7 @@ public final class HealthHistory {
         });
     }
 
-    /** Returns a copy of the events by the codes of their checks. */
+    /** Returns a copy of the history, keyed by health check code. */
     public SortedMap<String, Event> events() {
         return new TreeMap<>(events);
     }

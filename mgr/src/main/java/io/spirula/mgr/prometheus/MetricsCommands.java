@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 /**
  * The commands of the manager module {@code prometheus}. They are refused while it is not enabled.
  *
- * @param targets returns the pages of all daemons in JSON
+ * @param targets returns the scrape targets of all daemons in JSON
  */
 public record MetricsCommands(BooleanSupplier enabled, Supplier<String> targets, HealthHistory history) {
     private static final String ROW = "%-24s  %-20s  %-20s  %5s  %6s\n";

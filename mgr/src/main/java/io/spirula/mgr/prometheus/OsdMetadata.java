@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  *
  * @param upFrom the epoch in which the OSD reported it
  * @param disks the names of its disks, such as {@code sda}
- * @param metricsAddr the address of the OSD's own page with metrics; empty if it has none
+ * @param metricsAddr the address of the OSD's own metrics endpoint; empty if it has none
  */
 record OsdMetadata(
         int upFrom,

@@ -41,9 +41,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The manager module {@code prometheus}. While it is enabled, every monitor serves a page with its own metrics, and the
- * leader's page also has the cluster's. Reads the state on the manager's reactor and writes pages on the threads of
- * their requests.
+ * The manager module {@code prometheus}. While it is enabled, every monitor serves its own metrics over HTTP, and the
+ * leader also serves the cluster's. Takes a snapshot on the manager's reactor and formats it on the HTTP request's
+ * thread.
  */
 public final class PrometheusModule implements ManagerModule {
     private static final Logger LOG = LoggerFactory.getLogger(PrometheusModule.class);
@@ -56,7 +56,7 @@ public final class PrometheusModule implements ManagerModule {
             </body></html>
             """;
 
-    /** The configured address of the pages. An empty host and {@code ::} stand for all addresses. */
+    /** The configured listen address of the metrics endpoint. An empty host and {@code ::} stand for all addresses. */
     private record Place(String host, int port) {
         static Place of(Config config) {
             Place place = new Place(
@@ -73,7 +73,10 @@ public final class PrometheusModule implements ManagerModule {
             return place;
         }
 
-        /** Does not look up names, because the manager would have to wait for them. */
+        /**
+         * Returns the socket address to listen on. Does not resolve host names, because DNS would block the manager's
+         * reactor.
+         */
         InetSocketAddress address() {
             return host.isEmpty() || host.equals("::")
                     ? new InetSocketAddress(port)
@@ -81,7 +84,7 @@ public final class PrometheusModule implements ManagerModule {
         }
     }
 
-    /** The parts of one page, copied on the reactor. */
+    /** The data for one Prometheus scrape, copied on the reactor. {@code cluster} is null in a standby manager. */
     public record Reading(
             List<PerfReading> counters, @Nullable ClusterState cluster, List<ImageMetrics.Sample> images) {}
 
@@ -131,7 +134,10 @@ public final class PrometheusModule implements ManagerModule {
         return cluster.mgrMap().modules().contains(ManagerModules.PROMETHEUS);
     }
 
-    /** Begins to follow the manager map and the options. */
+    /**
+     * Starts or stops the metrics HTTP server according to the MgrMap and the options, and repeats that check every
+     * second.
+     */
     @Override
     public void start() {
         timer.set(PERIOD, this::start);
@@ -162,7 +168,7 @@ public final class PrometheusModule implements ManagerModule {
         }
     }
 
-    /** Returns the URL of the pages, or an empty text if there are none. */
+    /** Returns the base URL of the metrics HTTP server, or an empty string if it is not running. */
     private String url() {
         Place at = place;
         if (server == null || at == null) {
@@ -189,14 +195,14 @@ public final class PrometheusModule implements ManagerModule {
         return write(ReactorCall.await(reactor, this::read, MetricsPage.PATIENCE));
     }
 
-    /** Copies the state for a page. Called on the reactor. */
+    /** Takes a snapshot of all data for one Prometheus scrape and passes it to {@code done}. Called on the reactor. */
     public void read(Consumer<Reading> done) {
         ClusterState state = cluster.isActive() ? reader.read() : null;
         List<ImageMetrics.Sample> samples = images.get();
         monitor.readCounters(counters -> done.accept(new Reading(counters, state, samples)));
     }
 
-    /** Writes a page. Any thread may call this method. */
+    /** Formats a snapshot in the Prometheus text format. Any thread may call this method. */
     public MetricsText write(Reading now) {
         MetricsText page = new MetricsText().counters(now.counters, Labels.of("ceph_daemon", "mon." + monitorName));
         if (now.cluster != null) {

@@ -8,17 +8,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Lists the pages with metrics of all monitors and OSDs for Prometheus's service discovery. The label {@code instance}
- * consists of the host and the daemon, because ports change when daemons start again. Ceph's dashboards find the host
- * in the part before the colon.
+ * Lists the metrics endpoints of all monitors, OSDs and metadata servers for Prometheus's service discovery. The label
+ * {@code instance} consists of the host and the daemon, because ports change when daemons start again. Ceph's
+ * dashboards find the host in the part before the colon.
  */
 public final class ScrapeTargets {
     private ScrapeTargets() {}
 
     /**
-     * Returns the list in JSON.
+     * Returns the scrape targets in the JSON format of Prometheus's service discovery.
      *
-     * @param monitorPort the port of the monitors' pages
+     * @param monitorPort the port of the monitors' metrics endpoints
      */
     public static String json(ClusterState state, int monitorPort) {
         List<Object> targets = new ArrayList<>();

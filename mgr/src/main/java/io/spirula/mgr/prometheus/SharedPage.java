@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page that is written by one thread at a time, and reused for a second for each whole MiB of its size. A client may
- * take a minute to read a page, so this limits the memory of all large pages that are being sent.
+ * Caches the {@code /metrics} response, which one thread at a time renders, for one second per whole MiB of its size. A
+ * client may take a minute to read a response, so sharing it bounds the memory of large responses in flight.
  */
 final class SharedPage {
     private final Clock clock;
@@ -19,13 +19,16 @@ final class SharedPage {
     private @Nullable PageResponse last;
     private long writtenNanos;
 
-    /** @param patience the time that a request waits for earlier ones */
+    /** @param patience the maximum time that a request waits while other requests render the response */
     SharedPage(Clock clock, Duration patience) {
         this.clock = clock;
         this.patience = patience;
     }
 
-    /** Returns a recent page, or writes a new one. Any thread may call this method. */
+    /**
+     * Returns the cached response if it is still fresh, or renders a new one with {@code writer}. Returns HTTP 503
+     * after a timeout. Any thread may call this method.
+     */
     PageResponse get(Supplier<PageResponse> writer) {
         try {
             if (writing.tryLock(patience.toMillis(), TimeUnit.MILLISECONDS)) {

@@ -31,8 +31,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client with which the active manager works on images. Its key is created when it is first needed. All methods run
- * on the reactor.
+ * The connection through which the module rbd_support works on rbd images. Its cephx key is created on first use. All
+ * methods run on the reactor.
  */
 public final class ImageClient {
 
@@ -51,7 +51,7 @@ public final class ImageClient {
 
     private @Nullable Images images;
 
-    /** The key that {@link #images} uses. */
+    /** The cephx key with which {@link #images} was connected. */
     private @Nullable CryptoKey key;
 
     public ImageClient(
@@ -65,7 +65,10 @@ public final class ImageClient {
         moduleKey = new ModuleKey(cluster, monitor, ModuleClient.RBD);
     }
 
-    /** Returns a handler for a command that completes later, and gets the test of the sender's capabilities. */
+    /**
+     * Wraps an asynchronous rbd command as a queued handler. The command receives a predicate that tests the sender's
+     * caps for an image.
+     */
     ModuleHandler handler(BiFunction<CommandCall, Predicate<ImageSpec>, CompletableFuture<Outcome>> command) {
         return (call, allowed, reply) -> {
             if (!cluster.isActive()) {
@@ -82,7 +85,10 @@ public final class ImageClient {
         };
     }
 
-    /** Commits what {@code change} stages. Completes after the commit, or with a Refusal. */
+    /**
+     * Runs {@code change} and commits the changes that it stages to the monitor. The future fails with a Refusal if the
+     * monitor rejects them.
+     */
     CompletableFuture<Outcome> commit(Runnable change) {
         change.run();
         return monitor.commit();
@@ -92,7 +98,7 @@ public final class ImageClient {
         return new Refusal(Errno.EAGAIN, NOT_READY.text());
     }
 
-    /** Completes with the access to the images after the client's key has been committed. */
+    /** Returns a future of the rbd backend, which completes once the module's cephx key has been committed. */
     CompletableFuture<Images> connect() {
         return moduleKey.created().thenApply(created -> {
             Images connected = images();
@@ -103,7 +109,10 @@ public final class ImageClient {
         });
     }
 
-    /** Runs a request. The result completes on the reactor, and never after {@link #stop}. */
+    /**
+     * Runs a request on the rbd backend, connecting first if necessary. The future completes on the reactor, and never
+     * after {@link #stop}.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // the result gets the error
     <T> CompletableFuture<T> ask(Function<Images, CompletableFuture<T>> request) {
         return connect().thenCompose(asked -> {
@@ -128,7 +137,7 @@ public final class ImageClient {
         return connect().thenCompose(connected -> connected.names(pool));
     }
 
-    /** Returns the access to the images, or null if the client has no key. Starts anew if the key has changed. */
+    /** Returns the rbd backend, or null if the module has no cephx key yet. Reconnects if the key has changed. */
     @Nullable
     Images images() {
         CryptoKey current = moduleKey.committed();
@@ -147,7 +156,7 @@ public final class ImageClient {
         return images;
     }
 
-    /** Returns the names of the pools for images by their ids. */
+    /** Returns the names of the pools with the application {@code rbd}, by pool id. */
     public Map<Long, String> pools() {
         OsdMap map = cluster.osdMap();
         Map<Long, String> names = new TreeMap<>();
@@ -163,7 +172,10 @@ public final class ImageClient {
         stopListeners.add(listener);
     }
 
-    /** Stops all work, because this monitor does not lead any more or the key has changed. */
+    /**
+     * Aborts all rbd commands and disconnects, because the manager is no longer active or the module's cephx key has
+     * changed.
+     */
     public void stop() {
         stopListeners.forEach(Runnable::run);
         if (images != null) {

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds up the OSDs' counts for the rbd images that {@code mgr/prometheus/rbd_stats_pools} names. OSDs know images by
- * their ids, so the names are read from the pools. Source of names and units: pybind/mgr/prometheus/module.py.
+ * Adds up the OSDs' I/O counters for the rbd images that {@code mgr/prometheus/rbd_stats_pools} names. OSDs know images
+ * by their ids, so the names are read from the pools. Source of names and units: pybind/mgr/prometheus/module.py.
  */
 public final class ImageMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(ImageMetrics.class);
@@ -38,16 +38,19 @@ public final class ImageMetrics {
     /** The shortest time between two listings of a pool. */
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
-    /** The limit for the labels of all images. Clients choose them, and a page repeats each eight times. */
+    /**
+     * The maximum total length of the Prometheus labels of all images. Clients choose image names, and a scrape repeats
+     * each eight times.
+     */
     private static final int LABEL_CHARACTERS_MAX = 1 << 20;
 
-    /** The totals of one image. */
+    /** The cumulative read and write counters of one rbd image. */
     public record Sample(ImageSpec image, Sum reads, Sum writes) {}
 
     private static final class Pool {
         private final String name;
         private final Map<Image, ImageLoad> totals = new HashMap<>();
-        /** The namespaces to show; {@code *} for all. */
+        /** The rbd namespaces whose images are exported; {@code *} for all. */
         private Set<String> namespaces = Set.of();
 
         private Map<Image, String> names = Map.of();
@@ -75,7 +78,8 @@ public final class ImageMetrics {
     }
 
     /**
-     * Follows the option and the pools, and reads names that are due. Returns the pools whose images are to be counted.
+     * Applies {@code mgr/prometheus/rbd_stats_pools} to the current pools, and refreshes their image names when due.
+     * Returns the ids of the pools for which OSDs should count I/O per image.
      *
      * @param all the names of all pools by their ids; empty to stop counting
      * @param isForImages whether a pool has the application rbd, which {@code *} stands for
@@ -131,7 +135,7 @@ public final class ImageMetrics {
         }
     }
 
-    /** Adds an OSD's report. */
+    /** Adds the per-image I/O counters from one OSD's report to the totals. */
     public void add(List<ImageLoad> loads) {
         for (ImageLoad load : loads) {
             Pool pool = pools.get(load.image().pool());
@@ -146,12 +150,15 @@ public final class ImageMetrics {
         }
     }
 
-    /** Forgets everything, because this monitor does not lead any more. */
+    /** Drops all per-image counters and names, because the manager has become a standby. */
     public void clear() {
         pools.clear();
     }
 
-    /** Returns the totals of all images, including idle ones. Omits the longest names if they do not all fit. */
+    /**
+     * Returns the I/O counters of all rbd images, including idle ones. Omits the images with the longest names if the
+     * labels exceed their size limit.
+     */
     public List<Sample> samples() {
         List<Sample> samples = new ArrayList<>();
         for (Pool pool : pools.values()) {
@@ -179,7 +186,7 @@ public final class ImageMetrics {
         return spec.pool().length() + spec.namespace().length() + spec.image().length();
     }
 
-    /** Adds samples to a page. Any thread may call this method. */
+    /** Appends the per-image metrics to a Prometheus response. Any thread may call this method. */
     public static void write(List<Sample> samples, MetricsText page) {
         if (!samples.isEmpty()) {
             write("write", samples, Sample::writes, page);

@@ -17,7 +17,11 @@ import java.util.regex.Pattern;
 public record ImageSpec(String pool, String namespace, String image) {
     private static final Pattern SYNTAX = Pattern.compile("(?:([^/]+)/(?:([^/]+)/)?)?([^/@]+)");
 
-    /** Throws Refusal if the text names no image. */
+    /**
+     * Parses {@code [POOL/[NAMESPACE/]]IMAGE}.
+     *
+     * @throws Refusal with EINVAL if the text is malformed
+     */
     static ImageSpec parse(String text, String defaultPool) {
         Matcher parts = SYNTAX.matcher(text);
         if (!parts.matches()) {
@@ -29,14 +33,18 @@ public record ImageSpec(String pool, String namespace, String image) {
                 parts.group(3));
     }
 
-    /** Throws Refusal unless a sender's capabilities allow this pool and namespace. */
+    /**
+     * Checks that the sender's caps permit this image's pool and namespace.
+     *
+     * @throws Refusal with EACCES if they do not
+     */
     void authorize(Predicate<ImageSpec> allowed) {
         if (!allowed.test(this)) {
             throw new Refusal(Errno.EACCES, "not authorized on pool=" + pool + ", namespace=" + namespace);
         }
     }
 
-    /** Returns the arguments by which capabilities can be restricted. */
+    /** Returns the pool and the namespace as the command arguments that mgr caps can restrict. */
     Map<String, String> capsArguments() {
         return Map.of("pool", pool, "namespace", namespace);
     }

@@ -12,39 +12,43 @@ import java.util.function.DoubleConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rbd images and the stored tasks of a cluster. No method blocks. The futures complete on any thread, and fail with
- * a {@link io.spirula.common.command.Refusal} if a request to the cluster fails or passes its deadline.
+ * Asynchronous operations on a cluster's rbd images and on the rbd tasks that its pools store. No method blocks. The
+ * futures complete on any thread, and fail with a {@link io.spirula.common.command.Refusal} if a request to the cluster
+ * fails or times out.
  */
 public interface Images {
     /** The number of tasks that may wait in one namespace of a pool. */
     int TASKS_OF_A_NAMESPACE_MAX = 2_500;
 
-    /** The size of a stored task. */
+    /** The maximum size of an encoded rbd task, in bytes. */
     int TASK_BYTES_MAX = 4096;
 
-    /** Creates the access to a cluster's images. */
+    /** Creates the backend through which the manager works on a cluster's rbd images. */
     @FunctionalInterface
     interface Connector {
-        /** Returns at once. {@code client} has the name, the key and the monitor to use. */
+        /**
+         * Creates the backend without blocking. {@code client} holds the entity name, the cephx key and the monitor
+         * addresses.
+         */
         Images connect(Config client, Clock clock);
     }
 
     /**
-     * The tasks that a pool stores, in all namespaces.
+     * The rbd tasks that a pool stores, in all namespaces.
      *
-     * @param lastSequence the highest number in use, also by tasks of a kind that is not supported
+     * @param lastSequence the highest sequence number in use, including tasks of unsupported kinds
      */
     record Stored(List<Task> tasks, long lastSequence) {}
 
     /**
-     * An image that was looked up.
+     * The result of looking up an rbd image before a removal task is created for it.
      *
      * @param id empty if there is no such image
      * @param refusal the reason why no new task may remove the image, or null
      */
     record Found(String id, @Nullable Refusal refusal) {}
 
-    /** The ways in which a removal ends for good. One that is worth another attempt fails instead. */
+    /** The final result of an image removal. A removal that should be retried fails its future instead. */
     enum End {
         REMOVED,
         NO_IMAGE,
@@ -64,30 +68,30 @@ public interface Images {
     CompletableFuture<Void> forget(Task task);
 
     /**
-     * Removes a task's image, or continues an earlier attempt. Both callbacks run on another thread.
+     * Removes an rbd task's image, or resumes an interrupted removal. Both callbacks run on another thread.
      *
-     * @param progress receives the share of the work that is done
+     * @param progress receives the completed fraction, from 0 to 1
      */
     CompletableFuture<End> remove(Task task, BooleanSupplier canceled, DoubleConsumer progress);
 
-    /** An image that is mirrored by snapshots. */
+    /** An rbd image with snapshot-based mirroring enabled. */
     record Mirrored(ImageSpec spec, String id, boolean isPrimary) {}
 
-    /** The mirrored images of a pool, and for each namespace that was not read to its end, the reason. */
+    /** The mirrored rbd images of a pool, with the error for each namespace that could not be listed completely. */
     record Listing(List<Mirrored> images, Map<String, String> incomplete) {}
 
     /** Returns the images of a pool that are mirrored by snapshots, in all namespaces. */
     CompletableFuture<Listing> mirrored(String pool);
 
     /**
-     * Checks that a schedule may name an image, or a namespace if the image's name is empty. Returns the image's id, or
-     * an empty text for a namespace. Fails with EINVAL if the check fails.
+     * Checks that a mirror snapshot schedule can be set on an image, or on a namespace if the image name is empty.
+     * Completes with the image's id, or an empty string for a namespace. Fails with EINVAL if it cannot.
      */
     CompletableFuture<String> schedulable(ImageSpec spec);
 
     /** Takes a mirror snapshot. Does nothing if the image is gone, or is not primary any more. */
     CompletableFuture<Void> snapshot(Mirrored image);
 
-    /** Stops all work and disconnects. */
+    /** Cancels the image removals in flight and disconnects from the cluster. */
     void close();
 }

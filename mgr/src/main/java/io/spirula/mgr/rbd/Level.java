@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The images that a schedule applies to. The path is empty for all images of the cluster, and may go on with a pool's
- * id, a namespace and an image's id. Ceph: LevelSpec.
+ * The scope of a mirror snapshot schedule: the cluster, a pool, a namespace or an image. The path holds up to three
+ * elements: pool id, namespace and image id. Ceph: LevelSpec.
  */
 record Level(List<String> path) {
     static final int POOL = 1;
@@ -17,7 +17,9 @@ record Level(List<String> path) {
                 Stream.concat(Stream.of(Long.toString(pool)), Stream.of(below)).toList());
     }
 
-    /** Returns the level that has an {@link #id}. */
+    /**
+     * Parses a level spec from the form that {@link #id} returns: {@code POOL_ID/NAMESPACE/IMAGE_ID} or a prefix of it.
+     */
     static Level parse(String id) {
         return new Level(id.isEmpty() ? List.of() : List.of(id.split("/", IMAGE)));
     }
@@ -30,7 +32,7 @@ record Level(List<String> path) {
         return path.size();
     }
 
-    /** Returns the pool's id, or -1. */
+    /** Returns the pool id, or -1 if this level spec is the whole cluster or is malformed. */
     long pool() {
         return depth() >= POOL && path.getFirst().matches("[0-9]{1,18}") ? Long.parseLong(path.getFirst()) : -1;
     }
@@ -39,12 +41,12 @@ record Level(List<String> path) {
         return depth() >= NAMESPACE ? path.get(1) : "";
     }
 
-    /** Returns whether another level is this one or lies below it. */
+    /** Returns whether {@code other} is this scope or lies within it, as an image lies within its pool. */
     boolean contains(Level other) {
         return other.depth() >= depth() && other.path.subList(0, depth()).equals(path);
     }
 
-    /** Returns the level above this one, which must not be the whole cluster. */
+    /** Returns the enclosing scope, such as an image's namespace. Must not be called for the whole cluster. */
     Level parent() {
         return new Level(path.subList(0, depth() - 1));
     }

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
-/** A task with the state that only the active manager knows. */
+/** An rbd task with its in-memory state in the active manager: progress, cancellation and retries. */
 final class QueuedTask {
     private static final Duration RETRY_STEP = Duration.ofSeconds(30);
     private static final int RETRY_STEPS_MAX = 10;
@@ -22,11 +22,14 @@ final class QueuedTask {
             .withZone(ZoneOffset.UTC);
 
     final Task task;
-    /** Completes when the pool has the task. */
+    /** Completes when the task has been persisted in its pool's {@code rbd_task} object. */
     final CompletableFuture<Void> stored;
-    /** The removal reads this on its own thread. */
+    /** Whether the task has been canceled. The thread that removes the image polls this flag. */
     volatile boolean canceled;
-    /** True if nothing is left to do but to remove the task from its pool. */
+    /**
+     * Whether the task has finished or was canceled, so that only its entry in the {@code rbd_task} object remains to
+     * be removed.
+     */
     boolean ended;
 
     boolean running;

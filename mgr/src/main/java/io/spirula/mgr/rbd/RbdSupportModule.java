@@ -49,7 +49,7 @@ public final class RbdSupportModule implements ManagerModule {
         metrics = new ImageMetrics(config, reactor, client::names);
     }
 
-    /** Returns the totals of the images that are counted. */
+    /** Returns the I/O counters of the rbd images that are exported to Prometheus. */
     public List<ImageMetrics.Sample> samples() {
         return metrics.samples();
     }

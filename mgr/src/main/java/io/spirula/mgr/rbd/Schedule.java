@@ -31,13 +31,17 @@ record Schedule(List<Period> periods) {
             Pattern.compile("(?:[0-9]{4}-[0-9-]{5}[T ])?([0-9]{1,2}):([0-9]{2})(?::[0-9.]{2,12})?(Z|[+-][0-9:]{2,5})?");
 
     /**
-     * Times that repeat.
+     * One entry of a snapshot schedule: an interval in minutes with an optional start time.
      *
-     * @param first one of the times
+     * @param first any one occurrence, in minutes since 1970
      * @param start the time of day that the user has given, in ISO format, or an empty text
      */
     record Period(long minutes, long first, String start) {
-        /** Throws Refusal if a text is invalid. {@code start} may be empty. */
+        /**
+         * Parses an interval such as {@code 2h} and a start time, which may be empty.
+         *
+         * @throws Refusal with EINVAL if either is malformed
+         */
         static Period parse(String interval, String start) {
             Matcher length = INTERVAL.matcher(interval);
             invalidIf(!length.matches() || Long.parseLong(length.group(1)) == 0, "Invalid interval (" + interval + ")");
@@ -74,7 +78,7 @@ record Schedule(List<Period> periods) {
         }
     }
 
-    /** Returns the schedule that {@link #toString} has described, without the parts that are invalid. */
+    /** Parses a schedule in the format of {@link #toString}, skipping invalid entries. */
     static Schedule parse(String stored) {
         List<Period> periods = new ArrayList<>();
         for (String text : stored.split(",", -1)) {
@@ -107,7 +111,10 @@ record Schedule(List<Period> periods) {
                 .toList());
     }
 
-    /** Returns the first time after {@code minute}, or the greatest long if there is none. */
+    /**
+     * Returns the first scheduled time after {@code minute}, in minutes since 1970, or {@code Long.MAX_VALUE} if the
+     * schedule is empty.
+     */
     long next(long minute) {
         return periods.stream()
                 .mapToLong(p -> minute + p.minutes - Math.floorMod(minute - p.first, p.minutes))

@@ -43,9 +43,9 @@ public record ScheduleCommands(
     }
 
     /**
-     * A level that a command names.
+     * A command's level spec, resolved to both ids and names.
      *
-     * @param spec the names, which are empty as far as the level has none
+     * @param spec the pool, namespace and image names; those that the level does not include are empty
      */
     private record Named(Level level, ImageSpec spec) {}
 
@@ -79,7 +79,10 @@ public record ScheduleCommands(
                 .thenApply(committed -> Outcome.text(""));
     }
 
-    /** Lists the schedule that applies to a level, and those below it. */
+    /**
+     * Handles {@code rbd mirror snapshot schedule list}: lists the schedule in effect for a level spec, and the
+     * schedules within it.
+     */
     private CompletableFuture<Outcome> list(CommandCall call, Predicate<ImageSpec> allowed) {
         return resolve(call, allowed).thenCompose(named -> {
             Schedules schedules = Schedules.read(store);
@@ -121,7 +124,10 @@ public record ScheduleCommands(
         };
     }
 
-    /** Lists the primary images of a level with the times of their next snapshots. */
+    /**
+     * Handles {@code rbd mirror snapshot schedule status}: lists the primary images within a level spec with the times
+     * of their next snapshots.
+     */
     private CompletableFuture<Outcome> status(CommandCall call, Predicate<ImageSpec> allowed) {
         record Next(long minute, ImageSpec image) {}
         return resolve(call, allowed).thenCompose(named -> {
@@ -151,7 +157,9 @@ public record ScheduleCommands(
         });
     }
 
-    /** Returns the images of some pools that are mirrored by snapshots. Reads one pool after the other. */
+    /**
+     * Lists the images with snapshot-based mirroring in the pools that match a predicate. Reads the pools sequentially.
+     */
     private CompletableFuture<Map<Level, Images.Mirrored>> mirrored(LongPredicate pools) {
         Map<Level, Images.Mirrored> all = new LinkedHashMap<>();
         CompletableFuture<Void> read = CompletableFuture.allOf();
@@ -166,7 +174,10 @@ public record ScheduleCommands(
         return read.thenApply(done -> all);
     }
 
-    /** Looks up a level: an empty text, {@code POOL/}, {@code POOL/NAMESPACE/} or {@code POOL/[NAMESPACE/]IMAGE}. */
+    /**
+     * Resolves a command's level spec to ids. It is an empty string, {@code POOL/}, {@code POOL/NAMESPACE/} or
+     * {@code POOL/[NAMESPACE/]IMAGE}.
+     */
     private CompletableFuture<Named> resolve(CommandCall call, Predicate<ImageSpec> allowed) {
         String text = call.string("level_spec", "");
         if (text.isEmpty()) {

@@ -5,7 +5,10 @@ import io.spirula.mgr.cluster.ModuleStore;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The committed schedules of all levels. They are in the monitors' config-key store; stock keeps them in the pools. */
+/**
+ * All committed mirror snapshot schedules by level spec. They are in the monitors' config-key store; upstream Ceph
+ * keeps them in the pools.
+ */
 record Schedules(Map<Level, Schedule> all) {
     private static final String KEYS = "mgr/rbd_support/mirror_snapshot_schedule/";
     private static final long NAMESPACE_BYTES_MAX = 512 << 10;
@@ -19,13 +22,16 @@ record Schedules(Map<Level, Schedule> all) {
         return new Schedules(all);
     }
 
-    /** Returns a level's own schedule with the pending changes. */
+    /**
+     * Returns the schedule that is set directly on a level spec, including uncommitted changes. Inherited schedules do
+     * not count.
+     */
     static Schedule latest(ModuleStore keys, Level level) {
         Bytes stored = keys.latest(KEYS + level.id());
         return stored == null ? Schedule.NONE : Schedule.parse(stored.utf8());
     }
 
-    /** Returns whether the schedules in a level's namespace or pool must not grow. */
+    /** Returns whether the stored schedules of the enclosing namespace or pool have reached their size limit. */
     static boolean isFull(ModuleStore keys, Level level) {
         return level.depth() == Level.IMAGE && bytesBelow(keys, level.parent()) >= NAMESPACE_BYTES_MAX
                 || level.depth() > Level.POOL && bytesBelow(keys, Level.of(level.pool())) >= POOL_BYTES_MAX;
@@ -39,7 +45,7 @@ record Schedules(Map<Level, Schedule> all) {
         return bytes[0];
     }
 
-    /** Proposes a level's schedule, or its removal if it is empty. */
+    /** Stages a schedule in the config-key store, or its removal if it is empty. */
     static void write(ModuleStore keys, Level level, Schedule schedule) {
         if (schedule.isEmpty()) {
             keys.remove(KEYS + level.id());
@@ -48,17 +54,26 @@ record Schedules(Map<Level, Schedule> all) {
         }
     }
 
-    /** Returns the nearest level that has a schedule, from the given one upwards, or the whole cluster. */
+    /**
+     * Returns the innermost of image, namespace and pool that has a schedule, starting at {@code level}; otherwise the
+     * cluster-wide level.
+     */
     Level governing(Level level) {
         return level.depth() == 0 || all.containsKey(level) ? level : governing(level.parent());
     }
 
-    /** Returns the schedule that applies to a level. */
+    /**
+     * Returns the mirror snapshot schedule in effect for a pool, namespace or image: its own, or else the inherited
+     * one.
+     */
     Schedule of(Level level) {
         return all.getOrDefault(governing(level), Schedule.NONE);
     }
 
-    /** Returns the first time after {@code minute} at which an image of a pool may be due. */
+    /**
+     * Returns the first time after {@code minute}, in minutes since 1970, at which a mirror snapshot may be due in a
+     * pool.
+     */
     long next(long pool, long minute) {
         Level top = Level.of(pool);
         return all.entrySet().stream()

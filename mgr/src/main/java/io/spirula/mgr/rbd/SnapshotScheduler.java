@@ -23,7 +23,10 @@ import java.util.stream.Collectors;
  * due. A snapshot that fails is tried again each minute. Ceph: pybind/mgr/rbd_support/mirror_snapshot_schedule.py.
  */
 public final class SnapshotScheduler {
-    /** The time for which a new manager repeats snapshots, because its predecessor may have failed to take them. */
+    /**
+     * How far back a newly active manager looks for due snapshots, because its predecessor may have failed to take
+     * them.
+     */
     private static final long REPEATED_MINUTES = 5;
 
     private static final int QUEUED_MAX = 100_000;
@@ -35,12 +38,12 @@ public final class SnapshotScheduler {
     private final Clock clock;
     private final Consumer<String> warnings;
 
-    /** The minute up to which the due images have been queued, by pool. */
+    /** For each pool id, the time (minutes since 1970) up to which images with a due snapshot have been queued. */
     private final Map<Long, Long> queuedUpTo = new HashMap<>();
 
     private final Set<Long> poolsBeingListed = new HashSet<>();
 
-    /** The images that wait, by namespace. The namespaces take turns. */
+    /** The images that wait for a mirror snapshot, by namespace. The namespaces are served round-robin. */
     private final SequencedMap<Level, SequencedSet<Due>> queues = new LinkedHashMap<>();
 
     private int queued;
@@ -66,7 +69,10 @@ public final class SnapshotScheduler {
         });
     }
 
-    /** Starts the snapshots that are due. Called on the leader when a proposal is possible. */
+    /**
+     * Starts the mirror snapshots that are due, and deletes the schedules of pools that are gone. Called in the active
+     * manager.
+     */
     public void tick() {
         long minute = clock.now().getEpochSecond() / 60;
         if (minute == lastMinute) {

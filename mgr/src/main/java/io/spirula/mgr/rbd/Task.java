@@ -11,10 +11,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The order to remove one image, as the object {@code rbd_task} in the image's pool and namespace stores it. Source of
- * the format: pybind/mgr/rbd_support/task.py.
+ * A background task that removes one rbd image, as stored in the object {@code rbd_task} of the image's pool and
+ * namespace. Source of the format: pybind/mgr/rbd_support/task.py.
  *
- * @param sequence the task's place in the queue
+ * @param sequence the task's position in the queue
  * @param fromTrash whether the image is in the trash, where {@code spec} has its id in place of its name
  */
 public record Task(long sequence, String id, boolean fromTrash, ImageSpec spec, String imageId) {
@@ -30,7 +30,9 @@ public record Task(long sequence, String id, boolean fromTrash, ImageSpec spec, 
         return Bytes.of(line(json()));
     }
 
-    /** Returns a stored task, or null if it is damaged or does not remove an image. */
+    /**
+     * Decodes a task from its omap value. Returns null if the value is malformed or the task is not an image removal.
+     */
     public static @Nullable Task decode(Bytes stored) {
         JsonNode json;
         try {
@@ -56,7 +58,7 @@ public record Task(long sequence, String id, boolean fromTrash, ImageSpec spec, 
         return "Removing image " + spec + (fromTrash ? " from trash" : "");
     }
 
-    /** Returns what the task refers to, in stock's order. */
+    /** Returns the task's JSON field {@code refs} (action, pool, namespace and image), in upstream Ceph's key order. */
     Map<String, String> refs() {
         Map<String, String> refs = new LinkedHashMap<>();
         refs.put("action", fromTrash ? TRASH_REMOVE : REMOVE);

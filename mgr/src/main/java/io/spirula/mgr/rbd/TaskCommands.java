@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The commands of {@code ceph rbd task} that remove images, list tasks and cancel them. Source: the manager's module
  * {@code rbd_support}.
  *
- * <p>As long as the key of the {@link ImageClient} does not exist, no pool is searched for tasks.
+ * <p>As long as the cephx key of the {@link ImageClient} does not exist, no pool is searched for tasks.
  */
 public final class TaskCommands {
     private final ImageClient client;
@@ -111,7 +111,7 @@ public final class TaskCommands {
         return List.copyOf(client.pools().values());
     }
 
-    /** Returns the queue, or null if the client has no key. */
+    /** Returns the rbd task queue, or null if the module has no cephx key yet. */
     private @Nullable TaskQueue queue() {
         Images images = client.images();
         return images == null ? null : queue(images);
@@ -124,7 +124,10 @@ public final class TaskCommands {
         return queue;
     }
 
-    /** Reads the tasks that earlier managers have left, and repeats those that are due. Called on the leader. */
+    /**
+     * Loads the rbd tasks that earlier managers have left in the pools, and runs or retries the tasks that are due.
+     * Called in the active manager.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // the next tick reads the pools that have not answered
     public void tick() {
         TaskQueue tasks = queue();
@@ -134,7 +137,7 @@ public final class TaskCommands {
         }
     }
 
-    /** Stops all work. The tasks stay in their pools. */
+    /** Closes the rbd task queue. The tasks stay stored in their pools for the next active manager. */
     private void stop() {
         if (queue != null) {
             queue.close();

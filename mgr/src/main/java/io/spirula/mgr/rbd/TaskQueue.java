@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The tasks of one term of a manager. Runs one at a time for each namespace, in the order of their arrival, and repeats
- * failed ones later. A task is in its pool before it is acknowledged, and until its image is gone. All methods run on
- * the reactor, and the returned futures complete there. Source of the semantics: pybind/mgr/rbd_support/task.py.
+ * The active manager's queue of rbd image removals. Runs one task at a time per namespace, in FIFO order, and retries
+ * failed ones later. A task is stored in its pool before it is acknowledged, and until its image is gone. All methods
+ * run on the reactor, and the returned futures complete there. Source of the semantics: pybind/mgr/rbd_support/task.py.
  */
 final class TaskQueue {
     private static final Logger LOG = LoggerFactory.getLogger(TaskQueue.class);
@@ -48,7 +48,7 @@ final class TaskQueue {
     private final Map<String, CompletableFuture<Void>> loads = new HashMap<>();
     private final Map<String, QueuedTask> tasks = new LinkedHashMap<>();
 
-    /** The same tasks by their pool and namespace, the oldest first. */
+    /** The unfinished tasks by pool and namespace, oldest first. */
     private final Map<List<String>, Set<QueuedTask>> queues = new LinkedHashMap<>();
 
     private final ArrayDeque<QueuedTask> completed = new ArrayDeque<>();
@@ -63,7 +63,10 @@ final class TaskQueue {
         this.random = random;
     }
 
-    /** Reads the tasks of the pools that have not been read yet. Completes even if some pools do not answer. */
+    /**
+     * Loads the stored rbd tasks of the pools that have not been loaded yet. The future succeeds even if some pools
+     * fail.
+     */
     @SuppressWarnings("NullAway") // the only value of Void
     CompletableFuture<Void> load(List<String> pools) {
         return CompletableFuture.allOf(pools.stream().map(this::load).toArray(CompletableFuture<?>[]::new))
@@ -83,7 +86,10 @@ final class TaskQueue {
                 }));
     }
 
-    /** Adds a task, or returns the one that the image already has. */
+    /**
+     * Adds a task that removes an image, or returns the image's existing task. Completes when the task is stored in the
+     * pool.
+     */
     CompletableFuture<QueuedTask> add(ImageSpec spec, boolean fromTrash) {
         return load(spec.pool())
                 .thenCompose(loaded -> here(images.find(spec, fromTrash)))
@@ -149,7 +155,9 @@ final class TaskQueue {
         return tasks.values().stream().sorted(Comparator.comparingLong(q -> q.task.sequence()));
     }
 
-    /** Stops a task. Completes when no later manager can find it. */
+    /**
+     * Cancels an rbd task. Completes when the task has been deleted from its pool, so that no later manager resumes it.
+     */
     CompletableFuture<Void> cancel(QueuedTask queued) {
         queued.canceled = true;
         end(queued, "Operation canceled");
@@ -259,7 +267,7 @@ final class TaskQueue {
         runNext();
     }
 
-    /** Returns the reason why a future has failed. */
+    /** Converts the error of a failed future to a Refusal. Any other exception becomes EIO. */
     static Refusal refusal(Throwable error) {
         Throwable cause = error instanceof CompletionException ? error.getCause() : error;
         return cause instanceof Refusal refusal ? refusal : new Refusal(Errno.EIO, String.valueOf(cause));
@@ -278,7 +286,7 @@ final class TaskQueue {
         return result;
     }
 
-    /** Runs an action on the reactor with a future's error, or with null after a success. */
+    /** When a future completes, runs an action on the reactor with its error, or with null after a success. */
     @SuppressWarnings("FutureReturnValueIgnored") // the action gets the error
     private void when(CompletableFuture<?> future, Consumer<@Nullable Throwable> action) {
         future.whenComplete((value, error) -> reactor.execute(() -> {

@@ -72,7 +72,7 @@ public final class DaemonServer implements Dispatcher {
     private Consumer<List<ImageLoad>> imageLoads = loads -> {};
     private boolean active;
 
-    /** Is told about reports that concern the monitor. */
+    /** Receives callbacks for the daemon reports that the manager must pass on to its monitor. */
     public interface Listener {
         /** Called after an OSD's statistics have been stored. */
         void statisticsReported(PgStatsReport report);
@@ -103,7 +103,7 @@ public final class DaemonServer implements Dispatcher {
         statsThreshold = config.get(MGR_STATS_THRESHOLD).intValue();
     }
 
-    /** Applies a new OSD map to the reports. */
+    /** Applies a new OSD map to the PG map, and drops the health metrics of OSDs that are down. */
     public void follow(OsdMap map) {
         if (active) {
             reports.pgMap().follow(map, clock.now());
@@ -138,7 +138,9 @@ public final class DaemonServer implements Dispatcher {
                 .findFirst();
     }
 
-    /** Asks all OSDs to count the operations on the rbd images of some pools, and passes their reports on. */
+    /**
+     * Asks all OSDs to count the I/O per rbd image in the given pools, and passes their counters to {@code receiver}.
+     */
     public void countImages(Set<Long> pools, Consumer<List<ImageLoad>> receiver) {
         imageLoads = receiver;
         if (!pools.equals(imagePools)) {

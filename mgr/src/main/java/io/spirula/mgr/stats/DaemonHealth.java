@@ -20,7 +20,7 @@ public final class DaemonHealth {
     private final TreeMap<EntityName, Slow> slow = new TreeMap<>(Comparator.comparing(
             EntityName::toString, Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder())));
 
-    /** Replaces the metrics of a daemon. */
+    /** Stores a daemon's latest report of slow operations, replacing the previous one. */
     public void apply(EntityName daemon, List<DaemonHealthMetric> now) {
         slow.remove(daemon);
         now.stream()

@@ -3,7 +3,7 @@ package io.spirula.mgr.stats;
 import io.spirula.common.control.DaemonConfigs;
 import io.spirula.common.env.Clock;
 
-/** The places where the sessions store what daemons report. A manager that becomes active begins with empty ones. */
+/** The manager's in-memory stores for all data that daemons report. They are empty when a manager becomes active. */
 public record DaemonReports(
         PgMap pgMap, DaemonHealth health, DaemonConfigs configs, MdsCounters mdsCounters, ServiceDaemons services) {
     public DaemonReports(Clock clock) {

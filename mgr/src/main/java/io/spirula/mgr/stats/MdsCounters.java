@@ -12,7 +12,7 @@ import java.util.TreeMap;
 public final class MdsCounters {
     private static final int DECLARED_MAX = 4096;
 
-    /** The bit of the counters that report a sum and two counts. Ceph: PERFCOUNTER_LONGRUNAVG. */
+    /** The type flag of average counters, which are encoded as a sum and two counts. Ceph: PERFCOUNTER_LONGRUNAVG. */
     private static final int AVERAGE = 4;
 
     /** The values of one report by the counters' paths, such as {@code mds_mem.ino}. */
@@ -28,7 +28,10 @@ public final class MdsCounters {
 
     private final Map<Long, Daemon> daemons = new TreeMap<>();
 
-    /** Takes the report of the daemon with a global id. Throws MalformedInput if it does not match the declarations. */
+    /**
+     * Stores the performance counters from the report of the MDS with global id {@code gid}. Fails with MalformedInput
+     * if the values do not match the declared counters.
+     */
     public void apply(long gid, MgrReport m, long nowNanos) {
         Daemon daemon = daemons.computeIfAbsent(gid, g -> new Daemon());
         m.declareTypes().forEach(type -> daemon.declared.put(type.path(), type));
@@ -56,7 +59,7 @@ public final class MdsCounters {
         daemons.clear();
     }
 
-    /** Returns the last values of a daemon by path. */
+    /** Returns the latest performance counter values of an MDS, by counter path. */
     public Map<String, Long> values(long gid) {
         Daemon daemon = daemons.get(gid);
         return daemon == null ? Map.of() : daemon.latest.values;

@@ -62,7 +62,9 @@ public final class PgMap extends PgSums {
         samples.clear();
     }
 
-    /** Applies an OSD's report. Ignores statistics that are older than the known ones. */
+    /**
+     * Stores the OSD and PG statistics of an OSD's report. Ignores PG statistics that are older than the stored ones.
+     */
     public void apply(int osd, PgStatsReport report, OsdMap map) {
         if (!map.exists(osd)) {
             return;
@@ -86,7 +88,10 @@ public final class PgMap extends PgSums {
         });
     }
 
-    /** Returns zeros for an OSD that is down and out, whose space and warnings no longer concern the cluster. */
+    /**
+     * Returns an OSD's reported statistics, or zeros if it is down and out, because then its space and warnings no
+     * longer concern the cluster.
+     */
     private static OsdStat current(int osd, OsdStat reported, OsdMap map) {
         return map.isUp(osd) || map.isIn(osd) ? reported : OsdStat.ZERO;
     }
@@ -241,8 +246,8 @@ public final class PgMap extends PgSums {
     }
 
     /**
-     * Returns the removed snapshots of a pool whose data all its placement groups have deleted. None if the state of a
-     * group is unknown or it is not active. Ceph: PGMap::calc_purged_snaps.
+     * Returns the removed snapshots that all PGs of a pool have trimmed. The set is empty if a PG is unknown, stale or
+     * inactive. Ceph: PGMap::calc_purged_snaps.
      */
     public IntervalSet purgedSnaps(long pool) {
         IntervalSet common = null;
@@ -266,7 +271,7 @@ public final class PgMap extends PgSums {
         return digest().states();
     }
 
-    /** Returns the space that a pool uses in all stores, or null if none has reported it. */
+    /** Returns the raw space that a pool uses on all OSDs, or null if no OSD has reported it. */
     public @Nullable StoreStatfs poolSpace(long pool) {
         StoreStatfs sum = null;
         for (Map<Long, StoreStatfs> byPool : poolSpaces.values()) {
@@ -304,7 +309,9 @@ public final class PgMap extends PgSums {
         return pool(pool).get(ObjectStats.Counter.BYTES) + (space == null ? 0 : perCopy(pool, space.omapAllocated()));
     }
 
-    /** Returns the space that a pool takes in the stores, without its redundancy. */
+    /**
+     * Returns the bytes that a pool has allocated on the OSDs, divided by its replication or erasure coding overhead.
+     */
     public long usedBytes(long pool) {
         StoreStatfs space = poolSpace(pool);
         return space == null
@@ -317,7 +324,7 @@ public final class PgMap extends PgSums {
         return pool == null ? 0 : (long) (rawBytes / Math.max(1, followed.rawUsedRate(pool)));
     }
 
-    /** Returns the sums of the current statistics. They are computed once after each change. */
+    /** Returns the digest of the PG and OSD statistics for the monitor. It is cached until the next change. */
     public PgDigest digest() {
         if (digest == null) {
             SortedMap<Long, PgDigest.Pool> pools = new TreeMap<>();

@@ -23,15 +23,17 @@ import org.jspecify.annotations.Nullable;
  * again with each new manager, so nothing is stored. Ceph: ServiceMap, and its upkeep in mgr/DaemonServer.cc.
  */
 public final class ServiceDaemons {
-    /** The service of S3 gateways. Only keys that may manage pools register for it. */
+    /** The service name of RGW. Only clients whose caps allow managing pools may register for it. */
     public static final String GATEWAYS = "rgw";
 
-    /** The limit for all names, metadata and states together. Every client may register. */
+    /**
+     * The maximum total size of the names, metadata and status of all service daemons, because any client may register.
+     */
     private static final long CHARACTERS_MAX = 16 << 20;
 
     private static final long CHARACTERS_OF_A_KEY_MAX = 1 << 20;
 
-    /** The number of characters that stands for the memory of one daemon, or of one pair of its maps. */
+    /** The memory overhead, in characters, that is charged per daemon and per metadata or status entry. */
     private static final int OVERHEAD = 100;
 
     /** The name of a daemon within its service. */
@@ -66,7 +68,10 @@ public final class ServiceDaemons {
         modified = clock.now();
     }
 
-    /** Adds or replaces a daemon. Returns false if a limit does not permit it, or if another key has the name. */
+    /**
+     * Adds a daemon to the service map, or replaces it. Returns false if that would exceed a size limit, or if another
+     * cephx entity has registered the name.
+     */
     public boolean register(
             Name name,
             EntityName key,
@@ -91,7 +96,7 @@ public final class ServiceDaemons {
     }
 
     /**
-     * Handles a report. Returns false if the sender is not registered under this name.
+     * Records a service daemon's beacon and status. Returns false if the sender is not registered under this name.
      *
      * @param status null if it has not changed
      */
@@ -105,7 +110,7 @@ public final class ServiceDaemons {
                 || put(name, d.reporting(d.status, d.statusChanged, now));
     }
 
-    /** Removes a daemon that stops. */
+    /** Removes a daemon from the service map when it shuts down, unless another instance has taken over its name. */
     public void unregister(Name name, long globalId) {
         Daemon d = daemons.get(name);
         if (d != null && d.globalId == globalId) {
@@ -174,7 +179,9 @@ public final class ServiceDaemons {
     /** One value of a daemon's status, and the time since the daemon has reported it. */
     public record Reported(String value, Duration age) {}
 
-    /** Returns the value for a key that a daemon of a service has reported last, or null if none has one. */
+    /**
+     * Returns the most recently reported value of a status key among a service's daemons, or null if none has that key.
+     */
     public @Nullable Reported latest(String service, String key) {
         return byService().getOrDefault(service, Map.of()).values().stream()
                 .filter(d -> d.status.containsKey(key))
@@ -237,7 +244,7 @@ public final class ServiceDaemons {
         return out.toString();
     }
 
-    /** Returns the services as the monitor shows them. They are computed once after each registration or removal. */
+    /** Returns the service map for the monitor. It is cached until a daemon registers or is removed. */
     public ManagerReport.ServiceMap map() {
         if (map == null) {
             List<EntityAddr> gateways = byService().getOrDefault(GATEWAYS, Map.of()).values().stream()

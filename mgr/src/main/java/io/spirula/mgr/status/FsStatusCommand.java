@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 public record FsStatusCommand(ClusterView cluster, PgMap pgMap, MdsCounters mdsCounters) {
     private static final int WIDTH = 5;
 
-    /** The answer in both forms while it is put together. */
+    /** Accumulates the output of {@code fs status}, both as text and as JSON. */
     private static final class Answer {
         private final StringBuilder text = new StringBuilder();
         private final List<Json> clients = new ArrayList<>();

@@ -19,19 +19,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * One call of {@code fs quiesce}. It turns the members into paths, and passes the rest on to rank 0, which keeps the
- * sets. The manager has no state of its own. Source: VolumeClient.quiesce in the module volumes.
+ * One call of {@code fs quiesce}. Resolves the member subvolumes to paths and forwards the command to MDS rank 0, which
+ * keeps the quiesce sets. The manager has no state of its own. Source: VolumeClient.quiesce in the module volumes.
  *
- * @param allowed tells whether the sender's capabilities permit the command with some arguments
+ * @param allowed tests whether the sender's caps permit the command with the given arguments
  */
 record QuiesceCommand(CommandCall call, Predicate<Map<String, String>> allowed) {
     private static final int MAX_MEMBERS = 1024;
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    /** The metadata server ends an await after an hour. */
+    /** The timeout of a command with {@code --await}. It exceeds the hour after which the MDS stops waiting. */
     private static final Duration AWAIT_PATIENCE = PATIENCE.plusHours(1);
 
-    /** Fails or throws with a {@code Refusal}. */
+    /**
+     * Sends the quiesce command to MDS rank 0. An error is thrown as a {@code Refusal}, fails the future, or is its
+     * result.
+     */
     CompletableFuture<Outcome> run(Subvolumes client, Subvolumes.Volume volume, MdsMap fs) {
         MdsInfo leader = fs.holder(0);
         if (leader == null || leader.state() != MdsState.ACTIVE) {
@@ -58,7 +61,10 @@ record QuiesceCommand(CommandCall call, Predicate<Map<String, String>> allowed) 
         return CompletableFuture.completedFuture(Outcome.refused(errno, text));
     }
 
-    /** Returns the command that finds a member, if the sender may name that member alone and with its real group. */
+    /**
+     * Returns the {@code fs subvolume getpath} command for a member of a quiesce set, after checking that the sender's
+     * caps permit that subvolume and its subvolume group.
+     */
     private CommandCall getpath(String member) {
         String[] names = member.replaceAll("^(file:)?/*|(?<!/)/+$", "").split("/", -1);
         refuseIf(
@@ -76,7 +82,10 @@ record QuiesceCommand(CommandCall call, Predicate<Map<String, String>> allowed) 
         return new CommandCall("fs subvolume getpath", Map.copyOf(arguments), Bytes.EMPTY, call.sender(), List.of());
     }
 
-    /** Returns the command for the rank. A key whose capabilities limit the arguments gets only its own sets. */
+    /**
+     * Returns the {@code quiesce db} command for the MDS. A sender whose caps restrict the arguments can access only
+     * its own quiesce sets.
+     */
     private Json forRank(List<String> paths) {
         Json command = Json.object()
                 .put("prefix", "quiesce db")

@@ -15,51 +15,61 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The manager's access to the directories of subvolumes. The futures may complete on any thread, and fail with a
- * {@code Refusal}.
+ * Asynchronous operations on CephFS subvolumes, for the module volumes. The futures may complete on any thread, and
+ * fail with a {@code Refusal}.
  */
 public interface Subvolumes {
-    /** Creates the access to a cluster's file systems. */
+    /** Creates the backend through which the manager works on CephFS subvolumes. */
     @FunctionalInterface
     interface Connector {
-        /** Returns at once. {@code client} has the name, the key and the monitors to use. */
+        /**
+         * Creates the backend without blocking. {@code client} holds the entity name, the cephx key and the monitor
+         * addresses.
+         */
         Subvolumes connect(Config client, Clock clock);
     }
 
     /**
-     * A file system, with the facts that answers mention.
+     * A CephFS file system, with the cluster data that the output of subvolume commands includes.
      *
      * @param pools the names of the pools by their ids
      * @param monitors the hosts and ports of the monitors
      */
     record Volume(int id, Map<Long, String> pools, List<String> monitors) {}
 
-    /** The size of all subvolumes, and the number of removed ones whose files still exist. */
+    /** The bytes used by all subvolumes of a volume, and the number of removed subvolumes that are not purged yet. */
     record Usage(long bytes, int pendingDeletions) {}
 
-    /** Runs a command of {@code fs subvolume}, {@code fs subvolumegroup} or {@code fs clone} that involves no key. */
+    /**
+     * Runs a command of {@code fs subvolume}, {@code fs subvolumegroup} or {@code fs clone} that does not involve cephx
+     * keys.
+     */
     CompletableFuture<Outcome> run(Volume volume, CommandCall call);
 
-    /** Finds the subvolume that a command names. */
+    /** Returns the path, data pool and RADOS namespace of the subvolume that a command names. */
     CompletableFuture<SubvolumePlace> locate(Volume volume, CommandCall call);
 
-    /** Returns the paths of the subvolumes that some commands name. Without commands, it waits for no other work. */
+    /**
+     * Returns the path of the subvolume that each command names. For an empty list, completes immediately instead of
+     * queuing behind the volume's other jobs.
+     */
     CompletableFuture<List<String>> paths(Volume volume, List<CommandCall> calls);
 
-    /** Sends a command to a metadata server once. It neither waits for other work nor delays it. */
+    /** Sends a command to an MDS without retrying, as {@code ceph tell} does. It bypasses the volume's job queue. */
     CompletableFuture<Outcome> tell(MdsInfo daemon, Json command, Duration patience);
 
-    /** Returns the usage of a volume, which is empty if the volume never had a subvolume or a group. */
+    /** Returns the usage of a volume, which is empty if the volume never had a subvolume or a subvolume group. */
     CompletableFuture<Optional<Usage>> usage(Volume volume);
 
     /**
-     * Copies files for clones and deletes those of removed subvolumes, for a short time. Returns whether all is done.
+     * Runs one time slice of a volume's background work: copying clones and purging removed subvolumes. Completes with
+     * true if no work is left.
      */
     CompletableFuture<Boolean> work(Volume volume);
 
     /** Releases the resources of all volumes but those with the given ids. */
     void retain(Set<Integer> volumes);
 
-    /** Stops all work that has not begun. */
+    /** Closes the backend. Queued jobs that have not started fail with EAGAIN. */
     void close();
 }

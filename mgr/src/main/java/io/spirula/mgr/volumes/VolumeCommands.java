@@ -71,7 +71,7 @@ record VolumeCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap, C
                 .thenApply(o -> Outcome.text("Volume created successfully (no MDS daemons created)"));
     }
 
-    /** Renames the file system of a volume. It succeeds if that has been done before. */
+    /** Renames the file system of a volume. Idempotent: also succeeds if it has already been renamed. */
     CompletableFuture<Outcome> renameFileSystem(CommandCall call) {
         refuseIf(
                 !call.flag("yes_i_really_mean_it"),

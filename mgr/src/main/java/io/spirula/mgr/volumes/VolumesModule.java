@@ -54,16 +54,19 @@ public final class VolumesModule implements ManagerModule {
     private final ModuleKey moduleKey;
     private final ModuleQueue waiting;
 
-    /** The file systems that are known to have no clones to copy and no trash, or will be once their work ends. */
+    /**
+     * The ids of the file systems that have no clones to copy and no trash to purge, apart from the background job in
+     * flight.
+     */
     private final Set<Integer> settled = new TreeSet<>();
 
-    /** The file systems whose work is under way. */
+    /** The ids of the file systems with a background clone or purge job in flight. */
     private final Set<Integer> working = new TreeSet<>();
 
     private final Subvolumes.@Nullable Connector connector;
     private @Nullable Subvolumes subvolumes;
 
-    /** The key and the monitors that {@link #subvolumes} uses. */
+    /** The cephx key and the monmap epoch with which {@link #subvolumes} was connected. */
     private List<Object> connectedWith = List.of();
 
     /**
@@ -83,7 +86,7 @@ public final class VolumesModule implements ManagerModule {
         this.config = config;
         this.reactor = reactor;
 
-        // The commands of one volume take turns in its client.
+        // No concurrency limit here: the backend serializes the commands of each volume.
         waiting = new ModuleQueue(reactor, monitor, Integer.MAX_VALUE);
         volumes = new VolumeCommands(cluster, monitor, pgMap, config);
         moduleKey = new ModuleKey(cluster, monitor, ModuleClient.VOLUMES);
@@ -199,7 +202,10 @@ public final class VolumesModule implements ManagerModule {
         return new Subvolumes.Volume(id, cluster.osdMap().poolNames(), monitors);
     }
 
-    /** Returns the access to subvolumes, or null if its client has no key. */
+    /**
+     * Returns the subvolume backend, or null if the module has no cephx key or no connector. Reconnects if the key or
+     * the monmap has changed.
+     */
     private @Nullable Subvolumes subvolumes() {
         CryptoKey key = moduleKey.committed();
         if (key == null || connector == null) {
@@ -214,7 +220,7 @@ public final class VolumesModule implements ManagerModule {
         return subvolumes;
     }
 
-    /** Begins the background work of the file systems that may have some. */
+    /** Starts a background clone and purge job for each active file system that may have such work. */
     @Override
     public void tick() {
         if (subvolumes != null) {
@@ -260,7 +266,7 @@ public final class VolumesModule implements ManagerModule {
         }
     }
 
-    /** Forgets the work in flight, whose end a module that has failed does not see. */
+    /** Forgets the background jobs in flight, because a failed module does not receive their completion callbacks. */
     @Override
     public void stop() {
         working.clear();

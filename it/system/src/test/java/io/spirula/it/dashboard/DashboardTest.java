@@ -111,7 +111,7 @@ class DashboardTest {
             browser.dark(true);
             open(browser, "overview");
             browser.await(figure("OSDs up", "3 of 3"));
-            browser.await(figure("Groups clean", "8 of 8"));
+            browser.await(figure("PGs clean", "8 of 8"));
             assertTrue(browser.evaluate("document.documentElement.scrollWidth <= innerWidth")
                     .asBoolean());
             save(browser, "dashboard-phone");

@@ -84,7 +84,10 @@ public record Account(
                 username, password, roles, name, email, now.getEpochSecond(), on, expiresAt, mustChangePassword);
     }
 
-    /** Returns this account with all tokens ended that were issued up to a time, in seconds since 1970. */
+    /**
+     * Returns a copy of this account for which all tokens issued up to {@code issuedAt} (seconds since 1970) are
+     * revoked.
+     */
     Account withoutTokensUpTo(long issuedAt) {
         long at = Math.max(updatedAt, issuedAt + 1);
         return new Account(username, password, roles, name, email, at, enabled, expiresAt, mustChangePassword);
@@ -96,7 +99,7 @@ public record Account(
         return new Account(username, password, roles, person, mail, updatedAt, enabled, expiresAt, mustChangePassword);
     }
 
-    /** Returns whether the user may log in at a time. */
+    /** Returns whether the user may log in: the account is enabled and its password has not expired. */
     public boolean isValid(Instant now) {
         return enabled && (expiresAt == null || expiresAt >= now.getEpochSecond());
     }
@@ -105,7 +108,7 @@ public record Account(
         return roles.stream().map(Role::find).filter(Objects::nonNull).toList();
     }
 
-    /** Returns whether the user may read a part of the cluster, or change it. */
+    /** Returns whether the user's roles permit reading a security scope, or modifying it if {@code change} is set. */
     public boolean allows(Role.Scope scope, boolean change) {
         return !mustChangePassword && knownRoles().stream().anyMatch(role -> role.allows(scope, change));
     }
@@ -115,7 +118,7 @@ public record Account(
         return !mustChangePassword && knownRoles().stream().anyMatch(role -> role.allows(command));
     }
 
-    /** Returns the permissions by scope. */
+    /** Returns the permissions (create, delete, read, update) of all of the user's roles, by security scope. */
     public Map<String, List<String>> permissions() {
         Map<String, List<String>> all = new TreeMap<>();
         knownRoles()

@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
  * {@link #matches} may be called by any thread.
  */
 public record Accounts(ModuleStore store, Clock clock, RandomGenerator random) {
-    /** The start of the store's keys, which are those of Ceph's module. */
+    /** The prefix of the dashboard's keys in the config-key store, the same as in Ceph's module. */
     public static final String KEYS = "mgr/dashboard/";
 
     private static final String USERS = KEYS + "accessdb_v2";
     private static final String SECRET = KEYS + "jwt_secret";
     private static final String ENDED = KEYS + "jwt_token_block_list";
-    /** The limit for the list of ended tokens, which every request reads. */
+    /** The maximum length of the list of revoked tokens, which every request reads. */
     private static final int ENDED_MAX = 128;
-    /** The hash of no known password, which is compared when a user does not exist, so that this takes as long. */
+    /** A dummy bcrypt hash that is checked for unknown users, so that timing does not reveal whether a user exists. */
     static final String NOBODY = "$2b$10$" + ".".repeat(53);
 
     private static final ObjectMapper JSON = Jackson.mapper();
@@ -51,7 +51,7 @@ public record Accounts(ModuleStore store, Clock clock, RandomGenerator random) {
         }
     }
 
-    /** Stores a user. */
+    /** Adds or replaces a dashboard user, as a staged write to the config-key store. */
     void put(Account account) {
         Map<String, Account> users = all();
         users.put(account.username(), account);
@@ -82,13 +82,16 @@ public record Accounts(ModuleStore store, Clock clock, RandomGenerator random) {
         return Bcrypt.hash(password, salt);
     }
 
-    /** Returns whether a password is that of an account, which is null if the user does not exist. Takes a while. */
+    /**
+     * Returns whether a password matches an account's bcrypt hash, which takes about 50 ms. Returns false after the
+     * same time if the account is null.
+     */
     public static boolean matches(String password, @Nullable Account account) {
         boolean equal = Bcrypt.matches(password, account == null ? NOBODY : account.password());
         return equal && account != null;
     }
 
-    /** Returns whether there is a secret for tokens. */
+    /** Returns whether the secret that signs JSON Web Tokens has been created. */
     public boolean hasSecret() {
         return store.latest(SECRET) != null;
     }
@@ -108,7 +111,9 @@ public record Accounts(ModuleStore store, Clock clock, RandomGenerator random) {
         return new Tokens(secret.toArray());
     }
 
-    /** Returns a token for a user who has logged in. It is valid only with the password that was compared. */
+    /**
+     * Issues a JSON Web Token for an authenticated user. The token becomes invalid when the user's password changes.
+     */
     public String login(Account account, long lifetimeSeconds) {
         byte[] id = new byte[12];
         random.nextBytes(id);
@@ -120,7 +125,7 @@ public record Accounts(ModuleStore store, Clock clock, RandomGenerator random) {
                 now + lifetimeSeconds));
     }
 
-    /** Returns the user of a token, or null if the token is invalid or has ended. */
+    /** Returns the user of a token, or null if the token is invalid, expired or revoked. */
     public @Nullable Account byToken(String token) {
         Tokens.Claims claims = tokens().verify(token, clock.now());
         if (claims == null || read(ENDED).has(claims.id())) {
@@ -135,7 +140,9 @@ public record Accounts(ModuleStore store, Clock clock, RandomGenerator random) {
                 : null;
     }
 
-    /** Ends a token. If the list of ended tokens is full, ends the user's older tokens with it. */
+    /**
+     * Revokes a token. If the list of revoked tokens is full, revokes all of the user's tokens up to this one instead.
+     */
     public void logout(String token) {
         Tokens.Claims claims = tokens().verify(token, clock.now());
         if (claims == null) {

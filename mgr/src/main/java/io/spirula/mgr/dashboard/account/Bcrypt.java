@@ -7,7 +7,7 @@ import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
 /** The password hash bcrypt, in which Ceph's dashboard stores passwords. Only a password's first 72 bytes count. */
 final class Bcrypt {
-    /** The cost of new hashes. One takes about 50 ms of one core. */
+    /** The bcrypt cost factor of new hashes. Computing one takes about 50 ms of CPU time. */
     private static final int COST = 10;
 
     private static final int MAX_COST = 14;
@@ -20,13 +20,13 @@ final class Bcrypt {
         return OpenBSDBCrypt.generate("2b", password.getBytes(StandardCharsets.UTF_8), salt, COST);
     }
 
-    /** Returns whether a text is a hash of this algorithm that can be computed in a reasonable time. */
+    /** Returns whether a string is a well-formed bcrypt hash with a cost factor from 4 to {@link #MAX_COST}. */
     static boolean isHash(String text) {
         Matcher parts = FORM.matcher(text);
         return parts.matches() && Integer.parseInt(parts.group(1)) >= 4 && Integer.parseInt(parts.group(1)) <= MAX_COST;
     }
 
-    /** Returns whether a password has a hash. False if the hash has an unknown form. */
+    /** Returns whether a password matches a bcrypt hash. Returns false if the hash is malformed. */
     static boolean matches(String password, String hash) {
         return isHash(hash) && OpenBSDBCrypt.checkPassword(hash, password.getBytes(StandardCharsets.UTF_8));
     }

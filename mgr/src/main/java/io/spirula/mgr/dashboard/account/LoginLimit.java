@@ -24,9 +24,9 @@ public final class LoginLimit {
     }
 
     /**
-     * Returns whether a login may be tried.
+     * Returns whether a login may be tried, or false if it has failed too often recently.
      *
-     * @param attempt the address and the name of the user
+     * @param attempt the key by which failures are counted: the IP address, with or without the user name
      */
     public synchronized boolean permits(String attempt, Instant now) {
         byAttempt.values().removeIf(f -> !f.last.plus(WAIT).isAfter(now));

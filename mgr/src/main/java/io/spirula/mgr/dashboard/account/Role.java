@@ -30,7 +30,7 @@ public enum Role {
      */
     private static final Set<String> SECRET = Set.of("config", "config-key", "dashboard");
 
-    /** A part of the cluster to which a permission applies. */
+    /** A security scope of Ceph's dashboard: the kind of resource to which a permission applies. */
     public enum Scope {
         HOSTS,
         CONFIG_OPT,
@@ -78,7 +78,7 @@ public enum Role {
         return null;
     }
 
-    /** Returns whether the role permits to read a part of the cluster, or to change it. */
+    /** Returns whether the role permits reading a security scope, or modifying it if {@code change} is set. */
     public boolean allows(Scope scope, boolean change) {
         return scopes.contains(scope) && (mayChange || !change);
     }
@@ -90,7 +90,7 @@ public enum Role {
                         && !SECRET.contains(command.words().getFirst());
     }
 
-    /** Returns the permissions by scope. */
+    /** Returns the role's permissions (create, delete, read, update) by security scope. */
     public Map<String, List<String>> permissions() {
         Map<String, List<String>> permissions = new TreeMap<>();
         scopes.forEach(scope -> permissions.put(scope.toString(), mayChange ? ALL : List.of("read")));

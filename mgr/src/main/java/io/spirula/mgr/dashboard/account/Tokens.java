@@ -70,7 +70,10 @@ final class Tokens {
         }
     }
 
-    /** Returns a short text that stands for the hash of a password, and reveals nothing about it. */
+    /**
+     * Returns a short HMAC of a password hash. A token's id ends with it, so that a password change invalidates the
+     * token.
+     */
     String markOf(String hash) {
         return HexFormat.of().formatHex(signature("password " + hash), 0, 8);
     }

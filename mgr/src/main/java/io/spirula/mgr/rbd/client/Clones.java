@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class Clones {
     private static final Logger LOG = LoggerFactory.getLogger(Clones.class);
 
-    /** The number of ancestors that one removal cleans up. Damaged headers may form a cycle. */
+    /** The maximum number of ancestor images that one removal cleans up, because corrupt headers may form a cycle. */
     private static final int GENERATIONS_MAX = 64;
 
     private final Consumer<Image> whenChildless;
@@ -64,7 +64,10 @@ final class Clones {
         }
     }
 
-    /** Removes a parent's snapshot if that is possible now. Otherwise it stays until the parent is removed. */
+    /**
+     * Removes a parent image's trashed snapshot after its last clone is gone, if that is possible now. Otherwise the
+     * snapshot stays until the parent is removed.
+     */
     private void release(Image parent, Image.Snapshot snapshot) {
         if (parent.hasUnknownFeatures() || parent.has(Image.MIGRATING) || parent.hasForeignData()) {
             return;
@@ -72,7 +75,7 @@ final class Clones {
         boolean needsLock = parent.has(Image.FAST_DIFF | Image.JOURNALING);
         try (ImageLock lock = needsLock ? ImageLock.tryTake(parent) : null) {
             if (needsLock && lock == null) {
-                // The holder has the object map in its memory, so it must do the work.
+                // The lock owner has the object map in its memory, so it must do the work.
                 new ImageClients(parent).removeSnapshot(snapshot);
             } else {
                 removeSnapshot(parent, parent.pool(), snapshot.id());
@@ -104,11 +107,14 @@ final class Clones {
         Requests.ifExists(() -> image.change("snapshot_remove", in -> in.u64(snapshot)));
     }
 
-    /** Marks the objects that changed before a snapshot as changed in the next object map, or marks that as invalid. */
+    /**
+     * Merges the fast-diff state of a snapshot that is being removed into the next object map, or invalidates that map
+     * if either cannot be loaded.
+     */
     private static void passOnChanges(Image image, long snapshot, long next) {
         RbdPool pool = image.pool();
         if (!image.hasObject(image.objectMap(snapshot))) {
-            return; // An earlier attempt has passed them on.
+            return; // An earlier attempt has merged the object map.
         }
         Decoder map = image.hasValidObjectMap(snapshot) ? DataObjects.loadMap(image, snapshot) : null;
         if (map != null && DataObjects.loadMap(image, next) != null) {

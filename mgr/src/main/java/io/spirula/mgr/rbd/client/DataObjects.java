@@ -25,20 +25,27 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds and removes the numbered objects of an image: those with its data, and those of its journal. */
+/** Finds and removes the data objects and journal objects of an rbd image. */
 record DataObjects(BooleanSupplier canceled) {
     private static final int IN_FLIGHT_MAX = 16;
-    /** The largest object map that is read, which takes 16 MiB. */
+    /** The maximum number of objects in an object map that is loaded. Such a map takes 16 MiB. */
     private static final long MAPPED_OBJECTS_MAX = 64L << 20;
     /** The number of objects that can be listed for the price of one removal. */
     private static final long LISTED_PER_REMOVAL = 20;
-    /** The number of objects up to which all possible names are tried, whatever the size of the pool. */
+    /**
+     * The object count up to which an image's objects are removed by trying every name, without considering a listing
+     * of the pool.
+     */
     private static final long FEW = 1024;
 
     private static final int PROGRESS_STEPS = 200;
     private static final long JOURNAL_OBJECTS_MAX = 1 << 20;
 
-    /** Throws CancellationException if the work must stop. */
+    /**
+     * Aborts the removal if its task has been canceled.
+     *
+     * @throws CancellationException if it has
+     */
     void checkCanceled() {
         if (canceled.getAsBoolean()) {
             throw new CancellationException();
@@ -69,7 +76,10 @@ record DataObjects(BooleanSupplier canceled) {
                 });
     }
 
-    /** Returns the numbers of the objects that may exist, from the cheapest source that can be trusted. */
+    /**
+     * Returns the numbers of the image's data objects that may exist: from a valid object map, otherwise all numbers or
+     * a listing of the pool, whichever is cheaper.
+     */
     private Supplier<LongStream> candidates(Image image, RbdPool data, String prefix) {
         long count = objectCount(image);
         Bytes states = objectStates(image, count);
@@ -98,7 +108,9 @@ record DataObjects(BooleanSupplier canceled) {
         return RadosInternals.statistics(usage, name).stats().get(ObjectStats.Counter.OBJECTS);
     }
 
-    /** Returns an upper limit of the objects' numbers: striping spreads data over whole sets of objects. */
+    /**
+     * Returns the number of data objects that an image can have, rounded up to whole object sets because of striping.
+     */
     private static long objectCount(Image image) {
         Decoder size = image.query("get_size", Image.HEAD);
         int order = size.u8();

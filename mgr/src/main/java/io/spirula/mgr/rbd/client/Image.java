@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** An image of format 2. Each method reads the image's header anew, because other clients may change it. */
+/** An rbd image of format 2. Each method reads the image's header anew, because other clients may change it. */
 record Image(RbdPool pool, String id) {
-    /** The id that stands for the image itself in place of a snapshot. Ceph: CEPH_NOSNAP. */
+    /** The snapshot id of the image's head. Ceph: CEPH_NOSNAP. */
     static final long HEAD = -2;
 
     private static final int SNAPSHOTS_BYTES_MAX = 4 << 20;
@@ -40,10 +40,10 @@ record Image(RbdPool pool, String id) {
     static final long FLAG_FAST_DIFF_INVALID = 1 << 1;
 
     /**
-     * A snapshot. Ceph: cls::rbd::SnapshotInfo.
+     * A snapshot of an rbd image. Ceph: cls::rbd::SnapshotInfo.
      *
      * @param namespace the encoded namespace, which says what the snapshot is for
-     * @param children the number of its clones of version 2
+     * @param children the number of its clone v2 children
      */
     record Snapshot(long id, Bytes namespace, Bytes name, long children) {
         private static final int USER = 0;
@@ -65,7 +65,7 @@ record Image(RbdPool pool, String id) {
             return type() == USER;
         }
 
-        /** Returns the type of the namespace. */
+        /** Returns the type of the snapshot namespace, such as user, trash or mirror. */
         int type() {
             return new Decoder(namespace).struct(1, (in, version) -> in.i32());
         }
@@ -98,7 +98,7 @@ record Image(RbdPool pool, String id) {
         return pool.query(header(), method, in -> in.u64(snapshot));
     }
 
-    /** Calls a method that changes the header. */
+    /** Calls a mutating method of the object class {@code rbd} on the image's header object. */
     void change(String method, Consumer<Encoder> input) {
         pool.change(header(), method, input);
     }
@@ -108,7 +108,7 @@ record Image(RbdPool pool, String id) {
         return pool.lookUp(RbdPool.DIRECTORY, "dir_get_name", id);
     }
 
-    /** Returns whether the image has any of some features. */
+    /** Returns whether the image has at least one of the given rbd feature bits. */
     boolean has(long features) {
         return (query("get_features", HEAD).u64() & features) != 0;
     }
@@ -178,21 +178,24 @@ record Image(RbdPool pool, String id) {
         return query("parent_overlap_get", snapshot).bool();
     }
 
-    /** Returns whether the parent's header lists this clone. Older clones are listed in {@code rbd_children}. */
+    /**
+     * Returns whether this image is a clone v2, which its parent's header lists. Clones v1 are listed in
+     * {@code rbd_children}.
+     */
     boolean isCloneOfVersion2() {
         return (query("op_features_get").u64() & OPERATION_CLONE_CHILD) != 0;
     }
 
     /**
-     * Returns whether the data is in another pool. The client that wrote the header may have no rights there, so the
-     * manager must not act there on the header's word alone.
+     * Returns whether the image has a separate data pool. The client that wrote the header may have no caps for that
+     * pool, so the manager must not modify it only because the header names it.
      */
     boolean hasForeignData() {
         long data = query("get_data_pool").u64();
         return data >= 0 && data != pool.io().poolId();
     }
 
-    /** Returns the beginning of the names that librbd gives this image's objects in another pool. */
+    /** Returns the object name prefix that librbd uses for this image in a separate data pool. */
     String foreignPrefix() {
         return "rbd_data." + pool.io().poolId() + "." + id + ".";
     }

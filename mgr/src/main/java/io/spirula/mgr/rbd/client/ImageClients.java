@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Sends requests to the clients that have an image open. The messages have version 6, in which the holder of the lock
- * replies when it has done the work. Ceph: librbd/WatchNotifyTypes.h, ImageWatcher.cc.
+ * Sends watch/notify requests to the clients that have an rbd image open. The messages have version 6, in which the
+ * owner of the exclusive lock replies after it has done the work. Ceph: librbd/WatchNotifyTypes.h, ImageWatcher.cc.
  */
 record ImageClients(Image image) {
     private static final int REQUEST_LOCK = 2;
@@ -23,7 +23,10 @@ record ImageClients(Image image) {
     private static final int QUIESCE = 18;
     private static final int UNQUIESCE = 19;
 
-    /** The time that librbd grants for a client's hook, which may freeze a file system. */
+    /**
+     * The timeout of snapshot and quiesce requests: the time that librbd allows for a client's quiesce hook, which may
+     * freeze a file system.
+     */
     private static final Duration WORK_PATIENCE = Duration.ofSeconds(50);
 
     private static final Duration HANDOVER = Duration.ofMillis(100);
@@ -32,23 +35,30 @@ record ImageClients(Image image) {
         image.announce(HEADER_UPDATE, RbdPool.NO_INPUT);
     }
 
-    /** Asks the holder of the lock for a snapshot. Returns its negative errno, or 0 if none is known. */
+    /**
+     * Asks the owner of the exclusive lock to create a snapshot. Returns a negative errno if a client replied with one,
+     * otherwise 0.
+     */
     int createSnapshot(Bytes name, Bytes namespace) {
         return request(SNAP_CREATE, out -> out.bytes(name).raw(namespace));
     }
 
-    /** Asks the holder of the lock to remove a snapshot. */
+    /** Asks the owner of the exclusive lock to remove a snapshot. */
     void removeSnapshot(Image.Snapshot snapshot) {
         image.announce(SNAP_REMOVE, out -> out.bytes(snapshot.name()).raw(snapshot.namespace()));
     }
 
-    /** Asks the holder to release the lock, and gives it a moment to complete its writes. */
+    /** Asks the owner of the exclusive lock to release it, then waits 100 ms for it to flush its writes. */
     void requestLock() {
         image.announce(REQUEST_LOCK, out -> out.u64(self()).u64(0).bool(false));
         LockSupport.parkNanos(HANDOVER.toNanos());
     }
 
-    /** Runs {@code work} while the clients' hooks keep the image consistent. Throws Refusal if a hook fails. */
+    /**
+     * Quiesces the clients that have the image open, runs {@code work}, and unquiesces them.
+     *
+     * @throws Refusal if a client's quiesce hook fails
+     */
     long whileQuiesced(LongSupplier work) {
         long number = ThreadLocalRandom.current().nextLong();
         Consumer<Encoder> id = out -> out.u64(self()).u64(1).u64(number);
@@ -67,7 +77,7 @@ record ImageClients(Image image) {
         return image.pool().rados().instanceId();
     }
 
-    /** Returns the first negative errno among the replies, or 0. */
+    /** Notifies the image's watchers, and returns the first negative errno among their replies, or 0. */
     private int request(int operation, Consumer<Encoder> payload) {
         return image.announce(operation, payload, WORK_PATIENCE).replies().stream()
                 .filter(reply -> !reply.payload().isEmpty())

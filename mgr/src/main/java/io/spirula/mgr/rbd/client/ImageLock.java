@@ -25,12 +25,18 @@ record ImageLock(Image image, Watch watch) implements AutoCloseable {
     private static final String NAME = "rbd_lock";
     private static final String TAG = "internal";
     private static final String COOKIE = "auto ";
-    /** Marks a manager's lock, so that the next manager need not wait for the end of its watch. */
+    /**
+     * The lock description that identifies a manager as the owner, so that the next manager can break the lock without
+     * waiting for the watch to time out.
+     */
     private static final String DESCRIPTION = "rbd task";
 
     private static final int RELEASED_LOCK = 1;
 
-    /** Takes the lock. Returns null if a client that is alive holds it, or a user has taken it by hand. */
+    /**
+     * Acquires an image's exclusive lock. Returns null if a live client owns it, or a user has locked the image
+     * manually.
+     */
     static @Nullable ImageLock tryTake(Image image) {
         if (!breakAbandoned(image)) {
             return null;
@@ -55,7 +61,10 @@ record ImageLock(Image image, Watch watch) implements AutoCloseable {
         }
     }
 
-    /** Blocks a holder that is gone or is an earlier manager, and breaks its lock. Returns whether the lock is free. */
+    /**
+     * Blocklists a lock owner that is dead or is an earlier manager, and breaks its lock. Returns whether the image's
+     * exclusive lock is now free.
+     */
     static boolean breakAbandoned(Image image) {
         IoCtx io = image.pool().io();
         Bytes header = Bytes.of(image.header());
@@ -93,7 +102,10 @@ record ImageLock(Image image, Watch watch) implements AutoCloseable {
         return true;
     }
 
-    /** Releases the lock. A failure is no error, because the next client breaks a lock that has no watch. */
+    /**
+     * Releases the exclusive lock and its watch. A failure is only logged, because the next client breaks a lock whose
+     * owner has no watch.
+     */
     @Override
     public void close() {
         try (watch) {

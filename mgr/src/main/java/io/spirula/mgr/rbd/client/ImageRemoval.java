@@ -35,8 +35,9 @@ final class ImageRemoval {
     }
 
     /**
-     * Removes an image if it still has a name. Returns false if it does not exist under that name. Throws Refusal if
-     * the image must stay.
+     * Removes an image by name, as {@code rbd rm} does. Returns false if it does not exist under that name.
+     *
+     * @throws Refusal if the image cannot be removed, for example because it has snapshots or watchers
      */
     boolean removeNamed(Image image, String name, DoubleConsumer progress) {
         TrashEntry entry = TrashEntry.of(image);
@@ -47,7 +48,11 @@ final class ImageRemoval {
         return true;
     }
 
-    /** Removes an image from the trash. Returns false if it is not there. Throws Refusal if the image must stay. */
+    /**
+     * Removes an image from the rbd trash. Returns false if it is not there.
+     *
+     * @throws Refusal if the image cannot be removed, for example because its deferment has not ended
+     */
     boolean removeTrashed(Image image, DoubleConsumer progress) {
         TrashEntry entry = TrashEntry.of(image);
         if (entry == null) {
@@ -101,7 +106,10 @@ final class ImageRemoval {
         }
     }
 
-    /** Checks an image and takes its lock. Returns null if its features include no lock. */
+    /**
+     * Checks that an image can be removed, and acquires its exclusive lock. Returns null if the image lacks the
+     * exclusive-lock feature.
+     */
     private static @Nullable ImageLock lock(Image image) {
         checkHeader(image);
         if (!image.has(Image.EXCLUSIVE_LOCK)) {
@@ -142,9 +150,10 @@ final class ImageRemoval {
     }
 
     /**
-     * Takes an image's name away. Ceph: librbd's trash/MoveRequest.cc.
+     * Moves an image to the rbd trash, frees its name, and marks it as being removed. Ceph: librbd's
+     * trash/MoveRequest.cc.
      *
-     * @param begun the entry that an earlier attempt has made, or null
+     * @param begun the trash entry from an earlier attempt, or null
      */
     private void moveToTrash(Image image, String name, @Nullable TrashEntry begun) {
         RbdPool pool = image.pool();
@@ -169,7 +178,10 @@ final class ImageRemoval {
                 image, begun != null && begun.state() == TrashEntry.NORMAL ? TrashEntry.NORMAL : TrashEntry.MOVING);
     }
 
-    /** Fails unless the image's entry in the trash has the expected state or is marked already. */
+    /**
+     * Sets the state of the image's trash entry to REMOVING. Fails unless the state is {@code expected} or already
+     * REMOVING.
+     */
     private static void markAsRemoving(Image image, int expected) {
         image.pool()
                 .change(
@@ -178,7 +190,7 @@ final class ImageRemoval {
                         in -> in.string(image.id()).u8(TrashEntry.REMOVING).u8(expected));
     }
 
-    /** Removes a parent that has waited in the trash for the end of its clones. */
+    /** Removes a parent image that was kept in the trash only until its last clone was gone. */
     private void removeUnusedParent(Image parent) {
         TrashEntry entry = TrashEntry.of(parent);
         if (entry != null && entry.source() == TrashEntry.SOURCE_PARENT) {

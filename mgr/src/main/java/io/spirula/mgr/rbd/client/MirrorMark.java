@@ -16,7 +16,7 @@ record MirrorMark(Image.Snapshot snapshot, int state, boolean complete, List<Str
     private static final int TYPE = 3;
     private static final int PRIMARY = 0;
 
-    /** Returns null if the snapshot is not for mirroring. */
+    /** Decodes a snapshot's mirror namespace. Returns null if it is not a mirror snapshot. */
     static @Nullable MirrorMark of(Image.Snapshot snapshot) {
         if (snapshot.type() != TYPE) {
             return null;
@@ -29,7 +29,7 @@ record MirrorMark(Image.Snapshot snapshot, int state, boolean complete, List<Str
     static Bytes fresh(List<String> peers) {
         Consumer<Encoder> fields = out -> {
             out.u32(TYPE).u8(PRIMARY).bool(false).list(peers, (peer, o) -> o.string(peer));
-            out.string("").u64(Image.HEAD).u64(0).u32(0); // These fields are for copies.
+            out.string("").u64(Image.HEAD).u64(0).u32(0); // Only non-primary images use these.
         };
         return new Encoder().struct(1, 1, fields).toBytes();
     }

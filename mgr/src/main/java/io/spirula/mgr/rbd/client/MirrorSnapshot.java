@@ -16,15 +16,18 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Takes one mirror snapshot of a primary image, and removes those that no peer needs. If a client holds the image's
- * lock, it is asked to do both, so that its writes go on. Ceph: librbd's mirror/snapshot/CreatePrimaryRequest.cc,
+ * Takes one mirror snapshot of a primary image, and removes those that no peer needs. If a client owns the exclusive
+ * lock, it is asked to do both, so that its writes continue. Ceph: librbd's mirror/snapshot/CreatePrimaryRequest.cc,
  * UnlinkPeerRequest.cc and SetImageStateRequest.cc, and operation/SnapshotCreateRequest.cc.
  *
  * <p>The header of an image can name any snapshot id of any data pool, also one where its writer has no rights. So the
  * name of a snapshot that this class takes contains a signature, without which it frees no id in another pool.
  */
 final class MirrorSnapshot {
-    /** The features that each site chooses by itself. Ceph: RBD_FEATURES_IMPLICIT_ENABLE. */
+    /**
+     * The rbd features that are not mirrored, because each site sets them implicitly. Ceph:
+     * RBD_FEATURES_IMPLICIT_ENABLE.
+     */
     private static final long LOCAL_FEATURES = Image.STRIPING
             | Image.FAST_DIFF
             | Image.DATA_POOL
@@ -45,10 +48,10 @@ final class MirrorSnapshot {
     private final Bytes secret;
 
     /**
-     * Prepares a snapshot.
+     * Prepares a mirror snapshot of an image.
      *
-     * @param peers the peers that must copy it
-     * @param secret the key for the signatures
+     * @param peers the ids of the mirror peers that must sync it
+     * @param secret the HMAC key that signs snapshot names
      */
     MirrorSnapshot(Image image, String globalId, List<String> peers, Bytes secret) {
         this.image = image;
@@ -60,13 +63,14 @@ final class MirrorSnapshot {
     }
 
     /**
-     * Takes the snapshot, unless the image is not primary. Throws Refusal or RadosException if that fails.
+     * Creates the mirror snapshot, unless the image is not primary. A failed request throws RadosException.
      *
-     * @param kept the greatest number of snapshots that wait for one peer
+     * @param kept the maximum number of mirror snapshots that are kept for one peer
+     * @throws Refusal if the image's state or its lock owner prevents the snapshot
      */
     void take(int kept) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            // The lock of a copy belongs to rbd-mirror, and is not touched.
+            // The lock of a non-primary image belongs to rbd-mirror, and is not touched.
             if (!Mirroring.isPrimary(image)) {
                 return;
             }
@@ -84,10 +88,14 @@ final class MirrorSnapshot {
                 return;
             }
         }
-        throw new Refusal(Errno.EBUSY, "the client that holds its lock neither takes the snapshot nor gives way");
+        throw new Refusal(
+                Errno.EBUSY, "the client that holds its lock neither takes the snapshot nor releases the lock");
     }
 
-    /** Returns false if no client has taken the snapshot. */
+    /**
+     * Asks the owner of the exclusive lock to create the mirror snapshot and to remove obsolete ones. Returns false if
+     * no client created it.
+     */
     private boolean takeByHolder(int kept) {
         Bytes name = Bytes.of(prefix + UUID.randomUUID());
         int result = clients.createSnapshot(name, MirrorMark.fresh(peers));
@@ -171,7 +179,10 @@ final class MirrorSnapshot {
         return "rbd_mirror_snapshot." + image.id() + "." + snapshot + "." + part;
     }
 
-    /** Returns the settings and the user's snapshots that the copy must get. Ceph: ImageStateHeader, ImageState. */
+    /**
+     * Encodes the image state that a peer syncs with a mirror snapshot: name, features, user snapshots and metadata.
+     * Ceph: ImageStateHeader, ImageState.
+     */
     private Bytes state() {
         List<Image.Snapshot> ofUser =
                 image.snapshots().stream().filter(Image.Snapshot::isOfUser).toList();
@@ -211,8 +222,8 @@ final class MirrorSnapshot {
     }
 
     /**
-     * Returns the snapshots that no peer needs. Before, unlinks each peer from interrupted snapshots and from those
-     * that are too many. A peer keeps its oldest snapshots, which it may be copying, and the newest.
+     * Unlinks each peer from incomplete mirror snapshots and from those beyond the limit {@code kept}, then returns the
+     * snapshots that no peer needs. A peer keeps its oldest snapshots, which it may be syncing, and the newest.
      */
     private List<Image.Snapshot> obsolete(int kept) {
         List<MirrorMark> marks = Mirroring.marks(image);

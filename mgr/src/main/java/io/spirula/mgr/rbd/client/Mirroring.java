@@ -13,13 +13,16 @@ record Mirroring(RbdPool pool) {
     private static final int BY_SNAPSHOTS = 1;
     private static final int RECEIVE_ONLY = 0;
 
-    /** Returns whether mirroring is enabled for each image separately. */
+    /** Returns whether the mirror mode is {@code image}, in which mirroring is enabled per image. */
     boolean isByImage() {
         Decoder mode = pool.find(OBJECT, "mirror_mode_get", RbdPool.NO_INPUT);
         return mode != null && mode.u32() == MODE_IMAGE;
     }
 
-    /** Returns the ids of the mirrored images of both modes: all, or at least {@code most}. */
+    /**
+     * Returns the ids of the images with journal-based or snapshot-based mirroring. Stops listing once it has at least
+     * {@code most}.
+     */
     List<String> images(int most) {
         return pool.names(
                 OBJECT,
@@ -28,7 +31,7 @@ record Mirroring(RbdPool pool) {
                 in -> in.map(Decoder::string, Decoder::string).keySet());
     }
 
-    /** Returns the id that an image has at all sites, or null unless the image is mirrored by snapshots. */
+    /** Returns an image's global mirror id, or null unless snapshot-based mirroring is enabled for it. */
     @Nullable
     String globalId(String image) {
         record Entry(String globalId, int state, int mode) {}
@@ -69,7 +72,10 @@ record Mirroring(RbdPool pool) {
                 .toList();
     }
 
-    /** Returns whether this site may write to an image that is mirrored by snapshots. */
+    /**
+     * Returns whether an image with snapshot-based mirroring is primary in this cluster, according to its newest mirror
+     * snapshot.
+     */
     static boolean isPrimary(Image image) {
         List<MirrorMark> marks = marks(image);
         return !marks.isEmpty() && marks.getLast().isPrimary();

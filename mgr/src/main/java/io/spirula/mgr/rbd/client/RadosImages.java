@@ -45,28 +45,37 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The manager's access to images through librados. Each call runs on a virtual thread; the caller limits them. */
+/**
+ * Implements the manager's operations on rbd images with librados. Each call runs on its own virtual thread; the caller
+ * limits their number.
+ */
 public final class RadosImages implements Images {
     private static final Logger LOG = LoggerFactory.getLogger(RadosImages.class);
     private static final Bytes TASKS = Bytes.of("rbd_task");
     private static final int IMAGES_A_PAGE = 1024;
 
-    /** The length of an image's name, id and namespace above which it gets no metrics. Clients choose all three. */
+    /**
+     * The maximum combined length of an image's name, id and namespace, which clients choose. Images above it get no
+     * metrics.
+     */
     private static final int MAX_LABELS_LENGTH = 400;
 
-    /** The number of tasks that are read from one pool, which its clients can fill as they like. */
+    /** The maximum number of rbd tasks that are loaded from one pool, because its clients can store any number. */
     private static final int STORED_MAX = 10_000;
 
     private static final int QUERIES_OF_A_POOL_MAX = 4;
 
-    /** The errors that do not depend on what a namespace contains. */
+    /** The errors that affect a whole pool, not the contents of one namespace, and therefore abort a listing. */
     private static final Set<Integer> TEMPORARY =
             Set.of(Errno.ETIMEDOUT, Errno.ESHUTDOWN, Errno.EINTR, Errno.EAGAIN, Errno.EPERM, Errno.EACCES);
 
-    /** The number of full namespaces that fill the listing of a pool. */
+    /**
+     * The maximum number of equal shares into which {@link #NAMES_MAX} is divided among a pool's namespaces when
+     * mirrored images are listed.
+     */
     private static final int SHARES_MAX = 10;
 
-    /** The number of namespaces, and of mirrored images, that are read from one pool. */
+    /** The maximum number of namespaces, and of mirrored images, that are read from one pool. */
     private static final int NAMES_MAX = 100_000;
 
     private final Config config;
@@ -115,7 +124,10 @@ public final class RadosImages implements Images {
         });
     }
 
-    /** Reads namespaces, so that the contents of one cannot hide the others. Returns the errors by namespace. */
+    /**
+     * Calls {@code reader} for each namespace and continues after errors, so that one corrupt namespace cannot hide the
+     * others. Returns the errors by namespace.
+     */
     private static Map<String, String> readEach(List<String> namespaces, Consumer<String> reader) {
         Map<String, String> errors = new TreeMap<>();
         for (String namespace : namespaces) {
@@ -226,12 +238,12 @@ public final class RadosImages implements Images {
         return ofPool.isEmpty() ? config.get(RBD_MOVE_TO_TRASH_ON_REMOVE) : !ofPool.matches("(?i)false|0");
     }
 
-    /** Returns a refusal with the words after which ceph-csi does the work itself. */
+    /** Returns an EOPNOTSUPP error with the message that makes ceph-csi fall back to removing the image itself. */
     private static Refusal unsupported(String what) {
         return new Refusal(Errno.EOPNOTSUPP, "No handler found for tasks of " + what + ": use the rbd tool");
     }
 
-    /** Returns a refusal with the text that an exception of Python's module {@code rbd} has. */
+    /** Returns an error whose message is formatted like an exception of Ceph's Python binding {@code rbd}. */
     private static Refusal asPython(int errno, String what) {
         String kind = switch (errno) {
             case Errno.EPERM -> "permission error";

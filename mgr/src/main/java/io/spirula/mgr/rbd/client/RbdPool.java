@@ -43,12 +43,15 @@ record RbdPool(Rados rados, IoCtx io, Semaphore queries) {
         return Requests.orNull(() -> new RbdPool(rados, within(rados.ioCtx(pool), namespace), queries));
     }
 
-    /** Returns a namespace in which every request has a deadline. */
+    /** Returns an I/O context for a namespace of the pool, with a timeout on every request. */
     static IoCtx within(IoCtx pool, Bytes namespace) {
         return pool.withNamespace(namespace).withTimeout(PATIENCE);
     }
 
-    /** Fails with E2BIG if the answer, which the clients of the pool determine, is too large to be decoded. */
+    /**
+     * Calls a read-only method of the object class {@code rbd}. Fails with E2BIG if the reply, whose size the pool's
+     * clients control, is too large to decode.
+     */
     Decoder query(String object, String method, Consumer<Encoder> input) {
         awaitTurn();
         try {
@@ -73,7 +76,7 @@ record RbdPool(Rados rados, IoCtx io, Semaphore queries) {
         }
     }
 
-    /** Returns the answer to a query, or null if the object or the entry does not exist. */
+    /** Calls a read-only method of the object class {@code rbd}. Returns its reply, or null on ENOENT. */
     @Nullable
     Decoder find(String object, String method, Consumer<Encoder> input) {
         return Requests.orNull(() -> query(object, method, input));
@@ -100,7 +103,10 @@ record RbdPool(Rados rados, IoCtx io, Semaphore queries) {
         return all;
     }
 
-    /** Returns the text that a key stands for, or an empty text if there is none. */
+    /**
+     * Calls a method of the object class {@code rbd} that maps a string to a string, such as {@code dir_get_id}.
+     * Returns an empty string on ENOENT.
+     */
     String lookUp(String object, String method, String key) {
         Decoder value = find(object, method, in -> in.string(key));
         return value == null ? "" : value.string();

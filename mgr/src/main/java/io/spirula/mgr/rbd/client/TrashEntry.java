@@ -14,9 +14,15 @@ import org.jspecify.annotations.Nullable;
 record TrashEntry(int source, String name, Instant deleted, Instant keptUntil, int state) {
     static final String OBJECT = "rbd_trash";
 
-    /** The image is in the trash only while it is being removed. */
+    /**
+     * The trash source of an image that is in the trash only while it is being removed. Ceph:
+     * TRASH_IMAGE_SOURCE_REMOVING.
+     */
     static final int SOURCE_REMOVING = 3;
-    /** The image was removed while it had clones, and goes with the last of them. */
+    /**
+     * The trash source of an image that was removed while it had clones, and is deleted with the last clone. Ceph:
+     * TRASH_IMAGE_SOURCE_USER_PARENT.
+     */
     static final int SOURCE_PARENT = 4;
 
     static final int NORMAL = 0;

@@ -17,10 +17,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A subvolume that is a copy of a snapshot. Extended attributes name its source and its failure. The copy is made in a
- * hidden directory, which gets the name of a subvolume's data when it is complete. Until then, a symbolic link in
- * {@code /volumes/_index/clone} names it. The link repeats the source and the pool, because the key of a group can
- * change the attributes.
+ * A subvolume that is cloned from a snapshot. Extended attributes record its source and any failure. The data is copied
+ * into a hidden staging directory, which is renamed to the subvolume's data directory when it is complete. Until then,
+ * a symbolic link in {@code /volumes/_index/clone} points to the clone. The link repeats the source and the pool,
+ * because a client with caps for the subvolume group can change the attributes.
  *
  * @param facts the extended attributes, without their prefix
  */
@@ -33,10 +33,13 @@ record Clone(Directory base, SortedMap<String, String> facts) {
     private static final int LINKS_MAX = 10_000;
     private static final int COPIES_MAX = 1_000;
 
-    /** A snapshot of a subvolume. */
+    /** The subvolume snapshot from which a clone is copied. */
     record Source(String group, String subvolume, String snapshot) {}
 
-    /** A link of the index to {@code /volumes/GROUP/NAME/SOURCE_GROUP/SOURCE_NAME/SNAPSHOT/POOL}. */
+    /**
+     * A symbolic link in the index of pending clones. Its target is
+     * {@code /volumes/GROUP/NAME/SOURCE_GROUP/SOURCE_NAME/SNAPSHOT/POOL}.
+     */
     private record Link(Bytes name, Instant created, List<String> parts) {
         private static final int PARTS = 8;
 
@@ -56,7 +59,10 @@ record Clone(Directory base, SortedMap<String, String> facts) {
             return new Source(parts.get(4), parts.get(5), parts.get(6));
         }
 
-        /** Returns the clone, or null if it is gone or is not the one that was ordered. */
+        /**
+         * Returns the clone that this index link points to, or null if it is gone or its source or pool differ from the
+         * link's.
+         */
         @Nullable
         Clone find(Directory volumes) {
             Directory base = volumes.findBelow(parts.get(2), parts.get(3));
@@ -69,14 +75,15 @@ record Clone(Directory base, SortedMap<String, String> facts) {
         }
     }
 
-    /** Returns null if a subvolume is not a clone. */
+    /** Reads the clone state from a subvolume's extended attributes. Returns null if the subvolume is not a clone. */
     static @Nullable Clone of(Directory base) {
         SortedMap<String, String> facts = base.attributes(PREFIX);
         return facts.containsKey("snapshot") ? new Clone(base, facts) : null;
     }
 
     /**
-     * Turns a subvolume without data into a clone. The attribute that {@link #of} looks for comes last.
+     * Marks an empty subvolume as a pending clone and adds it to the clone index. The extended attribute that
+     * {@link #of} tests is written last.
      *
      * @param pool the data pool of the copy; empty for that of the source
      */
@@ -92,7 +99,8 @@ record Clone(Directory base, SortedMap<String, String> facts) {
     }
 
     /**
-     * Returns the oldest clones of some sources that are pending or in progress. Unlinks finished ones from the index.
+     * Returns up to {@code most} pending or in-progress clones whose source matches, oldest first. Removes the index
+     * links of finished clones that it encounters.
      */
     static List<Clone> waiting(Directory volumes, Predicate<Source> sources, int most) {
         Directory index = volumes.findBelow(INDEX, CLONES);
@@ -145,7 +153,7 @@ record Clone(Directory base, SortedMap<String, String> facts) {
         return !facts.containsKey("errno") && !isComplete();
     }
 
-    /** Returns the names of the unfinished copies. */
+    /** Returns the names of the clone's staging directories, which hold incomplete copies. */
     List<String> copies() {
         return base.directoryNames()
                 .filter(name -> name.startsWith(STAGING))
@@ -157,7 +165,10 @@ record Clone(Directory base, SortedMap<String, String> facts) {
         copies().forEach(name -> new Trash(volumes).addInside(base, name));
     }
 
-    /** Makes the subvolume an ordinary one. */
+    /**
+     * Turns the clone into an ordinary subvolume: moves its staging directories to the trash and removes the attribute
+     * that marks it.
+     */
     void forget(Directory volumes) {
         discardCopies(volumes);
         base.removeAttribute(PREFIX + "snapshot");

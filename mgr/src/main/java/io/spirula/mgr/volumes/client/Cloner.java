@@ -25,13 +25,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the copies for the clones of one volume. It keeps their progress in memory, so another manager begins them
- * again, in directories of its own. One thread at a time may use it.
+ * Copies the data of the pending subvolume clones of one volume. Progress is kept only in memory, so after a failover
+ * the next manager starts over in new staging directories. Not thread-safe.
  */
 final class Cloner {
     private static final Logger LOG = LoggerFactory.getLogger(Cloner.class);
 
-    /** The number of clones that take turns. Ceph: max_concurrent_clones. */
+    /**
+     * The maximum number of clones that are copied concurrently, in interleaved time slices. Ceph:
+     * max_concurrent_clones.
+     */
     private static final int AT_ONCE = 4;
 
     private static final int OF_A_SUBVOLUME_MAX = 2;
@@ -39,31 +42,35 @@ final class Cloner {
 
     private static final Set<Integer> TEMPORARY = Set.of(Errno.ETIMEDOUT, Errno.EINTR, Errno.EAGAIN);
 
-    /** The pause of a copy whose OSDs have not answered. Each attempt holds up all other work on the volume. */
+    /**
+     * The delay before a clone whose OSD requests have timed out is retried. Each attempt blocks all other work on the
+     * volume.
+     */
     private static final Duration REST = Duration.ofMinutes(2);
 
-    /** The state of a volume's clones after a turn. */
+    /** The state of a volume's clones after one time slice of copying. */
     enum State {
         IDLE,
         BUSY,
-        /** All clones that have their turn wait for OSDs. */
+        /** All clones that are selected for copying wait to retry after their OSD requests failed. */
         STALLED
     }
 
-    /** The copy of the directory {@code source} in a snapshot into the hidden {@code directory} of a clone. */
+    /** A copy in progress from the snapshot directory {@code source} into the staging {@code directory} of a clone. */
     private record Job(String directory, TreeCopy copy, FilePath path, InodeStat source) {}
 
     private final Clock clock;
     private final Supplier<Rados> connector;
 
-    /** The copies that have begun, by the paths of their clones. */
+    /** The copy jobs in progress, by the path of their clone. */
     private final Map<String, Job> jobs = new HashMap<>();
 
     /** The times at which the stalled copies are tried again, by the paths of their clones. */
     private final Map<String, Long> restEndsNanos = new HashMap<>();
 
     /**
-     * The client of the OSDs, from the first piece of data until a copy begins, a step fails or all copies have ended.
+     * The librados client for file data, or null. Connected on first use, and closed when a new copy starts, a step
+     * fails or no copy is due.
      */
     private @Nullable Rados rados;
 
@@ -72,7 +79,7 @@ final class Cloner {
         this.connector = connector;
     }
 
-    /** Copies for some time. */
+    /** Copies the data of pending clones for about {@code time}, and returns whether work remains. */
     State work(Directory volumes, Duration time) {
         List<Clone> clones = oneForEachQuota(
                 volumes, takingTurns(Clone.waiting(volumes, source -> true, CANDIDATES), Clone::source));
@@ -95,7 +102,10 @@ final class Cloner {
         return clones.isEmpty() ? State.IDLE : due.isEmpty() ? State.STALLED : State.BUSY;
     }
 
-    /** Selects the oldest clones, but few of one subvolume, whose user can make them slow with huge sparse files. */
+    /**
+     * Selects the oldest pending clones to copy, but at most two per source subvolume, whose user could make them slow
+     * with huge sparse files.
+     */
     static <T> List<T> takingTurns(List<T> waiting, Function<T, Clone.Source> sourceOf) {
         Map<String, Integer> counts = new HashMap<>();
         return waiting.stream()
@@ -108,7 +118,10 @@ final class Cloner {
                 .toList();
     }
 
-    /** Keeps only the oldest clone of each group with a quota, because a copy counts on all the room at its start. */
+    /**
+     * Keeps only the oldest clone of each subvolume group that has a quota, because each copy assumes that it may use
+     * all the quota that is free when it starts.
+     */
     private static List<Clone> oneForEachQuota(Directory volumes, List<Clone> clones) {
         Set<String> groups = new HashSet<>();
         return clones.stream()
@@ -124,7 +137,7 @@ final class Cloner {
         return rados;
     }
 
-    /** Closes the client of the OSDs, if there is one. */
+    /** Closes the librados client, if it is connected. */
     void disconnect() {
         if (rados != null) {
             rados.close();
@@ -132,7 +145,10 @@ final class Cloner {
         }
     }
 
-    /** Advances a clone, or marks it as failed. Returns false if the OSDs have not answered. */
+    /**
+     * Copies a clone's data for one time slice, or marks the clone as failed. Returns false if its OSD requests failed
+     * with a transient error.
+     */
     private boolean takeTurn(Directory volumes, Clone clone, Duration time) {
         String path = clone.base().path();
         Job known = jobs.get(path);
@@ -161,7 +177,10 @@ final class Cloner {
         return true;
     }
 
-    /** Ends the work on a clone, even if its user has left no room for the attributes that record the failure. */
+    /**
+     * Marks a clone as failed. If the extended attributes cannot be written, for example because its user has filled
+     * them up, removes the clone from the index instead.
+     */
     private static void fail(Directory volumes, Clone clone, Refusal why) {
         try {
             clone.fail(why);
@@ -206,7 +225,10 @@ final class Cloner {
         base.rename(job.directory, base, UUID.randomUUID().toString());
     }
 
-    /** Returns the bytes that a clone may take. Its directory holds only trash so far, which does not count. */
+    /**
+     * Returns the bytes that a clone may use under its subvolume group's quota. The clone's own directory holds only
+     * trash so far, which does not count.
+     */
     private static long roomBytes(InodeStat group, InodeStat base) {
         long used = Math.max(0, group.tree().bytes() - base.tree().bytes());
         return group.quota().maxBytes() > 0 ? group.quota().maxBytes() - used : Long.MAX_VALUE;

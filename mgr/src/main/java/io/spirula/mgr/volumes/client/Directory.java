@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory of a file system as it was when it was looked up. The methods throw {@link Refusal} with the errno of the
- * metadata server.
+ * A CephFS directory as it was when it was looked up. The methods throw {@link Refusal} with the errno of the metadata
+ * server.
  *
  * @param layout the layout of new files: the directory's own, or that of its nearest ancestor that has one
  */
@@ -48,7 +48,11 @@ record Directory(MdsClient client, String path, InodeStat stat, FileLayout layou
         return found(reply.target(), Errno.textOf(Errno.ENOENT));
     }
 
-    /** Returns the result of a search. Refuses with ENOENT and a message if it is null. */
+    /**
+     * Returns {@code result} if it is not null.
+     *
+     * @throws Refusal with ENOENT and the message {@code missing} otherwise
+     */
     static <T> T found(@Nullable T result, String missing) {
         if (result == null) {
             throw new Refusal(Errno.ENOENT, missing);
@@ -60,7 +64,7 @@ record Directory(MdsClient client, String path, InodeStat stat, FileLayout layou
         client.call(client.request(op, args, target, second, Bytes.EMPTY));
     }
 
-    /** Runs an action, and returns false if it fails with an errno. */
+    /** Runs an action. Returns false if it fails with the given errno, and rethrows any other error. */
     static boolean unless(int errno, Runnable action) {
         try {
             action.run();
@@ -91,7 +95,7 @@ record Directory(MdsClient client, String path, InodeStat stat, FileLayout layou
             return null;
         }
         InodeStat child = found.getFirst();
-        if (child.cap().caps() == 0) { // The root of another rank's subtree comes from a copy, which may be outdated.
+        if (child.cap().caps() == 0) { // The root of another rank's subtree comes from a replica, which may be stale.
             child = stat(client, child.ino());
         }
         return new Directory(client, path + "/" + name, child, layoutOf(child));
@@ -127,7 +131,7 @@ record Directory(MdsClient client, String path, InodeStat stat, FileLayout layou
         return found(made, path + "/" + name + " was removed while it was being created");
     }
 
-    /** Returns a subdirectory from a listing, without a path, which may be very long. */
+    /** Wraps a subdirectory's inode from a readdir reply. Its path is left empty, because it may be very long. */
     Directory listed(InodeStat child) {
         return new Directory(client, "", child, layout);
     }
@@ -137,7 +141,10 @@ record Directory(MdsClient client, String path, InodeStat stat, FileLayout layou
         return byName(entries().limit(most));
     }
 
-    /** Returns all entries, and reads them page by page as they are used. Clients choose their number and size. */
+    /**
+     * Returns a lazy stream of all directory entries, which are read page by page because clients control their number
+     * and size.
+     */
     Stream<Listing.Entry> entries() {
         return list(MdsOp.READDIR, FilePath.of(stat.ino()));
     }
@@ -156,7 +163,10 @@ record Directory(MdsClient client, String path, InodeStat stat, FileLayout layou
         return names;
     }
 
-    /** Returns the directory's own snapshots by name. Those of its ancestors begin with an underscore. */
+    /**
+     * Returns the directory's own snapshots by name, without those inherited from ancestors, whose names begin with an
+     * underscore.
+     */
     SortedMap<Bytes, InodeStat> snapshots() {
         return byName(list(MdsOp.LSSNAP, FilePath.of(stat.ino()))
                 .filter(e -> !e.name().startsWith(Bytes.of("_"))));

@@ -8,9 +8,13 @@ import io.spirula.common.message.cephfs.Ownership;
 import io.spirula.common.types.Errno;
 import java.util.List;
 
-/** One command of {@code fs subvolumegroup}. A group is the directory {@code /volumes/GROUP}. */
+/** One command of {@code fs subvolumegroup}. A subvolume group is the directory {@code /volumes/GROUP}. */
 record GroupCommand(VolumeTree tree, CommandCall call) {
-    /** @param verb the words after {@code fs subvolumegroup} */
+    /**
+     * Runs the {@code fs subvolumegroup} command.
+     *
+     * @param verb the words after {@code fs subvolumegroup}, such as {@code create}
+     */
     Outcome run(String verb) {
         return switch (verb) {
             case "ls" -> VolumeTree.names(all());

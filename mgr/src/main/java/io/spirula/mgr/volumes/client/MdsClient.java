@@ -58,7 +58,7 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client of the metadata servers with a thread of its own, for one job. Its calls block, have a deadline, and throw
+ * A minimal, short-lived CephFS metadata client with its own reactor thread. Its calls block, have a timeout, and throw
  * {@link Refusal} if they fail. One thread at a time may use it.
  */
 public final class MdsClient implements AutoCloseable {
@@ -189,12 +189,12 @@ public final class MdsClient implements AutoCloseable {
         return map.fileSystems().getOrDefault(fileSystem, MdsMap.EMPTY);
     }
 
-    /** Returns the newest map that has arrived. */
+    /** Returns the latest FSMap received from the monitors. */
     public FsMap map() {
         return map;
     }
 
-    /** Sends a command to one daemon, as {@code ceph tell} does. */
+    /** Sends a command to one MDS, as {@code ceph tell} does. */
     public Outcome tell(MdsInfo daemon, String json, Bytes input) {
         return await("mds." + daemon.name(), PATIENCE, () -> tellLater(daemon, json, input, PATIENCE));
     }
@@ -224,7 +224,11 @@ public final class MdsClient implements AutoCloseable {
         return request(MdsOp.SETXATTR, new RequestArgs.Setxattr(0, 0), FilePath.of(ino), FilePath.of(0, name), value);
     }
 
-    /** Sends a request, and returns its reply if it has succeeded. */
+    /**
+     * Sends an MDS request and waits for its safe reply. Retries once after ESTALE.
+     *
+     * @throws Refusal if the request fails
+     */
     ClientReply call(ClientRequest request) {
         ClientReply reply = send(List.of(request)).getFirst();
         if (reply.result() == -Errno.ESTALE) {
@@ -238,7 +242,11 @@ public final class MdsClient implements AutoCloseable {
         return checked(reply);
     }
 
-    /** Sends a request for each item, all together, and returns the replies if all have succeeded. */
+    /**
+     * Sends one MDS request per item concurrently, and waits for all replies.
+     *
+     * @throws Refusal if a request fails
+     */
     <T> List<ClientReply> callAll(List<T> items, Function<T, ClientRequest> request) {
         List<ClientRequest> requests = items.stream().map(request).toList();
         List<ClientReply> replies = new ArrayList<>();
@@ -260,7 +268,7 @@ public final class MdsClient implements AutoCloseable {
         return reply;
     }
 
-    /** Sends requests together, and returns their durable replies. */
+    /** Sends MDS requests concurrently, and waits for their safe replies. Does not check the result codes. */
     List<ClientReply> send(List<ClientRequest> requests) {
         return await("the metadata servers", PATIENCE, () -> {
             List<CompletableFuture<ClientReply>> replies =

@@ -18,8 +18,8 @@ import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 
 /**
- * A client's unanswered commands to metadata servers. A command is sent once, and fails with EPIPE if its daemon leaves
- * the map or closes the connection. All methods are called on the reactor.
+ * Tracks a client's in-flight {@code tell} commands to metadata servers. A command is sent once, and fails with EPIPE
+ * if its MDS leaves the FSMap or closes the connection. All methods are called on the reactor.
  */
 final class MdsCommands {
     private record Pending(Connection connection, CompletableFuture<Outcome> outcome, Reactor.Timer timer) {}
@@ -76,7 +76,9 @@ final class MdsCommands {
         });
     }
 
-    /** Closes the connections to the daemons whose global ids fail a test. */
+    /**
+     * Closes the connection to each MDS for whose global id {@code exists} is false, and fails its in-flight commands.
+     */
     void retain(LongPredicate exists) {
         Map.copyOf(connections).forEach((gid, connection) -> {
             if (!exists.test(gid)) {

@@ -30,16 +30,16 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's sessions with the ranks of one file system. It caches nothing: it gives back every capability and lease at
- * once. A request ends with its durable reply, and is sent again if another daemon takes over its rank. All methods are
- * called on the reactor.
+ * A client's sessions with the MDS ranks of one file system. The client caches nothing: it releases every capability
+ * and lease immediately. A request completes with its safe reply, and is resent if another MDS takes over its rank. All
+ * methods are called on the reactor.
  */
 final class MdsSessions {
     private enum Phase {
         NEW,
         OPENING,
         OPEN,
-        /** Another daemon recovers the rank, and will wait for this client to reconnect. */
+        /** The rank has failed over: another MDS recovers it, and will wait for this client to reconnect. */
         LOST,
         CLOSING
     }
@@ -49,7 +49,10 @@ final class MdsSessions {
         private long gid;
         private @Nullable Connection connection;
 
-        /** The number of messages that the daemon has sent by itself. The request to close must repeat it. */
+        /**
+         * The session's push sequence: the number of unsolicited messages from the MDS. The request to close the
+         * session must carry it.
+         */
         private long pushed;
 
         void send(Message message) {
@@ -66,7 +69,7 @@ final class MdsSessions {
         private int attempts;
         private int forwards;
 
-        /** The highest rank that was asked because another one did not know the request's inode. */
+        /** The highest MDS rank to which the request was resent after another rank replied ESTALE. */
         private int searchedUpTo;
 
         private boolean sent;
@@ -122,7 +125,7 @@ final class MdsSessions {
         return done;
     }
 
-    /** Sends all messages that the states of the ranks and the sessions allow. */
+    /** Opens, reconnects or closes sessions and sends pending requests, as far as the state of each MDS rank allows. */
     private void advance() {
         for (Pending p : pending.values()) {
             p.rank = map.in().contains(p.rank) ? p.rank : 0;
@@ -249,7 +252,7 @@ final class MdsSessions {
         }
     }
 
-    /** Handles a connection whose daemon has forgotten the session. */
+    /** Handles a connection reset by an MDS: drops the session and fails its requests with EAGAIN. */
     void reset(Connection connection) {
         RankSession session = sessionOf(connection);
         if (session != null) {
@@ -299,8 +302,8 @@ final class MdsSessions {
     }
 
     /**
-     * Sends a request to the next rank, and returns false if there is none. Ceph's server does not forward a request
-     * about snapshots unless it caches the directory.
+     * Resends a request that failed with ESTALE to the next MDS rank. Returns false if there is none. Ceph's MDS does
+     * not forward a snapshot request unless it has the directory in its cache.
      */
     private boolean askNextRank(Pending p) {
         Integer next = map.in().higher(p.searchedUpTo);

@@ -28,26 +28,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The manager's work on subvolumes through the metadata servers. The jobs of a volume run one after the other on a
- * virtual thread, each with a new client; the caller limits them.
+ * Implements the manager's subvolume operations with requests to the metadata servers. The jobs of a volume run
+ * sequentially on virtual threads, each with a new {@link MdsClient}; the caller limits their number.
  */
 public final class MdsSubvolumes implements Subvolumes {
     private static final Logger LOG = LoggerFactory.getLogger(MdsSubvolumes.class);
 
-    /** The time for which copying for clones, and then emptying the trash, may each delay commands. */
+    /** The time slice for copying clones, and again for purging the trash. The volume's commands wait meanwhile. */
     private static final Duration SLICE = Duration.ofSeconds(1);
 
     private final Config config;
     private final Clock clock;
     private final Supplier<Rados> osds;
 
-    /** The last job of each volume. Only the caller's reactor uses it. */
+    /** The tail of each volume's job queue, by file system id. Only the caller's reactor uses it. */
     private final Map<Integer, CompletableFuture<?>> last = new HashMap<>();
 
     /** The progress of each volume's clones. Only the caller's reactor uses the map. */
     private final Map<Integer, Cloner> cloners = new HashMap<>();
 
-    /** The client that the commands for metadata servers share while there are any, and their number. */
+    /** The MDS client that all in-flight {@code tell} commands share. It is closed when the last one completes. */
     private CompletableFuture<MdsClient> teller = new CompletableFuture<>();
 
     private int tells;
@@ -57,7 +57,7 @@ public final class MdsSubvolumes implements Subvolumes {
         this(config, clock, () -> RadosInternals.connect(config.with(Map.of("client_mount_timeout", "30"))));
     }
 
-    /** @param osds connects a new client of the OSDs */
+    /** @param osds connects a new librados client, with which clones copy file data */
     MdsSubvolumes(Config config, Clock clock, Supplier<Rados> osds) {
         this.config = config;
         this.clock = clock;

@@ -8,14 +8,22 @@ import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
 import java.util.List;
 
-/** A position in the listing of a directory or of its snapshots. It stays valid from one client to the next. */
+/**
+ * A cursor for a paged readdir of a directory or of its snapshots. It stays valid across {@link MdsClient} instances.
+ */
 final class Pages {
-    /** The flag of a client that understands the flags in a listing. */
+    /**
+     * The readdir flag by which a client says that it understands the flags in the reply. Ceph:
+     * CEPH_READDIR_REPLY_BITFLAGS.
+     */
     private static final int BITFLAGS = 1;
 
     private static final int PAGE = 256;
 
-    /** The number of hashes of names. A fragment is a range of them: 8 bits of prefix length, then the first hash. */
+    /**
+     * The size of the 24-bit hash space of dentry names. A dirfrag is a range of it, encoded as 8 bits of prefix length
+     * followed by the first hash.
+     */
     private static final int HASHES = 1 << 24;
 
     private final MdsOp op;
@@ -52,7 +60,7 @@ final class Pages {
         return page.entries();
     }
 
-    /** Returns the number of entries in the pages so far. */
+    /** Returns the number of directory entries read so far. */
     long count() {
         return count;
     }

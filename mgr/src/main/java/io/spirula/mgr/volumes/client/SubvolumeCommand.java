@@ -42,7 +42,11 @@ record SubvolumeCommand(VolumeTree tree, CommandCall call, String name) {
         this(tree, call, call.string("sub_name", call.string("clone_name")));
     }
 
-    /** @param verb the words after {@code fs subvolume} */
+    /**
+     * Runs the {@code fs subvolume} command.
+     *
+     * @param verb the words after {@code fs subvolume}, such as {@code snapshot create}
+     */
     Outcome run(String verb) {
         return switch (verb) {
             case "ls" -> VolumeTree.names(subvolumes(tree.groupOrDefault()));
@@ -133,7 +137,11 @@ record SubvolumeCommand(VolumeTree tree, CommandCall call, String name) {
         return group == null ? List.of() : group.directories();
     }
 
-    /** Returns the subvolume's directory, unless it is a clone that is not complete. */
+    /**
+     * Returns the subvolume's base directory.
+     *
+     * @throws Refusal with EAGAIN if it is an incomplete clone, or ENOENT if it does not exist
+     */
     private Directory base() {
         return ready(anyBase());
     }
@@ -156,7 +164,7 @@ record SubvolumeCommand(VolumeTree tree, CommandCall call, String name) {
         return Directory.found(base, "subvolume '" + name + "' does not exist");
     }
 
-    /** Returns the name and the inode that the directory of a subvolume's files had in a snapshot. */
+    /** Returns the directory entry of a subvolume's data directory, the one named by a UUID, as of a snapshot. */
     static Listing.Entry dataIn(Directory base, String snapshot) {
         return base.entriesIn(snapshot)
                 .filter(e ->
@@ -229,7 +237,10 @@ record SubvolumeCommand(VolumeTree tree, CommandCall call, String name) {
         }
     }
 
-    /** Gives a subvolume its namespace. Ceph leaves out the group, so that subvolumes of the same name share one. */
+    /**
+     * Gives a subvolume its own RADOS namespace. The name includes the subvolume group; Ceph omits it, so that
+     * subvolumes of the same name share a namespace there.
+     */
     static void isolate(Directory data, String group, String name) {
         String prefix = group.equals(VolumeTree.NO_GROUP) ? "" : group + "/";
         data.setAttribute("ceph.dir.layout.pool_namespace", "fsvolumens_" + prefix + name);

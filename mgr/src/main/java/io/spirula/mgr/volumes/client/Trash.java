@@ -15,11 +15,17 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The directory {@code /volumes/_deleting}, into which subvolumes are moved at once, and which is emptied later. */
+/**
+ * The directory {@code /volumes/_deleting}. A removed subvolume is renamed into it, and its files are purged in the
+ * background.
+ */
 record Trash(Directory volumes) {
     static final String NAME = "_deleting";
 
-    /** The trash within a subvolume that keeps its snapshots. Nothing can be moved out of a subvolume. */
+    /**
+     * The name of the trash directory inside a subvolume that is removed with retained snapshots. It is needed because
+     * nothing can be renamed out of a subvolume.
+     */
     private static final String INNER = ".trash";
 
     private static final Pattern LINK = Pattern.compile("/volumes/([^/]+)/([^/]+)/\\.trash/([^/]+)");
@@ -33,7 +39,10 @@ record Trash(Directory volumes) {
         parent.rename(name, volumes.make(NAME, MODE), UUID.randomUUID().toString());
     }
 
-    /** Moves a subvolume's data into its inner trash, and links to it from here. */
+    /**
+     * Moves a directory of a subvolume into the subvolume's own {@code .trash}, and adds a symbolic link to it to the
+     * volume's trash.
+     */
     void addInside(Directory subvolume, String name) {
         Directory inner = subvolume.make(INNER, MODE);
         subvolume.rename(name, inner, name);
@@ -45,7 +54,7 @@ record Trash(Directory volumes) {
         return trash == null ? 0 : (int) trash.entries().count();
     }
 
-    /** Removes files until the trash is empty, and returns true, or until {@code pause} says so. */
+    /** Purges the trash until it is empty or {@code pause} returns true. Returns whether it is empty. */
     boolean purge(BooleanSupplier pause) {
         Directory trash = volumes.find(NAME);
         if (trash == null) {
@@ -86,7 +95,8 @@ record Trash(Directory volumes) {
     }
 
     /**
-     * Removes a tree without recursion, because its owner chose its depth. Pauses only after it has removed something.
+     * Removes a directory tree iteratively, because clients control its depth. Checks {@code pause} only after a
+     * removal, and returns false if it paused.
      */
     private static boolean removeTree(Level top, BooleanSupplier pause) {
         ArrayDeque<Level> levels = new ArrayDeque<>(List.of(top));

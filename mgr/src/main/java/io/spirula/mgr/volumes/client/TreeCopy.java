@@ -32,19 +32,22 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /**
- * The copy of a tree in a snapshot into an empty directory, in short steps. The metadata server creates the inodes a
- * page at a time, and the data is copied object by object, so a file keeps its striping and its missing objects.
+ * Copies a directory tree from a snapshot into an empty directory, in short steps. Inodes are created one readdir page
+ * at a time, and data is copied object by object, so a file keeps its striping and its holes.
  */
 final class TreeCopy {
     private static final int PIECE_BYTES = 2 << 20;
     private static final int PIECES_AT_ONCE = 8;
-    /** The limit of {@link #levels}. It takes a full page of subdirectories at each of 64 depths to reach it. */
+    /**
+     * The maximum size of the directory stack {@link #levels}. It takes a full readdir page of subdirectories at each
+     * of 64 depths to reach it.
+     */
     private static final int LEVELS_MAX = 16_384;
 
-    /** The limit of each level's path. Ceph's metadata server has none. */
+    /** The maximum length of a source directory's path. Ceph's MDS has no such limit. */
     private static final int PATH_BYTES_MAX = 4096;
 
-    /** Asks for all attributes, and for inline data. */
+    /** The getattr arguments that request all attributes and the inline data. */
     private static final RequestArgs WHOLE = new RequestArgs.Getattr(CapBits.ANY_SHARED | CapBits.FILE_READ);
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -66,10 +69,13 @@ final class TreeCopy {
         }
     }
 
-    /** A file whose data is being copied. The context keeps older snapshots from retaining the new objects. */
+    /** A file whose data is being copied. The snap context keeps older snapshots from retaining the new objects. */
     private record File(InodeStat source, InodeStat target, SnapContext context) {}
 
-    /** The directories that await their next page; the last one comes first, and ends before its parent. */
+    /**
+     * The stack of directories that are not completely copied yet. The last one is processed first, so a directory
+     * finishes before its parent.
+     */
     private final ArrayDeque<Level> levels = new ArrayDeque<>();
 
     private final List<File> files = new ArrayList<>();
@@ -81,7 +87,9 @@ final class TreeCopy {
         static final Position START = new Position(0, 0, 0);
     }
 
-    /** @param roomBytes the limit of the sum of the files' sizes, because servers leave quotas to their clients */
+    /**
+     * @param roomBytes the maximum total size of the copied files, because CephFS leaves quota enforcement to clients
+     */
     TreeCopy(FilePath path, InodeStat source, long target, long roomBytes) {
         this.roomBytes = roomBytes;
         levels.add(new Level(path, source, target));
@@ -116,8 +124,9 @@ final class TreeCopy {
     }
 
     /**
-     * Returns a page of a listing with the final attributes of its inodes. Ceph's server lists an inode before its
-     * writer has flushed it for the snapshot, and shows that by withholding capabilities. It may also omit inline data.
+     * Returns a readdir page in which possibly stale inodes have been fetched again with getattr. Ceph's MDS lists an
+     * inode before its writer has flushed it for the snapshot, and shows that by withholding capabilities. It may also
+     * omit inline data.
      */
     private static List<Listing.Entry> completed(MdsClient client, FilePath directory, List<Listing.Entry> page) {
         List<Listing.Entry> entries = new ArrayList<>();
@@ -139,19 +148,25 @@ final class TreeCopy {
         return entries;
     }
 
-    /** Returns the final attributes of an inode in a snapshot. */
+    /** Returns the attributes of an inode in a snapshot with getattr, which includes what writers had yet to flush. */
     static InodeStat stat(MdsClient client, FilePath path) {
         InodeStat inode = Directory.target(client.call(client.request(MdsOp.GETATTR, WHOLE, path)));
         requireVersion(client, () -> path, inode);
         return inode;
     }
 
-    /** Refuses an inode that a repair has restored. Older snapshots show it with its current size and owner. */
+    /**
+     * Fails the copy with EIO if an inode's version in the snapshot was lost: after a metadata repair, older snapshots
+     * show the inode's current size and owner.
+     */
     private static void requireVersion(MdsClient client, Supplier<FilePath> path, InodeStat inode) {
         requireIntact(client, path, !inode.snapTime().equals(Instant.EPOCH));
     }
 
-    /** Fails the copy unless a check holds. Only Spirula's server promises exact counts and times in snapshots. */
+    /**
+     * Fails the copy with EIO if {@code isIntact} is false. Does nothing with Ceph's MDS, because only Spirula's
+     * guarantees exact counts and times in snapshots.
+     */
     private static void requireIntact(MdsClient client, Supplier<FilePath> path, boolean isIntact) {
         if (!isIntact && client.isServedBySpirula()) {
             throw new Refusal(
@@ -164,7 +179,7 @@ final class TreeCopy {
     private void copyEntries(MdsClient client, Level level, List<Listing.Entry> entries) {
         entries.forEach(e -> requireVersion(client, () -> below(level.path, e.name()), e.inode()));
         client.callAll(entries, e -> creation(client, level.target, e));
-        // A durable reply does not describe the new inode.
+        // A safe reply does not describe the new inode.
         List<ClientReply> created = client.callAll(
                 entries, e -> client.request(MdsOp.LOOKUP, Directory.EVERYTHING, new FilePath(level.target, e.name())));
         files.clear();

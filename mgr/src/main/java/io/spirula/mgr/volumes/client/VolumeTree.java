@@ -21,10 +21,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directories below {@code /volumes} that one command works on, and what groups and subvolumes have in common.
- * Source of the layout and the answers: the manager's module volumes.
+ * The directories below {@code /volumes} that one command works on, with the operations that subvolume groups and
+ * subvolumes share. Source of the layout and the output: the manager's module volumes.
  *
- * @param groupArgument the argument that names the group
+ * @param groupArgument the name of the command argument that holds the subvolume group
  */
 record VolumeTree(Subvolumes.Volume volume, CommandCall call, Directory root, String groupArgument) {
     static final String VOLUMES = "volumes";
@@ -40,7 +40,7 @@ record VolumeTree(Subvolumes.Volume volume, CommandCall call, Directory root, St
         this(volume, call, Directory.root(client), "group_name");
     }
 
-    /** Returns the tree with the group that the command names for a clone. */
+    /** Returns a view that uses a clone command's {@code target_group_name} as its subvolume group. */
     VolumeTree ofTarget() {
         return new VolumeTree(volume, call, root, "target_group_name");
     }
@@ -54,7 +54,7 @@ record VolumeTree(Subvolumes.Volume volume, CommandCall call, Directory root, St
         return root.make(VOLUMES, MODE);
     }
 
-    /** Returns the name of the group that the command names. */
+    /** Returns the name of the subvolume group that the command names. */
     String groupName() {
         String name = call.string(groupArgument);
         if (name.equals(NO_GROUP)) {
@@ -76,13 +76,16 @@ record VolumeTree(Subvolumes.Volume volume, CommandCall call, Directory root, St
         return Directory.found(findGroup(), "subvolume group '" + groupName() + "' does not exist");
     }
 
-    /** Returns the group of a subvolume, or null if that is the default group and has not been needed yet. */
+    /**
+     * Returns the directory of the command's subvolume group, or null if that is the default group and has not been
+     * created yet.
+     */
     @Nullable
     Directory groupOrDefault() {
         return groupName().equals(NO_GROUP) ? findGroup() : group();
     }
 
-    /** Returns the group for a new subvolume, and creates the default one. */
+    /** Returns the directory of the subvolume group for a new subvolume. Creates the default group if necessary. */
     Directory groupForNew() {
         Directory found = groupOrDefault();
         return found != null ? found : volumes().make(NO_GROUP, MODE);
@@ -93,7 +96,7 @@ record VolumeTree(Subvolumes.Volume volume, CommandCall call, Directory root, St
                 .anyMatch(id -> name.equals(volume.pools().get(id)) || name.equals(Long.toString(id)));
     }
 
-    /** Runs a removal. With {@code --force}, it is no error if something does not exist. */
+    /** Runs an {@code rm} command. With {@code --force}, ENOENT is ignored. */
     Outcome removing(Runnable removal) {
         if (call.flag("force")) {
             Directory.unless(Errno.ENOENT, removal);
@@ -129,7 +132,7 @@ record VolumeTree(Subvolumes.Volume volume, CommandCall call, Directory root, St
 
     /**
      * Gives a directory the quota, the pool and the owner that the command asks for. It gets a layout of its own in any
-     * case, so that its pool stays the one that keys were authorized for.
+     * case, so that its pool stays the one that cephx keys were authorized for.
      */
     void configure(Directory directory, Ownership owner, String badPool) {
         long size = call.integer("size", 0);
@@ -146,7 +149,7 @@ record VolumeTree(Subvolumes.Volume volume, CommandCall call, Directory root, St
         directory.setOwnership(owner);
     }
 
-    /** Returns the facts that the commands {@code info} show, by their keys. */
+    /** Returns the JSON fields that {@code fs subvolume info} and {@code fs subvolumegroup info} share. */
     SortedMap<String, Object> info(Directory directory) {
         InodeStat stat = directory.stat();
         long quota = stat.quota().maxBytes();
@@ -234,7 +237,7 @@ record VolumeTree(Subvolumes.Volume volume, CommandCall call, Directory root, St
         return json(json);
     }
 
-    /** Returns JSON that is indented whatever format was requested, as the module's is. */
+    /** Returns indented JSON whatever format was requested, as Ceph's module volumes does. */
     private static Outcome json(Object value) {
         return Outcome.output(Json.render(value, "json-pretty"));
     }

@@ -1,2 +1,2 @@
-/** A client of CephFS that works on metadata only, and the manager's subvolumes on top of it. */
+/** A metadata-only CephFS client, and the manager's subvolume operations that are built on it. */
 package io.spirula.mgr.volumes.client;

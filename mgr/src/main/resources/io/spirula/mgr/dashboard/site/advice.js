@@ -1,4 +1,4 @@
-/** What an administrator can do about a health check, by the start of its code. The first match applies. */
+/** Advice for the administrator on each health check, by the prefix of its code. The first match applies. */
 const ADVICE = [
   ['OSD_DOWN', 'Find out whether the host is reachable and the daemon runs, and start it again. Its data is copied to other OSDs after ten minutes.', 'systemctl restart ceph-osd@ID'],
   ['OSD_HOST_DOWN', 'All OSDs of a host are down. Check its power and its network.', 'ceph osd tree down'],

@@ -22,7 +22,7 @@ const header = document.querySelector('header');
 const main = document.querySelector('main');
 const links = Object.entries(PAGES).map(([name, [title]]) => el('a', { href: `#${name}` }, title));
 let timer = 0;
-/** Counts the requests to draw a page, so that an answer that arrives late is not shown. */
+/** The sequence number of the latest page render. The response to an older render is discarded. */
 let drawn = 0;
 
 function current() {

@@ -3,7 +3,7 @@ export function el(tag, attributes = {}, ...children) {
   return filled(document.createElement(tag), attributes, children);
 }
 
-/** Creates an element of a drawing. */
+/** Creates an SVG element. */
 export function svg(tag, attributes = {}, ...children) {
   return filled(document.createElementNS('http://www.w3.org/2000/svg', tag), attributes, children);
 }
@@ -38,7 +38,7 @@ export function table(caption, columns, rows) {
     el('table', { 'aria-label': caption }, el('thead', {}, el('tr', {}, head)), el('tbody', {}, body)));
 }
 
-/** Creates a meter for a share from 0 to 1, followed by its percentage. */
+/** Creates a meter for a fraction from 0 to 1, followed by its percentage. */
 export function share(value, label) {
   const percent = `${(100 * value).toFixed(value < 0.1 ? 1 : 0)} %`;
   return [el('meter', { min: 0, max: 1, high: 0.85, optimum: 0, value, 'aria-label': label }, percent), ' ', percent];

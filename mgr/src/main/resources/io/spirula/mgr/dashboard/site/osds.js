@@ -2,7 +2,7 @@ import { get } from './api.js';
 import { el, share, table } from './dom.js';
 import { bytes, milliseconds } from './format.js';
 
-/** Shows the CRUSH tree with the use and the latency of each OSD. */
+/** Shows the CRUSH tree with the utilization and the latency of each OSD. */
 export async function osds() {
   const { nodes } = await get('api/osd/tree');
   const depth = depths(nodes);

@@ -64,7 +64,7 @@ function figures(health) {
   return el('div', { class: 'cards' },
     card('Free space', bytes(space.total_avail_bytes), `of ${bytes(space.total_bytes)}`, el('meter', { min: 0, max: 1, high: 0.85, optimum: 0, value: used, 'aria-label': 'Used capacity' })),
     card('OSDs up', `${osds.filter(osd => osd.up).length} of ${osds.length}`, `${osds.filter(osd => osd.in).length} hold data`),
-    card('Groups clean', `${count(clean)} of ${count(groups)}`, `placement groups of ${plural(health.pools.length, 'pool')}`),
+    card('PGs clean', `${count(clean)} of ${count(groups)}`, `placement groups of ${plural(health.pools.length, 'pool')}`),
     card('Objects', count(objects.num_objects), objects.num_objects_degraded === 0 ? 'all have their copies' : `${count(objects.num_objects_degraded)} copies are missing`),
     card('Monitors', `${quorum.length} of ${monmap.mons.length}`, `in the quorum; manager ${health.mgr_map.active_name}`));
 }

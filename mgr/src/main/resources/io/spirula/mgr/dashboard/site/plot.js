@@ -7,7 +7,7 @@ const LEFT = 66;
 const BOTTOM = 20;
 
 /**
- * Draws values over time.
+ * Returns a figure with a line chart of time series.
  *
  * @param times seconds since 1970
  * @param series objects with a name and a list of values

@@ -2,7 +2,7 @@ import { get } from './api.js';
 import { el, share, table } from './dom.js';
 import { bytes, count, rate } from './format.js';
 
-/** Shows the pools with their use. */
+/** Shows the pools with their usage and throughput. */
 export async function pools() {
   const all = await get('api/pool?stats=true');
   const rows = all.map(pool => [
