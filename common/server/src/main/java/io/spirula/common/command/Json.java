@@ -3,7 +3,6 @@ package io.spirula.common.command;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.POJONode;
@@ -41,7 +40,8 @@ public final class Json {
 
     /**
      * Adds a member. The value is a string, number, boolean, other Json, {@link JsonNode}, a collection of these, or
-     * null. A collection is copied. Any other value becomes its {@code toString()}.
+     * null. Like another Json, a collection is not copied: it may still grow until it is printed. Any other value
+     * becomes its {@code toString()}.
      */
     public Json put(String name, @Nullable Object value) {
         node.set(name, tree(value));
@@ -64,11 +64,7 @@ public final class Json {
             case Boolean b -> NODES.booleanNode(b.booleanValue());
             case Json j -> j.node;
             case JsonNode given -> given;
-            case Collection<?> list -> {
-                ArrayNode array = NODES.arrayNode(list.size());
-                list.forEach(element -> array.add(tree(element)));
-                yield array;
-            }
+            case Collection<?> list -> NODES.pojoNode(list);
             default -> NODES.textNode(value.toString());
         };
     }
@@ -110,6 +106,12 @@ public final class Json {
             out.openArray(name);
             for (JsonNode element : value) {
                 write("", element, out, pretty);
+            }
+            out.close();
+        } else if (value instanceof POJONode wrapper && wrapper.getPojo() instanceof Collection<?> list) {
+            out.openArray(name);
+            for (Object element : list) {
+                write("", tree(element), out, pretty);
             }
             out.close();
         } else if (value.isTextual()) {
