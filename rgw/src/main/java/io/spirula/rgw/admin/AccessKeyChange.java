@@ -21,7 +21,7 @@ record AccessKeyChange(ObjectGateway gateway, AdminParameters parameters) {
         return parameters.text("key-type").equals("swift");
     }
 
-    /** Returns whether the parameters ask for a key. */
+    /** Returns whether the radosgw-admin options specify a key or ask to generate one. */
     boolean isWanted() {
         return parameters.has("access-key")
                 || parameters.has("secret-key")

@@ -8,13 +8,15 @@ import io.spirula.rgw.iam.AccountRegistry;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Creates, shows and removes IAM accounts, with the options and the document of Ceph 19. */
+/**
+ * Implements {@code radosgw-admin account create}, {@code get} and {@code rm}, with the options and output of Ceph 19.
+ */
 public record AccountAdmin(ObjectGateway gateway, AccountRegistry accounts) {
     public AccountAdmin(ObjectGateway gateway) {
         this(gateway, new AccountRegistry(gateway));
     }
 
-    /** Creates an account. Its ID is drawn and is also its name, unless the parameters name them. */
+    /** Creates an IAM account. The ID defaults to a random one, and the name to the ID. */
     public CompletableFuture<User> create(AdminParameters parameters) {
         return accounts.create(
                 parameters.get("account-id"),
@@ -58,7 +60,7 @@ public record AccountAdmin(ObjectGateway gateway, AccountRegistry accounts) {
         });
     }
 
-    /** Writes the document of an account. */
+    /** Writes an account in the output format of {@code radosgw-admin account get}. */
     public static Formatter write(User account, Formatter out) {
         out.openObject("AccountInfo")
                 .put("id", account.id())

@@ -9,7 +9,7 @@ import io.spirula.rgw.message.S3Error;
 public enum AdminError implements ErrorKind {
     INVALID(22, S3Error.INVALID_ARGUMENT),
     NO_SUCH_USER(2, S3Error.NO_SUCH_USER),
-    /** The error NoSuchUser, for functions whose command has another exit code on Ceph. */
+    /** NoSuchUser for the commands that exit with EINVAL instead of ENOENT in Ceph's radosgw-admin. */
     USER_NOT_LOADED(22, S3Error.NO_SUCH_USER),
     USER_EXISTS(17, S3Error.USER_ALREADY_EXISTS),
     EMAIL_EXISTS(240, S3Error.EMAIL_EXISTS),
@@ -20,7 +20,7 @@ public enum AdminError implements ErrorKind {
     NO_SUCH_SUBUSER(251, S3Error.NO_SUCH_SUBUSER),
     USER_HAS_BUCKETS(17, S3Error.BUCKET_ALREADY_EXISTS),
     NO_SUCH_BUCKET(2, S3Error.NO_SUCH_BUCKET),
-    /** Another error for a missing bucket, which some functions of the REST API have on Ceph. */
+    /** A missing bucket or other entry, for the Admin Ops calls that report it as NoSuchKey in Ceph. */
     NO_SUCH_ENTRY(2, S3Error.NO_SUCH_KEY),
     BUCKET_EXISTS(17, S3Error.BUCKET_ALREADY_EXISTS),
     BUCKET_NOT_EMPTY(39, S3Error.BUCKET_NOT_EMPTY),

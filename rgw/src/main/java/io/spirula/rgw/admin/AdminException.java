@@ -1,6 +1,6 @@
 package io.spirula.rgw.admin;
 
-/** The refusal of an administrative function, with Ceph's text. */
+/** The failure of a radosgw-admin command or an Admin Ops call, with the message that Ceph prints. */
 public final class AdminException extends RuntimeException {
     private final AdminError error;
 

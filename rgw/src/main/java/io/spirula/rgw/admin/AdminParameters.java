@@ -33,7 +33,7 @@ public final class AdminParameters {
         return values.get(name);
     }
 
-    /** Returns a parameter, or an empty text if it is missing. */
+    /** Returns a parameter, or an empty string if it is missing. */
     public String text(String name) {
         return values.getOrDefault(name, "");
     }
@@ -42,7 +42,7 @@ public final class AdminParameters {
         return values.containsKey(name);
     }
 
-    /** Returns whether a switch is on. A switch without a value is. */
+    /** Returns whether a boolean option is set. An option without a value counts as true. */
     public boolean isOn(String name) {
         return isOn(name, false);
     }
@@ -67,7 +67,7 @@ public final class AdminParameters {
         }
     }
 
-    /** Returns the id of the user: the one of the option uid or of the subuser, with the tenant before it. */
+    /** Returns the user ID from the uid or subuser option, prefixed with {@code tenant$} if a tenant is given. */
     public String user() {
         String uid = text("uid");
         if (uid.isEmpty() && text("subuser").contains(":")) {
@@ -83,9 +83,10 @@ public final class AdminParameters {
     }
 
     /**
-     * Returns the selection of the usage log. Throws IllegalArgumentException if a date is malformed.
+     * Returns the usage log filter from the uid, bucket, start-date and end-date options.
      *
      * @param suffix follows the word start or end in the message
+     * @throws IllegalArgumentException if a date is malformed
      */
     public UsageFilter usageFilter(String suffix) {
         return new UsageFilter(
@@ -109,7 +110,7 @@ public final class AdminParameters {
         }
     }
 
-    /** Returns the kinds of requests in the parameter categories. */
+    /** Returns the usage log categories, such as {@code get_obj}, that the categories option lists. */
     public Set<String> categories() {
         Set<String> categories = new TreeSet<>(Arrays.asList(text("categories").split(",")));
         categories.remove("");

@@ -41,7 +41,7 @@ public record BucketAdmin(ObjectGateway gateway) {
                         .thenCompose(user -> gateway.buckets().each(user, visitor));
     }
 
-    /** Returns a bucket's name as administrators write it. */
+    /** Returns a bucket's name as radosgw-admin prints it: BUCKET or TENANT/BUCKET. */
     public static String name(Bucket bucket) {
         return bucket.tenant().isEmpty() ? bucket.name() : bucket.tenant() + "/" + bucket.name();
     }
@@ -52,7 +52,9 @@ public record BucketAdmin(ObjectGateway gateway) {
                 .thenAccept(usage -> new BucketInfoDocument(out).statistics(bucket, usage));
     }
 
-    /** Compares a bucket's counters with its objects. */
+    /**
+     * Implements {@code bucket check}: writes the stored usage statistics next to those calculated from the objects.
+     */
     public CompletableFuture<Void> check(Bucket bucket, Formatter out) {
         StorageUsage.Sum sum = new StorageUsage.Sum();
         return new BucketContents(gateway.objects(bucket))
@@ -74,7 +76,7 @@ public record BucketAdmin(ObjectGateway gateway) {
                 });
     }
 
-    /** Gives a bucket to a user, and another name if the parameter bucket-new-name is there. */
+    /** Implements {@code bucket link}: changes a bucket's owner, and renames it if bucket-new-name is given. */
     public CompletableFuture<Bucket> link(AdminParameters parameters) {
         AdminError.INVALID.throwIf(parameters.user().isEmpty(), "(22) Invalid argument: empty user id");
         String message = NOT_FOUND + ": failed to fetch bucket info for bucket=" + parameters.text("bucket");
@@ -95,7 +97,9 @@ public record BucketAdmin(ObjectGateway gateway) {
                 }));
     }
 
-    /** Gives a bucket and its objects to a user. Returns the number of versions. */
+    /**
+     * Implements {@code bucket chown}: changes the owner of a bucket and its objects. Returns the number of versions.
+     */
     public CompletableFuture<Long> changeOwner(AdminParameters parameters) {
         return link(parameters)
                 .thenCompose(bucket -> new BucketContents(gateway.objects(bucket)).each(entry -> {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Works on all objects, versions and uploads of a bucket. */
+/** Iterates over or purges all object versions and multipart uploads of a bucket. */
 record BucketContents(BucketObjects objects) {
     private static final ObjectListing.Range FIRST = ObjectListing.Range.first(Bytes.EMPTY, 1000);
 
@@ -40,7 +40,7 @@ record BucketContents(BucketObjects objects) {
         return objects.delete(entry.key(), entry.version().id(), entry.version().owner(), version -> {});
     }
 
-    /** Handles all elements, one after the other. Returns whether there were any. */
+    /** Runs an action on each element sequentially. Returns whether the list was not empty. */
     private static <T> CompletableFuture<Boolean> all(List<T> elements, Function<T, CompletableFuture<?>> action) {
         return Loop.each(elements, action).thenApply(x -> !elements.isEmpty());
     }

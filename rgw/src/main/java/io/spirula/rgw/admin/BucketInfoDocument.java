@@ -68,7 +68,7 @@ record BucketInfoDocument(Formatter out) {
         return (bytes + KIB - 1) / KIB;
     }
 
-    /** Writes the entry that a bucket has among the metadata. */
+    /** Writes a bucket's entry point as {@code radosgw-admin metadata get} shows it. */
     void entryPoint(Bucket bucket) {
         out.openObject("bucket")
                 .put("name", bucket.name())

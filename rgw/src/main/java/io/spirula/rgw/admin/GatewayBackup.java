@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of all that the gateway knows apart from objects: its users with their keys, its buckets, its settings such as
- * roles and the key for SSE-S3, and its realm.
+ * A backup of the gateway's metadata without objects: users and their keys, buckets, settings such as roles and the
+ * SSE-S3 key, and the realm.
  */
 public record GatewayBackup(List<Entry> entries) {
     public static final Codec<GatewayBackup> CODEC = Codec.of(
@@ -46,7 +46,7 @@ public record GatewayBackup(List<Entry> entries) {
     private static final int PAGE = 1000;
     private static final int PARALLEL = 16;
 
-    /** One cell of the gateway's first table. */
+    /** One backed-up cell of the gateway's root metadata table. */
     public record Entry(Cell cell, Bytes row, Bytes value) {
         private void encode(Encoder out) {
             out.string(cell.section().name()).bytes(cell.column()).bytes(row).bytes(value);
@@ -64,7 +64,7 @@ public record GatewayBackup(List<Entry> entries) {
                 .orElseThrow(() -> new MalformedInput("has records of another release: restore it with that one"));
     }
 
-    /** Reads the table {@link ObjectGateway#ROOT}, which may change meanwhile. */
+    /** Creates a backup from the table {@link ObjectGateway#ROOT}. The table may change concurrently. */
     public static CompletableFuture<GatewayBackup> take(Table root) {
         List<Entry> entries = new ArrayList<>();
         Function<TableSection, CompletableFuture<Void>> read =
@@ -110,8 +110,9 @@ public record GatewayBackup(List<Entry> entries) {
     }
 
     /**
-     * Returns whether a restore would make a cluster the backup's zone although it has the index of none of its
-     * buckets. The other zones would take it for the one that has confirmed their objects.
+     * Returns whether a restore would give this cluster the identity of the backup's zone although it has none of that
+     * zone's bucket indexes. The peer zones would then wrongly assume that it holds the objects that the zone has
+     * acknowledged.
      */
     public CompletableFuture<Boolean> isOfAnotherZone(ObjectGateway gateway) {
         Cell self = ZoneStore.cell(ZoneStore.SELF);
@@ -147,7 +148,11 @@ public record GatewayBackup(List<Entry> entries) {
         return gateway.forgetMasterKey();
     }
 
-    /** @param ids the ids of the zone's buckets, which may have got other names */
+    /**
+     * Restores one entry unless it exists, and returns whether it was stored.
+     *
+     * @param ids the IDs of the zone's buckets, which may have been renamed since the backup
+     */
     private static CompletableFuture<Boolean> restore(ObjectGateway gateway, Entry entry, Set<String> ids) {
         if (entry.cell.section() == TableSection.USER) {
             return gateway.users().replace(null, User.CODEC.fromBytes(entry.value));

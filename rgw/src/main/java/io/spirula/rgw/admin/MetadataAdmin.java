@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The records of users and buckets under the keys that Ceph gives them, such as {@code user:alice}. */
+/** Implements {@code radosgw-admin metadata list} and {@code metadata get}, with keys such as {@code user:alice}. */
 public record MetadataAdmin(ObjectGateway gateway) {
     private static final int PAGE = 1000;
     private static final List<String> SECTIONS = List.of("bucket", "bucket.instance", "otp", "user");
@@ -108,7 +108,7 @@ public record MetadataAdmin(ObjectGateway gateway) {
                 }));
     }
 
-    /** Writes a record. Fails if there is none with this key. */
+    /** Writes the metadata entry with a key such as {@code user:alice}. Fails if it does not exist. */
     public CompletableFuture<Void> write(String key, Formatter out) {
         int colon = key.indexOf(':');
         String name = key.substring(colon + 1);

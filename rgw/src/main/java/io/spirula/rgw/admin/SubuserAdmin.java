@@ -13,7 +13,7 @@ public record SubuserAdmin(ObjectGateway gateway, UserAdmin users) {
         return UserSettingNames.SUBUSER + parameters.subuser();
     }
 
-    /** Returns the stored name of the parameter access, or null if it is missing. */
+    /** Returns the subuser permission in the access option, in its stored form, or null if the option is missing. */
     private static @Nullable String access(AdminParameters parameters) {
         return switch (parameters.get("access")) {
             case null -> null;

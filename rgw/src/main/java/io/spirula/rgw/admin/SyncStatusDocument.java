@@ -7,11 +7,15 @@ import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the status of a zone's replication for programs. Times are milliseconds since 1970. */
+/** Writes a zone's multisite sync status in machine-readable form. Times are milliseconds since 1970. */
 public final class SyncStatusDocument {
     private SyncStatusDocument() {}
 
-    /** @param status null if no gateway has written one */
+    /**
+     * Writes the sync status of the local zone.
+     *
+     * @param status null if no gateway has stored a status yet
+     */
     public static Formatter write(Formatter out, RealmMembership membership, @Nullable SyncStatus status) {
         Period period = membership.period();
         out.openObject("sync_status")

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes a selection of the usage log with its sums.
+ * Writes the output of {@code radosgw-admin usage show}: the matching usage log entries and the totals per user.
  *
  * @param categories the kinds of requests to show; empty for all
  */

@@ -104,14 +104,14 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
     private CompletableFuture<Void> replace(@Nullable User before, @Nullable User after) {
         return gateway.users()
                 .replace(before, after)
-                .thenAccept(held -> AdminError.CONFLICT.throwUnless(held, "another change came first"));
+                .thenAccept(held -> AdminError.CONFLICT.throwUnless(held, "the user was modified concurrently"));
     }
 
     private static AdminException invalidParameters(String message) {
         return AdminError.INVALID.exception("unable to parse parameters, " + message);
     }
 
-    /** Makes a change whose error messages begin with what it is a part of. */
+    /** Applies a change to a user, and prefixes the message of any {@link AdminException} with {@code activity}. */
     private static User during(String activity, UnaryOperator<User> change, User user) {
         try {
             return change.apply(user);
@@ -149,13 +149,13 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
                 : changed;
     }
 
-    /** Changes a user. Starts again if another change comes first. */
+    /** Applies a change to a stored user, and retries if the user is modified concurrently. */
     public CompletableFuture<User> edit(String id, AdminException missing, UnaryOperator<User> change) {
         return Loop.retry(attempt -> gateway.users().find(id).thenCompose(before -> {
             if (before == null) {
                 throw missing;
             }
-            AdminError.CONFLICT.throwIf(attempt == MAX_ATTEMPTS, "the user is changed by others all the time");
+            AdminError.CONFLICT.throwIf(attempt == MAX_ATTEMPTS, "the user is being modified concurrently");
             User after = change.apply(before);
             return checkAliases(before, after)
                     .thenCompose(x -> gateway.users().replace(before, after))

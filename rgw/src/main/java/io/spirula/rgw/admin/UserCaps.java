@@ -4,7 +4,7 @@ import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import java.util.Set;
 
-/** The administrative functions that a user may use, by type: 1 for reading, 2 for changes, 3 for both. */
+/** A user's admin capabilities, such as {@code users=read}. Each type has a bit mask: 1 for read, 2 for write. */
 public final class UserCaps {
     public static final int READ = 1;
     public static final int WRITE = 2;
@@ -38,7 +38,7 @@ public final class UserCaps {
         return (of(user, type) & needed) == needed;
     }
 
-    /** Returns the name of a mask. */
+    /** Returns a capability mask as radosgw-admin prints it, such as {@code read} or {@code *}. */
     public static String name(int mask) {
         return switch (mask) {
             case READ -> "read";

@@ -14,9 +14,9 @@ import java.util.Map;
 /** Writes users and their parts as Ceph's gateway does. */
 public record UserDocument(Formatter out) {
     /**
-     * Writes the members of a user's document.
+     * Writes the fields of a user as {@code radosgw-admin user info} shows them.
      *
-     * @param api whether for the REST API, which writes some members more
+     * @param api whether to write the additional fields of the Admin Ops API
      */
     public void members(User user, boolean api) {
         if (api) {
@@ -100,7 +100,7 @@ public record UserDocument(Formatter out) {
                 .close();
     }
 
-    /** Writes the sum over a user's buckets. */
+    /** Writes the total storage usage of a user's buckets. */
     public void statistics(StorageUsage usage) {
         new BucketInfoDocument(out).category("stats", usage.bytes(), usage.rounded(), usage.objects());
     }

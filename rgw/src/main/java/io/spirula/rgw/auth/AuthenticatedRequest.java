@@ -7,7 +7,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request whose sender is known.
+ * A request whose signature has been verified, or an anonymous one.
  *
  * @param user the sender; null if the request is anonymous
  * @param accessKey the key that signed the request; null if it is anonymous
@@ -34,7 +34,7 @@ public record AuthenticatedRequest(
         };
     }
 
-    /** Returns the same sender with another body. */
+    /** Returns a copy of this request with another body. */
     public AuthenticatedRequest withBody(ByteSource body) {
         return new AuthenticatedRequest(user, accessKey, sessionToken, type, request.withBody(body), length, trailer);
     }

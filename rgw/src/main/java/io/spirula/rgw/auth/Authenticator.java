@@ -20,10 +20,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out who sent a request, and prepares its body so that only genuine data can be read to its end.
+ * Verifies the AWS signature of a request, and wraps its body so that reading fails before the end if the data does not
+ * match the signed hash.
  *
- * <p>The values of headers must have one character for each byte that arrived (ISO-8859-1), because their bytes are
- * signed.
+ * <p>Header values must have one character for each received byte (ISO-8859-1), because their bytes are signed.
  */
 public final class Authenticator {
     private static final Pattern LENGTH = Pattern.compile("[0-9]{1,18}");
@@ -35,13 +35,13 @@ public final class Authenticator {
     private static final String SIGNED_TRAILER = "STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER";
     private static final String CONTENT_HASH = "x-amz-content-sha256";
     private static final String DECODED_LENGTH = "x-amz-decoded-content-length";
-    /** The largest body that is kept in memory because the request does not name its hash. */
+    /** The largest body that is buffered to compute its SHA-256, for requests without x-amz-content-sha256. */
     private static final int UNNAMED_BODY_MAX = 1 << 20;
 
     private final SecretKeyLookup keys;
     private final Clock clock;
     private final SigningKeyCache signingKeys = new SigningKeyCache();
-    /** For the bodies that must be read before their signature can be checked. */
+    /** Bounds the memory of request bodies that must be buffered before their signature can be verified. */
     private final RequestBodyBudget unverified = new RequestBodyBudget();
 
     public Authenticator(SecretKeyLookup keys, Clock clock) {

@@ -38,7 +38,7 @@ final class AwsChunkedBody extends AbstractByteSource {
     private boolean trailerSigned;
 
     /**
-     * Creates the stream.
+     * Creates a stream that decodes the aws-chunked body {@code in}.
      *
      * @param signatures checks the signatures; null if the chunks have none
      * @param headers the request's headers, which name the trailer's fields

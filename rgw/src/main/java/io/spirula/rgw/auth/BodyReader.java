@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Reads lines and runs of bytes from a stream, wherever its pieces begin and end. */
+/** Reads lines and byte ranges from a request body, across the boundaries of its buffers. */
 final class BodyReader {
     private final ByteSource in;
     private Bytes ahead = Bytes.EMPTY;
@@ -42,7 +42,7 @@ final class BodyReader {
                 .thenApply(done -> text(line.toByteArray()));
     }
 
-    /** Moves the bytes ahead to a line, up to its end. Returns whether the line is complete. */
+    /** Appends the buffered bytes to {@code line}, up to the next line feed. Returns whether the line is complete. */
     private boolean takeLine(ByteArrayOutputStream line, int max, S3Error tooLong) {
         int end = 0;
         while (end < ahead.size() && ahead.get(end) != '\n') {
@@ -87,7 +87,10 @@ final class BodyReader {
         });
     }
 
-    /** Returns where the delimiter, or as much of it as has arrived, begins; the number of bytes if it does not. */
+    /**
+     * Returns the offset of the delimiter in the buffer, or of a prefix of it at the buffer's end; else the buffer's
+     * size.
+     */
     private int indexOf(Bytes delimiter) {
         byte[] array = ahead.backingArray();
         int from = ahead.backingOffset();
@@ -108,7 +111,7 @@ final class BodyReader {
         return new String(line, 0, length, StandardCharsets.ISO_8859_1);
     }
 
-    /** Makes sure that there is at least one byte ahead. Returns false at the end of the stream. */
+    /** Reads from the stream if the buffer is empty. Returns false at the end of the stream. */
     private CompletableFuture<Boolean> fill() {
         if (ended || !ahead.isEmpty()) {
             return CompletableFuture.completedFuture(!ended);

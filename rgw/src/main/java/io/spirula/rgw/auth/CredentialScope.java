@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The credential of a signature v4: the access key, and what the signing key is good for.
+ * The Credential field of a SigV4 signature: the access key, and the date, region and service of the signing key.
  *
  * @param date a day such as 20130524
  */

@@ -20,21 +20,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The policy of a form: what its signer allows to upload.
+ * The POST policy of a browser-based upload: the conditions that the form's fields and file must meet.
  *
  * @param lengthMin the smallest size of the file in bytes
  * @param lengthMax the largest size of the file in bytes
  */
 record PostPolicy(Instant expiration, List<Condition> conditions, long lengthMin, long lengthMax) {
-    /** Policies may escape any character, such as a dollar sign. */
+    /** A JSON reader that accepts a backslash before any character, because POST policies escape dollar signs. */
     private static final ObjectReader JSON =
             Jackson.mapper().reader().with(JsonReadFeature.ALLOW_BACKSLASH_ESCAPING_ANY_CHARACTER);
 
-    /** Fields that no condition has to cover. */
+    /** The POST form fields that are allowed without a matching policy condition. */
     private static final Set<String> FREE =
             Set.of("awsaccesskeyid", "bucket", "file", "policy", "signature", "x-amz-signature");
 
-    /** A condition for a field, whose name is in lower case. */
+    /** An eq or starts-with condition on a form field. The field name is in lower case. */
     record Condition(String field, String value, boolean prefix) {
         boolean holds(String actual) {
             return prefix ? actual.startsWith(value) : actual.equals(value);

@@ -14,7 +14,7 @@ import java.util.Set;
  * Headers that the signer of a URL put into its query, such as x-amz-acl. They count as if the client had sent them.
  */
 final class PresignedUrlHeaders {
-    /** Parameters of the signature itself. */
+    /** The x-amz-* query parameters that belong to the signature itself and do not become headers. */
     private static final Set<String> SIGNATURE = Set.of(
             "x-amz-algorithm",
             "x-amz-content-sha256",
@@ -45,7 +45,7 @@ final class PresignedUrlHeaders {
         return request.withHeaders(headers);
     }
 
-    /** Like {@link #added}, for a signature that covers the whole URL: its values replace unsigned headers. */
+    /** Like {@link #added}, for SigV4, which signs the whole query: query values replace unsigned headers. */
     static Request preferred(Request request, List<String> signedHeaders) {
         for (QueryParameters.Parameter p : request.query().all()) {
             String name = lower(p);

@@ -11,7 +11,7 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the times that requests carry. */
+/** Parses the timestamps of signed requests and checks the clock skew. */
 final class RequestTime {
     /** The largest accepted difference between the clocks of a client and the gateway. */
     static final Duration SKEW = Duration.ofMinutes(15);
@@ -19,7 +19,7 @@ final class RequestTime {
     /** The form of signatures v4, such as 20130524T000000Z. */
     private static final DateTimeFormatter BASIC =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
-    /** The form of HTTP without the day of the week, which is not checked. */
+    /** The HTTP date format without the day of the week, which is ignored. */
     private static final DateTimeFormatter HTTP = new DateTimeFormatterBuilder()
             .parseCaseInsensitive()
             .appendPattern("d MMM uuuu HH:mm:ss ")
@@ -68,7 +68,7 @@ final class RequestTime {
         return BASIC.format(time);
     }
 
-    /** Returns the time of a signed request, from the first header that it has. */
+    /** Returns the time in x-amz-date, or else in Date. Fails if it is missing, malformed or skewed too much. */
     static Instant signed(@Nullable String amzDate, @Nullable String date, Instant now) {
         String text = amzDate != null ? amzDate : date;
         Instant time = text == null ? null : parse(text);

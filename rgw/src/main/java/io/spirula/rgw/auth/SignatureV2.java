@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param date the value that is signed in the place of the date: the header Date, or the time at which a URL expires
  */
 record SignatureV2(String accessKey, String signature, String date, boolean presigned) {
-    /** The query's parameters that are signed. */
+    /** The subresources that SigV2 includes in the string to sign. */
     private static final Set<String> SUBRESOURCES = Set.of("""
             accelerate acl analytics cors defaultObjectAcl delete inventory lifecycle location logging metrics
             notification object-lock partNumber policy replication requestPayment response-cache-control
@@ -86,7 +86,7 @@ record SignatureV2(String accessKey, String signature, String date, boolean pres
         String resource = (bucket == null ? "" : "/" + bucket) + request.path();
         String contentType = headers.get("content-type", "");
         String subresources = subresources(request.rawQuery(), true);
-        // Who signs a URL without a Content-Type does not know the one that the HTTP client will add.
+        // The presigner of a URL without Content-Type does not know the one that the HTTP client will add.
         List<String> contentTypes =
                 presigned && !request.query().has("content-type") ? List.of(contentType, "") : List.of(contentType);
         List<String> queries =

@@ -6,10 +6,12 @@ import org.jspecify.annotations.Nullable;
 final class SigningKeyCache {
     private record Derived(CredentialScope scope, String secret, byte[] key) {}
 
-    /** Threads may race for a slot, because each entry is complete in itself. */
+    /**
+     * The cached signing keys, by hash of the access key. Races for a slot are harmless, because entries are immutable.
+     */
     private final @Nullable Derived[] latest = new Derived[256];
 
-    /** Returns the key, which the caller must only read. */
+    /** Returns the cached or newly derived SigV4 signing key. The caller must not modify the array. */
     byte[] derive(CredentialScope scope, String secret) {
         int slot = Math.floorMod(scope.accessKey().hashCode(), latest.length);
         Derived known = latest[slot];

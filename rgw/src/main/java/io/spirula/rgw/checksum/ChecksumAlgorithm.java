@@ -56,7 +56,7 @@ public enum ChecksumAlgorithm {
         return running.value();
     }
 
-    /** Returns the checksum of some bytes as headers have it. */
+    /** Returns the checksum of some bytes in base64, as in x-amz-checksum-* headers. */
     public String base64(Bytes data) {
         return Base64.getEncoder().encodeToString(of(data).toArray());
     }

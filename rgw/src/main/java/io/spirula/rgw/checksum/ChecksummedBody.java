@@ -39,8 +39,8 @@ public final class ChecksummedBody implements ByteSource {
     }
 
     /**
-     * Returns the stream of an object's data. It does not compute the MD5 for Content-MD5, because the ETag needs the
-     * same one: the caller passes that to {@link #checkMd5}.
+     * Returns a verifying stream for object data. Content-MD5 is not checked here, to avoid hashing twice: the caller
+     * passes the MD5 that it computes for the ETag to {@link #checkMd5}.
      */
     public static ChecksummedBody ofObject(
             ByteSource body, Headers headers, Headers trailer, Collection<ChecksumAlgorithm> wanted) {
@@ -101,7 +101,11 @@ public final class ChecksummedBody implements ByteSource {
         running.values().forEach(checksum -> checksum.update(piece));
     }
 
-    /** Compares the MD5 of the whole body, in hexadecimal digits, with Content-MD5. Throws BadDigest if it differs. */
+    /**
+     * Compares the MD5 of the whole body, in hexadecimal digits, with Content-MD5.
+     *
+     * @throws S3Exception with BadDigest if it differs
+     */
     public void checkMd5(String md5) {
         if (contentMd5 != null && !contentMd5.hex().equals(md5)) {
             throw S3Error.BAD_DIGEST.exception("The Content-MD5 you specified did not match what we received.");

@@ -19,7 +19,7 @@ public record DeclaredChecksum(
         ChecksumAlgorithm algorithm, @Nullable Bytes value) {
     private static final String PREFIX = "x-amz-checksum-";
     private static final String SDK_ALGORITHM = "x-amz-sdk-checksum-algorithm";
-    /** Headers with the prefix that contain no checksum. */
+    /** The x-amz-checksum-* headers that do not contain a checksum value. */
     private static final Set<String> SETTINGS = Set.of(PREFIX + "algorithm", PREFIX + "type", PREFIX + "mode");
 
     /**

@@ -9,9 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Passes a stream on, shows each piece to an observer, and runs a check at the end of the stream. If one of them
- * throws, the stream fails in place of the piece or the end. A reader that stops before the empty piece has verified
- * nothing.
+ * Wraps a stream, passes each buffer to an observer, and runs a check at the end of the stream. If either throws, that
+ * read fails. The data is verified only once the reader has reached the end.
  */
 public final class VerifiedSource extends AbstractByteSource {
     private final ByteSource in;

@@ -9,8 +9,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts one stream in chunks of 64 KiB with AES-256-GCM. Each encrypted chunk has 16 more bytes, which show whether
- * it is intact and in its place. So a range is read by decrypting only its chunks. Not thread-safe.
+ * Encrypts one stream in chunks of 64 KiB with AES-256-GCM. Each chunk gets a 16-byte authentication tag, which detects
+ * corruption and reordering. So a range is read by decrypting only its chunks. Not thread-safe.
  */
 public final class ChunkCipher {
     static final int CHUNK_BYTES = 64 << 10;

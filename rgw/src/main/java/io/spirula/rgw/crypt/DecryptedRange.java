@@ -22,7 +22,7 @@ public final class DecryptedRange implements ByteSource {
     private Bytes rest = Bytes.EMPTY;
 
     /**
-     * Creates the stream.
+     * Creates a stream of {@code length} plaintext bytes, starting at offset {@code from}.
      *
      * @param size the length of the whole decrypted stream
      * @param from the first byte of the range
@@ -53,7 +53,10 @@ public final class DecryptedRange implements ByteSource {
                 });
     }
 
-    /** Decrypts the chunks that are complete with another piece, and returns what belongs to the range. */
+    /**
+     * Appends ciphertext, decrypts the chunks that are now complete, and returns their bytes within the requested
+     * range.
+     */
     private Bytes open(Bytes piece) {
         sealedLeft -= piece.size();
         Bytes all = rest.isEmpty() ? piece : Bytes.concat(List.of(rest, piece));

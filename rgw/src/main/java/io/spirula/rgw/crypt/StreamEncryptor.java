@@ -2,7 +2,7 @@ package io.spirula.rgw.crypt;
 
 import io.spirula.common.encoding.Bytes;
 
-/** Encrypts a stream whose pieces it is given one after the other. */
+/** Encrypts a stream incrementally, buffering data until a cipher chunk is full. */
 public final class StreamEncryptor {
     private final ChunkCipher cipher;
     private final byte[] buffer = new byte[ChunkCipher.CHUNK_BYTES];

@@ -22,7 +22,11 @@ public final class Certificate {
         this.context = context;
     }
 
-    /** Reads PEM files, which may be the same one. Throws IOException with a one-line message if that fails. */
+    /**
+     * Reads a certificate chain and its key from PEM files, which may be the same file.
+     *
+     * @throws IOException with a one-line message if they cannot be read or used
+     */
     public static Certificate read(File chain, File key) throws IOException {
         ServerCertificate pem = new ServerCertificate(text(chain), text(key));
         try {

@@ -2,7 +2,7 @@ package io.spirula.rgw.http;
 
 import io.netty.channel.ChannelOutboundInvoker;
 
-/** Operations on Netty's channels whose outcome does not matter. */
+/** Closes Netty channels without waiting for the result. */
 final class Channels {
     private Channels() {}
 

@@ -54,7 +54,10 @@ final class FairConnectionLimit<C> {
         return evicted;
     }
 
-    /** Chooses from the largest share. A request is interrupted only if that makes the shares more equal. */
+    /**
+     * Chooses a connection to evict from the client with the most connections. Prefers idle ones, and aborts a request
+     * in flight only if that makes the distribution fairer.
+     */
     private C choose(SequencedSet<C> own) {
         SequencedSet<C> largest = Collections.max(shares.values(), Comparator.comparingInt(Set::size));
         C added = own.getLast();
@@ -68,7 +71,7 @@ final class FairConnectionLimit<C> {
                         : own.stream().filter(silent).findFirst().orElse(added));
     }
 
-    /** Moves a connection to the share of a user. */
+    /** Counts a connection against an authenticated user instead of its previous user or address. */
     void assign(C connection, String user) {
         if (!clients.getOrDefault(connection, user).equals(user)) {
             remove(connection);

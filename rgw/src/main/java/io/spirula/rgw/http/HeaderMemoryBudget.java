@@ -9,13 +9,14 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /**
- * Bounds the memory for long or incomplete heads of requests, whose senders are not known yet. Beyond the limit, the
- * connections that have held some for the longest time are closed. The limit of connections bounds ordinary heads.
+ * Bounds the memory for large or incomplete request headers, which arrive before authentication. Above the limit, the
+ * connections that have held such memory longest are closed. Headers of ordinary size are bounded by the connection
+ * limit.
  */
 final class HeaderMemoryBudget {
     private static final int ORDINARY_BYTES = 24 << 10;
 
-    /** The memory that a byte of the shortest possible headers needs in the decoder. */
+    /** The worst-case number of bytes that the HTTP decoder needs per received header byte. */
     private static final int DECODED_PER_BYTE = 32;
 
     private final long limitBytes;
@@ -37,7 +38,9 @@ final class HeaderMemoryBudget {
         }
     }
 
-    /** Returns the handler that stands before the decoder of a connection. */
+    /**
+     * Returns a Netty handler that precedes the HTTP decoder and charges the connection's header memory to this budget.
+     */
     ChannelHandler meter(HttpConnection connection) {
         return new ChannelInboundHandlerAdapter() {
             private long undecodedBytes;

@@ -46,22 +46,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection. Handles one request at a time: the next one is read when the response has been sent. The socket is
- * read only when a request or more of a body is wanted.
+ * Serves one HTTP/1.1 connection. Handles one request at a time: the next one is read when the response has been sent.
+ * The socket is read only when a request or more of a body is wanted.
  */
 final class HttpConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
-    /** The time for which a body that the handler did not want is read after the response. */
+    /** The maximum time for draining an unread request body after the response was sent. */
     private static final int LINGER_SECONDS = 30;
 
-    /** A connection ends after a body that the handler did not want, if that is announced as longer than this. */
+    /** The largest Content-Length of an unread request body for which the connection is kept alive. */
     private static final long MAX_UNWANTED_BYTES = 16 << 20;
     /** Shorter chunks are joined, because each one needs far more memory than its bytes. */
     private static final int SHORT_CHUNK_BYTES = 1 << 10;
-    /** Only a client that sends hundreds of requests without waiting reaches this number of their parts. */
+    /** The maximum number of queued decoded HTTP messages. Only pipelining hundreds of requests reaches it. */
     private static final int MAX_ARRIVED = 1024;
 
-    /** The time that a body may take for each byte. This is 500 bytes a second. */
+    /** The minimum upload rate of a request body, as time per byte: 500 bytes per second. */
     private static final long NANOS_PER_BYTE = 2_000_000;
 
     private static final int MIN_READ_BYTES = 8 << 10;
@@ -73,7 +73,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final HttpHandler handler;
     private final IdleStateHandler idle;
     private final boolean secure;
-    /** Parts of requests that arrived with one read of the socket. */
+    /** The decoded request heads and body chunks that have not been consumed yet. */
     private final Deque<HttpObject> arrived = new ArrayDeque<>();
 
     private @Nullable Body body;
@@ -81,10 +81,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private boolean reading;
     private long decodedParts;
 
-    /** The decoder keeps the buffer of its longest head. */
+    /** The estimated memory of the largest request head so far, whose buffer the decoder retains. */
     private long largestHeadBytes;
 
-    /** The time of the opening or of the last response; null while a request is being answered. */
+    /** The time at which the connection was opened or sent its last response; null while a request is in flight. */
     private @Nullable Long unusedSinceNanos;
 
     HttpConnection(HttpHandler handler, IdleStateHandler idle, boolean secure) {
@@ -93,7 +93,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         this.secure = secure;
     }
 
-    /** Short chunks that have arrived one after the other. */
+    /** Consecutive small body chunks, coalesced into one buffer. */
     private static final class Joined extends DefaultHttpContent {
         Joined() {
             super(Unpooled.buffer());
@@ -110,7 +110,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         private ByteBuffer space = NO_SPACE;
         private @Nullable RuntimeException failure;
         private long wantedSinceNanos;
-        /** The time by which the client is behind the slowest rate that is allowed. */
+        /** The time by which the client lags behind the minimum upload rate. */
         private long lateNanos;
 
         Body(ChannelHandlerContext context, boolean expectsContinue) {
@@ -146,7 +146,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             return result;
         }
 
-        /** Completes the wanted piece if it has arrived, and reads more otherwise. */
+        /** Completes the pending read of the body if data has arrived, and reads from the socket otherwise. */
         void deliver() {
             while (wanted != null) {
                 if (!(arrived.peek() instanceof HttpContent content)) {
@@ -174,7 +174,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             }
         }
 
-        /** Notes the arrival of the wanted piece. A client that sends a byte now and then would keep its memory. */
+        /**
+         * Accounts for received bytes, and returns whether the client is below the minimum upload rate. A client that
+         * trickles bytes would otherwise hold its memory forever.
+         */
         private boolean isTooSlow(int bytes) {
             long waited = context.executor().ticker().nanoTime() - wantedSinceNanos;
             lateNanos = Math.max(0, lateNanos + waited - bytes * NANOS_PER_BYTE);
@@ -191,7 +194,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Takes as many bytes as fit into the space, or all of them if there is none. */
+    /**
+     * Copies as many bytes as fit into {@code space}, or all bytes into a new buffer if {@code space} has none
+     * remaining.
+     */
     private static Bytes copy(ByteBuf data, ByteBuffer space) {
         if (!data.isReadable()) {
             return Bytes.EMPTY;
@@ -251,12 +257,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         return unusedSinceNanos != null;
     }
 
-    /** Returns the number of heads and pieces of bodies so far. */
+    /** Returns the number of request heads and body chunks decoded on this connection so far. */
     long decodedParts() {
         return decodedParts;
     }
 
-    /** Estimates the memory for decoded heads, including those of requests that were sent ahead. */
+    /** Estimates the memory for decoded request lines and headers, including those of pipelined requests. */
     long headBytes() {
         long bytes = largestHeadBytes;
         for (HttpObject part : arrived) {
@@ -276,7 +282,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         return TimeUnit.MILLISECONDS.toNanos(2 * idle.getAllIdleTimeInMillis());
     }
 
-    /** Continues with what has arrived. */
+    /**
+     * Delivers queued data to the current request body, or starts the next queued request, or reads from the socket.
+     */
     private void advance(ChannelHandlerContext context) {
         if (body != null) {
             body.deliver();

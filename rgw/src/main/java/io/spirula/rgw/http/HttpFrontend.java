@@ -29,9 +29,11 @@ import org.jspecify.annotations.Nullable;
 public final class HttpFrontend implements AutoCloseable {
     /** The longest request line: presigned URLs with session tokens have several thousand characters. */
     private static final int MAX_LINE_BYTES = 64 << 10;
-    /** S3 allows 8 KiB of headers and 2 KiB of metadata; Ceph's gateway takes more. */
+    /**
+     * The maximum size of a request's headers. S3 allows 8 KiB of headers and 2 KiB of metadata; radosgw accepts more.
+     */
     private static final int MAX_HEADER_BYTES = 64 << 10;
-    /** Bodies arrive in pieces of up to this size. */
+    /** The maximum size of the buffers in which a request body is delivered. */
     static final int MAX_CHUNK_BYTES = 256 << 10;
 
     private final Channel listener;
@@ -40,8 +42,9 @@ public final class HttpFrontend implements AutoCloseable {
     /**
      * The limits of a front end.
      *
-     * @param patience a connection ends if the gateway waits for its client for this time
-     * @param maxConnections a further connection replaces one of a client that has more, or is closed at once
+     * @param patience the idle timeout: a connection is closed if the gateway has waited this long for the client
+     * @param maxConnections the connection limit, above which a new connection evicts one of a client that has more, or
+     *     is closed
      */
     public record Limits(Duration patience, int maxConnections) {
         public static final Limits DEFAULT = new Limits(Duration.ofSeconds(65), 4096);
@@ -114,7 +117,10 @@ public final class HttpFrontend implements AutoCloseable {
         return new HttpFrontend(binding.channel(), connections);
     }
 
-    /** Makes room for a new connection, or closes it and returns false. */
+    /**
+     * Admits a new connection, evicting another if the limit is reached. Returns false if the new one was closed
+     * instead.
+     */
     private static boolean admit(FairConnectionLimit<Channel> shares, Channel channel) {
         Channel evicted = channel.remoteAddress() instanceof InetSocketAddress peer
                 ? shares.admit(channel, peer.getAddress())

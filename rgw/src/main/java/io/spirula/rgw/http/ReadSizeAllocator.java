@@ -3,7 +3,10 @@ package io.spirula.rgw.http;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import java.util.function.IntSupplier;
 
-/** Lets a connection choose the size of each read, so that a request that waits holds little of its body. */
+/**
+ * A Netty receive buffer allocator that asks the connection for the size of each read, so that a waiting request
+ * buffers little of its body.
+ */
 final class ReadSizeAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
     private final IntSupplier next;
 

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Gives the headers of a response the form in which they are sent. */
+/** Converts response headers to their wire format: canonical capitalization and only valid characters. */
 final class ResponseHeaders {
     /** The names that S3 does not write in lower case. Some clients, such as Fluent Bit, find no other spelling. */
     private static final Map<String, String> SPELLINGS = Stream.of(

@@ -21,16 +21,19 @@ import io.spirula.rgw.stream.Loop;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends one response. Takes the next piece of the body while the socket takes the last one, and no more. */
+/** Sends one HTTP response with backpressure: reads at most one body buffer ahead of the socket. */
 final class ResponseWriter {
-    /** Netty copies what is written out of the heap. So much of it stays in the processor's cache until it is sent. */
+    /**
+     * The maximum size of one write. Netty copies heap buffers to direct memory, and this much stays in the CPU cache
+     * until it is sent.
+     */
     private static final int WRITE_BYTES = 256 << 10;
 
     private final ChannelHandlerContext context;
     private final boolean head;
     private final boolean old;
     private ChannelFuture lastWrite;
-    /** The part of the last piece that has not been written. */
+    /** The bytes of the last body buffer that have not been written to the socket yet. */
     private Bytes rest = Bytes.EMPTY;
 
     ResponseWriter(ChannelHandlerContext context, HttpRequest request) {
@@ -45,7 +48,7 @@ final class ResponseWriter {
         return !old || response.length() >= 0;
     }
 
-    /** Returns whether the client has not taken all that was written. */
+    /** Returns whether the last write is still pending because the client is not reading fast enough. */
     boolean waitsForClient() {
         return !lastWrite.isDone();
     }

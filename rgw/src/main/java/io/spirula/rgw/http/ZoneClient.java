@@ -113,7 +113,7 @@ public final class ZoneClient implements Transport, AutoCloseable {
                 reactor);
     }
 
-    /** Returns a failure in words that tell the operator what to correct. */
+    /** Converts a failure of the HTTP client to an exception whose message tells the operator what to correct. */
     private static IOException explained(Throwable error) {
         List<Throwable> chain =
                 Stream.iterate(error, Objects::nonNull, Throwable::getCause).toList();

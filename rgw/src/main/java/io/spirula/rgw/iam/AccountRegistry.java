@@ -41,7 +41,11 @@ public record AccountRegistry(ObjectGateway gateway) {
             return set == null ? usual : Integer.parseInt(set);
         }
 
-        /** Throws LimitExceeded if an account cannot have one more than {@code count} of these. */
+        /**
+         * Checks that an account with {@code count} entities of this kind may create one more.
+         *
+         * @throws io.spirula.rgw.message.S3Exception with LimitExceeded if it may not
+         */
         public void requireMore(User account, int count) {
             S3Error.LIMIT_EXCEEDED.throwIf(of(account) >= 0 && count >= of(account));
         }
@@ -50,7 +54,7 @@ public record AccountRegistry(ObjectGateway gateway) {
     /**
      * Creates an account. Fails with EntityAlreadyExists if its ID, its name or its e-mail address is taken.
      *
-     * @param id RGW and 17 digits; null to draw one
+     * @param id RGW and 17 digits; null to generate one
      * @param email may be empty
      */
     public CompletableFuture<User> create(@Nullable String id, String tenant, String name, String email) {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sender of a request, with its rights.
+ * The authenticated principal of a request, with its policies and key permissions.
  *
  * @param requester the identity with its policies
  * @param key the limits of the key that signed the request, or that asked for the session
@@ -48,7 +48,7 @@ public record Caller(
         return requester.identity();
     }
 
-    /** Returns the user whose own rights the sender has; null for roles and anonymous senders. */
+    /** Returns the calling user, or null for role sessions and anonymous requests. */
     public @Nullable User ownUser() {
         return identity() instanceof Identity.User ? user : null;
     }
@@ -76,7 +76,9 @@ public record Caller(
         return allowed.equals("*") || allowed.equals(changes ? "write" : "read");
     }
 
-    /** Adds what the conditions of policies may ask about the sender. */
+    /**
+     * Adds the caller's condition keys, such as {@code aws:userid} and {@code aws:PrincipalArn}, for policy evaluation.
+     */
     public void describe(ConditionContext facts) {
         if (user != null) {
             facts.add("aws:userid", id).add("sts:authentication", Boolean.toString(temporary));

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the senders of requests with their policies. */
+/** Resolves the credentials of a request to a {@link Caller}, and loads its user, group or role policies. */
 public final class CallerResolver {
     private final ObjectGateway gateway;
     private final SessionTokens sessions;

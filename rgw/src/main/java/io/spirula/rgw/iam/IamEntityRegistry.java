@@ -23,7 +23,7 @@ public record IamEntityRegistry<T extends IamEntityRegistry.Entity>(
     public interface Entity {
         String id();
 
-        /** Returns the owner, a slash, and a name without regard to case. No two entities of a kind have the same. */
+        /** Returns the unique lookup key: the owning account or tenant, a slash, and the case-insensitive name. */
         String key();
     }
 
@@ -43,7 +43,9 @@ public record IamEntityRegistry<T extends IamEntityRegistry.Entity>(
         return new IamEntityRegistry<>(gateway.settings(), "oidc-provider", OidcProvider.class);
     }
 
-    /** Returns the entities that are stored as settings of a kind, or null if the kind has other settings. */
+    /**
+     * Returns the registry for a kind of stored document (group, role or oidc-provider), or null for any other kind.
+     */
     public static @Nullable IamEntityRegistry<?> ofKind(ObjectGateway gateway, String kind) {
         return Stream.of(groups(gateway), roles(gateway), providers(gateway))
                 .filter(records -> records.kind.equals(kind))
@@ -51,7 +53,7 @@ public record IamEntityRegistry<T extends IamEntityRegistry.Entity>(
                 .orElse(null);
     }
 
-    /** Returns these records for a request whose work counts against a user. */
+    /** Returns a view of this registry whose store accesses are throttled by a user's {@code pace}. */
     public IamEntityRegistry<T> paced(UserThrottle pace) {
         return new IamEntityRegistry<>(new DocumentStore(new ThrottledTable(settings.table(), pace)), kind, type);
     }
@@ -101,7 +103,7 @@ public record IamEntityRegistry<T extends IamEntityRegistry.Entity>(
                 }));
     }
 
-    /** Stores the entity that a setting of a backup describes, unless its ID or its key is taken. */
+    /** Restores an IAM entity from a backup entry, unless its ID or key is taken. Returns whether it was stored. */
     public CompletableFuture<Boolean> restore(String name, String text) {
         return name.startsWith(ID) ? add(IamJson.parse(text, type)) : CompletableFuture.completedFuture(false);
     }

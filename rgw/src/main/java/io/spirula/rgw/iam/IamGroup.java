@@ -15,7 +15,7 @@ public record IamGroup(String id, String account, String path, String name, long
         implements IamEntityRegistry.Entity {
     private static final String MEMBERSHIP = "group/";
 
-    /** Each request of a user loads the policies of all its groups. */
+    /** The maximum number of IAM groups per user. Each request of a user loads the policies of all its groups. */
     private static final int MAX_OF_USER = 10;
 
     private static final int MAX_POLICY_CHARS = 10 << 10;
@@ -25,7 +25,7 @@ public record IamGroup(String id, String account, String path, String name, long
         return List.copyOf(user.settingsUnder(MEMBERSHIP).keySet());
     }
 
-    /** Returns a user that belongs to this group, or does not. */
+    /** Returns a copy of a user that is added to this group, or removed from it if {@code member} is false. */
     public User withMember(User user, boolean member) {
         S3Error.LIMIT_EXCEEDED.throwIf(
                 member && !hasMember(user) && of(user).size() >= MAX_OF_USER,

@@ -32,7 +32,7 @@ public record IdentityPolicies(SortedMap<String, String> inline, SortedSet<Strin
         return stored == null ? NONE : IamJson.parse(stored, IdentityPolicies.class);
     }
 
-    /** Returns a user with these policies instead of its own. */
+    /** Returns a copy of a user whose policies are replaced with these. */
     public User storedIn(User user) {
         return user.withSetting(SETTING, none() ? null : IamJson.text(this));
     }
@@ -68,7 +68,7 @@ public record IdentityPolicies(SortedMap<String, String> inline, SortedSet<Strin
         return inline.isEmpty() && attached.isEmpty();
     }
 
-    /** Returns the parsed documents. The tenant is null for entities of IAM accounts. */
+    /** Returns the parsed inline and attached policies. The tenant is null for entities of IAM accounts. */
     List<PolicyDocument> documents(PolicyCache cache, @Nullable String tenant) {
         return none()
                 ? List.of()

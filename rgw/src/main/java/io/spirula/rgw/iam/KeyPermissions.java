@@ -26,7 +26,7 @@ public record KeyPermissions(OperationMask mask, String subuser, String access) 
         return access.equals(FULL);
     }
 
-    /** Returns whether the key may use IAM, STS and SNS, through which it could gain rights. */
+    /** Returns whether the access key may call IAM, STS and SNS, through which it could escalate its privileges. */
     public boolean allowsManagement() {
         return hasFullControl() && mask.write();
     }

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The policies of AWS that radosgw knows by their ARNs, as far as they concern its services. */
+/** The AWS managed policies that radosgw supports, reduced to the actions of its services. */
 public enum ManagedPolicy {
     IAM_FULL_ACCESS("IAMFullAccess", "iam:*"),
     IAM_READ_ONLY_ACCESS("IAMReadOnlyAccess", "iam:Get*", "iam:List*"),
@@ -27,7 +27,7 @@ public enum ManagedPolicy {
                         "\"]}]}"));
     }
 
-    /** Returns the document of an ARN, or nothing if the policy is not known. */
+    /** Returns the JSON of the managed policy with an ARN, or an empty stream if the ARN is unknown. */
     public static Stream<String> documents(String arn) {
         return Arrays.stream(values()).filter(policy -> policy.arn.equals(arn)).map(policy -> policy.document);
     }

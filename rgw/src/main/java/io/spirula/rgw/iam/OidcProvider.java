@@ -18,7 +18,11 @@ public record OidcProvider(
     private static final int MAX_CLIENTS = 100;
     private static final int MAX_THUMBPRINTS = 5;
 
-    /** Fails with LimitExceeded beyond the limits of AWS. */
+    /**
+     * Checks the number and length of the values against the limits of AWS.
+     *
+     * @throws io.spirula.rgw.message.S3Exception with LimitExceeded if one is exceeded
+     */
     public OidcProvider {
         S3Error.LIMIT_EXCEEDED.throwIf(
                 clientIds.size() > MAX_CLIENTS

@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Seals sessions into tokens and opens them. All gateways of a store share the key, so each of them accepts the tokens
- * of the others. A token is 16 random bytes, which its key is derived with, and the encrypted session.
+ * Encrypts STS sessions into session tokens and decrypts them. All gateways of a store share the master key, so each
+ * accepts the tokens of the others. A token is a 16-byte salt for key derivation, followed by the encrypted session.
  */
 public record SessionTokens(ObjectGateway gateway) {
     private static final String PURPOSE = "session-token/";
     private static final int SALT_BYTES = 16;
     private static final int TAG_BYTES = 16;
-    /** The limit of a session in bytes. Clients send its token as one header. */
+    /** The maximum size of a serialized session in bytes. Clients send its token in one header. */
     private static final int MAX_BYTES = 4096;
 
     /** Returns the token of a session. Fails with PackedPolicyTooLarge if its policies and tags are too long. */

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * Temporary credentials. The client keeps them as a sealed token; the gateway does not store them.
  *
  * @param user the user who asked for them
- * @param incarnation that user's incarnation; null for users of IAM's API, whose IDs are random themselves
+ * @param incarnation a random ID that distinguishes that user from a recreated one with the same name; null for users
+ *     of IAM's API, whose IDs are random themselves
  * @param subuser the subuser who asked for them; empty or null if the user itself did
  * @param expiresMs the end of the session in milliseconds since 1970
  * @param role the role that the user has assumed; null if the user acts as itself

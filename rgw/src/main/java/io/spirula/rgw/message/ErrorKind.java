@@ -2,7 +2,10 @@ package io.spirula.rgw.message;
 
 import org.jspecify.annotations.Nullable;
 
-/** A kind of refusal. The message of a check must be a constant, so that a check that passes costs nothing. */
+/**
+ * An error code that can be thrown when a check fails. Messages should be constants, so that a passing check allocates
+ * nothing.
+ */
 public interface ErrorKind {
     RuntimeException exception(String message);
 

@@ -68,12 +68,12 @@ public final class Headers {
         values.forEach((name, all) -> all.forEach(value -> action.accept(name, value)));
     }
 
-    /** Returns the value of a header that has a text in UTF-8. */
+    /** Encodes a string as a header value: its UTF-8 bytes, one per character. */
     public static String encode(String text) {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 
-    /** Returns the text of a value in UTF-8. Other values are returned as they are. */
+    /** Decodes a header value whose characters are UTF-8 bytes. Returns it unchanged if it is not valid UTF-8. */
     public static String decode(String value) {
         String text = new String(value.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
         return encode(text).equals(value) ? text : value;

@@ -12,7 +12,9 @@ public final class QueryParameters {
 
     private final List<Parameter> parameters = new ArrayList<>();
 
-    /** The lengths of the names as bits, modulo 64. Most look-ups are for absent names, and end here. */
+    /**
+     * A bitmap of the lengths of all parameter names, modulo 64, which lets most lookups of absent names return early.
+     */
     private long nameLengths;
 
     /** Parses the part of a URI after the question mark. */

@@ -3,7 +3,7 @@ package io.spirula.rgw.message;
 import io.spirula.rgw.stream.ByteSource;
 
 /**
- * An HTTP request whose body is still on its way.
+ * An HTTP request with a streaming body.
  *
  * @param path the path as it was sent, percent-encoded
  * @param rawQuery the query as it was sent, without the question mark
@@ -20,10 +20,13 @@ public record Request(
         ByteSource body,
         String peer,
         boolean secure) {
-    /** The header in which the handler names the sender's user or account. No client can send this name. */
+    /**
+     * The pseudo-header in which the handler reports the authenticated user or account to the front end. Clients cannot
+     * send this name.
+     */
     public static final String SENDER = ":sender";
 
-    /** The memory of a parsed header or parameter beside its text. */
+    /** The estimated memory of a parsed header or query parameter in addition to its characters. */
     public static final int FIELD_BYTES = 200;
 
     public Request(
@@ -37,7 +40,7 @@ public record Request(
         this(method, path, rawQuery, new QueryParameters(rawQuery), headers, body, peer, secure);
     }
 
-    /** Estimates the memory of the request without its body. Its texts exist in several forms. */
+    /** Estimates the memory in bytes of the parsed request line and headers, including their decoded copies. */
     public long headBytes() {
         long bytes = 3L * (path.length() + rawQuery.length())
                 + (long) FIELD_BYTES * query.all().size();

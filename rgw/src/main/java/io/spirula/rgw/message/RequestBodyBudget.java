@@ -6,24 +6,24 @@ import io.spirula.rgw.stream.ByteSource;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Bounds the memory for the bodies of requests that are read as a whole, such as XML documents. Each kind of senders
- * has one of its own, so that strangers cannot keep users out. Short documents are always read.
+ * Bounds the memory for request bodies that are buffered completely, such as XML documents. Each user has a separate
+ * budget, and anonymous requests share one, so that they cannot lock users out. Small bodies are always accepted.
  */
 public final class RequestBodyBudget {
-    /** Up to this size, the limit of connections bounds the memory. */
+    /** Bodies up to this size are not counted, because the connection limit bounds their memory. */
     private static final int SHORT_BYTES = 16 << 10;
 
-    /** Small, because a parsed document needs several times its size. */
+    /** The budget in bytes. Small, because a parsed document needs several times its size. */
     private final long limit = Math.min(Runtime.getRuntime().maxMemory() / 32, 64 << 20);
 
     private long used;
 
-    /** Returns the share of a request, which is empty until its body is read. */
+    /** Returns an empty reservation for one request, which grows as the body is read. */
     public Share share() {
         return new Share();
     }
 
-    /** The memory of one request's document until it is released. */
+    /** The memory reserved for one request's buffered body. */
     public final class Share {
         private int counted;
 

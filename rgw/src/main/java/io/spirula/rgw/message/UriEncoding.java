@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 public final class UriEncoding {
     private static final String HEX = "0123456789ABCDEF";
 
-    /** Whether an ASCII character stays as it is. */
+    /** Whether an ASCII character is unreserved and so is not percent-encoded. */
     private static final boolean[] PLAIN = new boolean[128];
 
     static {
@@ -76,7 +76,11 @@ public final class UriEncoding {
         return utf8(decoded(text, plusIsSpace), S3Error.INVALID_URI::exception);
     }
 
-    /** Decodes UTF-8. Throws the given error for other bytes, which would make different names the same one. */
+    /**
+     * Decodes UTF-8 strictly, because replacing invalid bytes would make different names equal.
+     *
+     * @throws S3Exception the one that {@code error} supplies, if the bytes are not valid UTF-8
+     */
     public static String utf8(byte[] bytes, Supplier<S3Exception> error) {
         try {
             return StandardCharsets.UTF_8
@@ -88,7 +92,7 @@ public final class UriEncoding {
         }
     }
 
-    /** Encodes the bytes above 127 of a URI that has one character for each byte that arrived. */
+    /** Percent-encodes the non-ASCII bytes of a raw URI, given with one character per received byte. */
     public static String toAscii(String uri) {
         int first = 0;
         while (first < uri.length() && uri.charAt(first) < 0x80) {

@@ -1,8 +1,8 @@
 package io.spirula.rgw.message;
 
 /**
- * A version was replaced or removed before its data could be found. The key may have a newer version, which the request
- * has to find again.
+ * Signals that an object version was overwritten or deleted before its data could be read. The request must look up the
+ * key again.
  */
 public final class VersionReplacedException extends S3Exception {
     public VersionReplacedException() {

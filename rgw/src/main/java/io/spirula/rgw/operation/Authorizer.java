@@ -21,25 +21,27 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether the sender of a call may do something. */
+/** Authorizes S3 requests against identity policies, bucket policies and ACLs. */
 public final class Authorizer {
-    /** The document of a bucket's policy, in JSON. */
+    /** The name of the bucket attribute that holds the bucket policy in JSON. */
     public static final String POLICY = "policy";
 
-    /** The document that exists if the bucket's policy also keeps the owner from changing the policy. */
+    /**
+     * The name of the bucket attribute that is set if the policy may also deny the owner access to the policy itself.
+     */
     public static final String POLICY_BINDS_OWNER = "policy-binds-owner";
 
-    /** The document of a bucket's {@link PublicAccessBlock}, as text. */
+    /** The name of the bucket attribute that holds the {@link PublicAccessBlock} as text. */
     public static final String PUBLIC_ACCESS_BLOCK = "publicAccessBlock";
 
-    /** The document of a bucket's {@link ObjectOwnership}, which is its name. */
+    /** The name of the bucket attribute that holds the {@link ObjectOwnership} setting. */
     public static final String OWNERSHIP_CONTROLS = "ownershipControls";
 
     private final PolicyCache policies = new PolicyCache();
 
     /**
-     * Checks an action on the bucket or the object that a call addresses. Fails with AccessDenied if it is not allowed,
-     * and with an error such as NoSuchKey if it needs an object that does not exist.
+     * Checks an action on the bucket or the object that a request addresses. Fails with AccessDenied if it is not
+     * allowed, and with an error such as NoSuchKey if it needs an object that does not exist.
      *
      * @return the call, with the version that it concerns if the action needs an existing object
      */
@@ -70,8 +72,8 @@ public final class Authorizer {
     }
 
     /**
-     * Returns whether the sender's own policies allow an action. Only members of IAM accounts and roles need any for
-     * what is theirs.
+     * Returns whether the caller's identity policies permit an action on its own resources. IAM account members and
+     * role sessions need an explicit Allow; for other users it suffices that no policy denies it.
      */
     public boolean isAllowedOwn(RequestContext call, Action action, Arn resource) {
         if (!call.caller().key().allows(action)) {
@@ -123,12 +125,20 @@ public final class Authorizer {
         });
     }
 
-    /** Checks an action on the call's bucket and version. Throws AccessDenied if it is not allowed. */
+    /**
+     * Authorizes an action on the bucket and object version of a request.
+     *
+     * @throws S3Exception with AccessDenied if it is not allowed
+     */
     public void require(RequestContext call, Action action) {
         S3Error.ACCESS_DENIED.throwUnless(isAllowed(call, action));
     }
 
-    /** Throws AccessDenied if the sender may do an action with no object or version of the call's bucket. */
+    /**
+     * Checks that the caller could be allowed an action on at least one object or version of the bucket.
+     *
+     * @throws S3Exception with AccessDenied otherwise
+     */
     public void requireForAnyKey(RequestContext call, Action action) {
         S3Error.ACCESS_DENIED.throwUnless(call.caller().key().allows(action));
         BucketAccessSettings bucket = settings(call.bucket());
@@ -140,14 +150,14 @@ public final class Authorizer {
         }
     }
 
-    /** Returns whether the sender may do an action on the call's bucket and version. */
+    /** Returns whether the sender may do an action on the request's bucket and version. */
     public boolean isAllowed(RequestContext call, Action action) {
         ObjectVersion version = call.version();
         return isAllowed(
                 call, action, version == null ? null : AccessControlList.ofStored(version.acl(), version.owner()));
     }
 
-    /** Returns whether the sender may do an action on the call's object, which has the given ACL. */
+    /** Returns whether the sender may do an action on the request's object, which has the given ACL. */
     public boolean isAllowed(RequestContext call, Action action, @Nullable AccessControlList objectAcl) {
         if (!call.caller().key().allows(action)) {
             return false;
@@ -174,7 +184,7 @@ public final class Authorizer {
                         ConditionContextBuilder.of(call, action));
     }
 
-    /** Returns the action for one version if the call names one. */
+    /** Returns the versioned form of an action, such as s3:GetObjectVersion, if the request has a version ID. */
     private static Action exact(RequestContext call, Action action) {
         return call.versionId() == null ? action : action.ofVersion();
     }
@@ -187,8 +197,9 @@ public final class Authorizer {
     }
 
     /**
-     * Checks an action on a resource that is neither a bucket nor an object, such as a user. Throws AccessDenied unless
-     * a policy allows it.
+     * Authorizes an action on a resource that is neither a bucket nor an object, such as a user.
+     *
+     * @throws S3Exception with AccessDenied unless a policy allows it
      */
     public void require(RequestContext call, Action action, Arn resource) {
         S3Error.ACCESS_DENIED.throwUnless(call.caller().key().allows(action));
@@ -213,7 +224,7 @@ public final class Authorizer {
                         : Objects.requireNonNull(ObjectOwnership.named(ownership)));
     }
 
-    /** Fails with AccessDenied if a policy denies an action that the request includes and that needs no grant. */
+    /** Fails with AccessDenied if a policy explicitly denies an implied action, such as tagging during an upload. */
     public void requireNotDenied(RequestContext call, Action action) {
         S3Error.ACCESS_DENIED.throwIf(!call.caller().isAdministrator()
                 && call.caller()
@@ -222,8 +233,8 @@ public final class Authorizer {
     }
 
     /**
-     * Checks a copy again, like an upload that names the tags of its source. S3 defines {@code s3:RequestObjectTag} as
-     * the tags that are added to the object. Fails with AccessDenied.
+     * Authorizes a copy again with the source's tags as {@code s3:RequestObjectTag}, which S3 defines as the tags that
+     * are added to the object. Fails with AccessDenied.
      */
     public void requireForCopiedTags(RequestContext call, Map<String, String> tags) {
         if (call.caller().isAdministrator()) {
@@ -238,7 +249,7 @@ public final class Authorizer {
                 bucket, Action.PUT_OBJECT_TAGGING, object, ConditionContextBuilder.ofCopy(call, tags)));
     }
 
-    /** Fails with AccessDenied if a policy denies an action on the call's object or version, whichever it names. */
+    /** Fails with AccessDenied if a policy denies an action on the request's object or version, whichever it names. */
     public void requireNotDeniedForVersion(RequestContext call, Action action) {
         requireNotDenied(call, exact(call, action));
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record BucketXmlConfiguration(String name, String root, S3Error missing, Consumer<XmlElement> check) {
     private static final int MAX_CHARS = 64 << 10;
 
-    /** Enough for 1,000 rules. */
+    /** The maximum length of a lifecycle configuration: enough for 1,000 rules. */
     private static final int MAX_LIFECYCLE_CHARS = 1_000_000;
 
     /** Returns a bucket's document, or null if it has none. */
@@ -55,7 +55,7 @@ public record BucketXmlConfiguration(String name, String root, S3Error missing, 
         return checked(document.toDocument(), root, name.equals("lifecycle") ? MAX_LIFECYCLE_CHARS : MAX_CHARS);
     }
 
-    /** Returns the text of a document that an operation has written itself. Fails like {@link #text}. */
+    /** Validates the length and XML of a generated configuration document like {@link #text}, and returns it. */
     public static String checked(String text, String root) {
         return checked(text, root, MAX_CHARS);
     }

@@ -14,11 +14,14 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Map;
 
-/** Collects the facts of a request that the conditions of policies refer to. */
+/** Collects the values of policy condition keys, such as {@code aws:SourceIp}, from a request. */
 public final class ConditionContextBuilder {
     private ConditionContextBuilder() {}
 
-    /** Returns the facts for one action. Only lists use a prefix, so it must not meet conditions for other actions. */
+    /**
+     * Returns the condition keys for one action. {@code s3:prefix}, {@code s3:delimiter} and {@code s3:max-keys} are
+     * set only for list actions.
+     */
     static ConditionContext of(RequestContext call, Action action) {
         boolean lists = action == Action.LIST_BUCKET
                 || action == Action.LIST_BUCKET_VERSIONS
@@ -51,7 +54,7 @@ public final class ConditionContextBuilder {
         return facts;
     }
 
-    /** Returns the facts of a copy that keeps the tags of its source. */
+    /** Returns the condition keys of a copy that keeps the tags of its source. */
     static ConditionContext ofCopy(RequestContext call, Map<String, String> tags) {
         ConditionContext facts = of(call);
         tags.forEach((name, value) -> addTag(facts, name, value));
@@ -90,7 +93,7 @@ public final class ConditionContextBuilder {
         }
     }
 
-    /** Adds the object that a copy reads, in each spelling that policies use. */
+    /** Adds the condition key {@code s3:x-amz-copy-source}, with and without a leading slash, as policies use both. */
     private static void addCopySource(ConditionContext facts, RequestContext call) {
         RequestTarget source = RequestTarget.ofCopySource(call.tenant(), call.headers());
         String tenant = source.tenant().equals(call.target().tenant()) ? "" : source.tenant() + ":";

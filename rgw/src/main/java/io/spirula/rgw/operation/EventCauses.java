@@ -4,14 +4,12 @@ import io.spirula.rgw.gateway.EventCause;
 import io.spirula.rgw.message.QueryParameters;
 import java.util.Map;
 
-/** Finds the event that a request causes. */
+/** Determines the bucket notification event, such as {@code ObjectCreated:Put}, that a request triggers. */
 public final class EventCauses {
-    /**
-     * The header in which an operation finds the id of its request. No client can send or sign a header with this name.
-     */
+    /** The pseudo-header that carries the request ID to operations. Clients cannot send or sign this name. */
     public static final String REQUEST_ID = ":request-id";
 
-    /** The events of requests that change a subresource. Changes of others cause no event. */
+    /** The notification event types by method and subresource. An empty type means that no event is sent. */
     private static final Map<String, String> SUBRESOURCES = Map.of(
             "PUT tagging", "ObjectTagging:Put",
             "DELETE tagging", "ObjectTagging:Delete",

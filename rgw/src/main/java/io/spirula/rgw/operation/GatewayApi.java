@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The parts of the service that rgw_enable_apis switches on. */
+/** The APIs that rgw_enable_apis can enable. */
 public enum GatewayApi {
     S3,
     S3WEBSITE,

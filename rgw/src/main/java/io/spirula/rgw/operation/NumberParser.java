@@ -3,7 +3,7 @@ package io.spirula.rgw.operation;
 import io.spirula.rgw.message.S3Exception;
 import org.jspecify.annotations.Nullable;
 
-/** Parses numbers of requests. */
+/** Parses and range-checks the numeric parameters of S3 requests. */
 public final class NumberParser {
     private NumberParser() {}
 

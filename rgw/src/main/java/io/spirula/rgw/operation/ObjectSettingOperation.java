@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
 /**
- * An operation whose document has a setting that uploads have in headers, such as tags. The document replaces these
- * headers before the action is checked, so that policies judge the setting that is stored.
+ * An operation such as PutObjectTagging, whose XML body holds a setting that uploads pass in headers. The body is
+ * converted to these headers before authorization, so that policy conditions see the value that will be stored.
  *
  * @param root the name of the document's root element
  * @param toHeaders checks the document, and sets or removes each of the setting's headers
@@ -17,7 +17,9 @@ import java.util.function.BiConsumer;
  */
 public record ObjectSettingOperation(String root, BiConsumer<XmlElement, Headers> toHeaders, S3Operation store)
         implements S3Operation {
-    /** Small, because the sender may have no rights. Ten tags need less, even if all characters are escaped. */
+    /**
+     * The maximum body size. Small, because the body is read before authorization; ten fully escaped tags still fit.
+     */
     private static final int MAX_DOCUMENT_BYTES = 64 << 10;
 
     @Override

@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  * @param sender the request with its decoded body
  * @param caller the sender with its rights
  * @param memory counts the request's document until the operation ends
- * @param keepAlive answers early if the operation takes long
+ * @param keepAlive sends whitespace to prevent client timeouts during a long operation
  * @param budget bounds the evaluation of policies
- * @param pace counts the work against the sender
+ * @param pace throttles the store accesses of the calling user
  * @param found the bucket; null if the request addresses none, or one that does not exist yet
  * @param version the version that the request concerns, if its action depends on an existing object
  */
@@ -93,7 +93,9 @@ public record RequestContext(
         return new UserRegistry(new ThrottledTable(gateway.users().table(), pace));
     }
 
-    /** Returns one of the bucket's documents. Fails with {@code missing} if the bucket does not have it. */
+    /**
+     * Returns a stored configuration of the bucket, such as its policy. Fails with {@code missing} if there is none.
+     */
     public String bucketDocument(String name, S3Error missing) {
         String stored = bucket().document(name);
         if (stored == null) {
@@ -130,17 +132,20 @@ public record RequestContext(
         return caller.owner();
     }
 
-    /** Fails with MissingContentLength unless the request tells where its data ends. */
+    /** Fails with MissingContentLength unless the request has a content length or a Transfer-Encoding header. */
     public void requireLength() {
         S3Error.MISSING_CONTENT_LENGTH.throwIf(sender.length() < 0 && !headers().has("transfer-encoding"));
     }
 
-    /** Fails with EntityTooLarge if one request must not store this much. */
+    /** Fails with EntityTooLarge if {@code bytes} exceeds the maximum size of a single upload. */
     public void checkSize(long bytes) {
         S3Error.ENTITY_TOO_LARGE.throwIf(bytes > gateway.maxPutBytes());
     }
 
-    /** Returns the data of an upload, which fails like {@link #checkSize}: at once if its length is known. */
+    /**
+     * Wraps an upload's data so that it fails like {@link #checkSize}. Fails immediately if the declared length is too
+     * large.
+     */
     public ByteSource limited(ByteSource data) {
         checkSize(sender.length());
         return gateway.maxPutBytes() == ObjectGateway.MAX_PUT_BYTES
@@ -154,7 +159,7 @@ public record RequestContext(
         return user == null ? "anonymous" : user.id();
     }
 
-    /** Returns the tenant of the buckets that the sender names without one. */
+    /** Returns the caller's tenant, which applies to bucket names without a tenant prefix. */
     public String tenant() {
         return caller.tenant();
     }
@@ -164,13 +169,13 @@ public record RequestContext(
                 gateway, access, sender, caller, memory, keepAlive, budget, pace, target, found, other);
     }
 
-    /** Returns the same call for another object of the bucket. */
+    /** Returns a copy of this context that addresses another object of the same bucket. */
     public RequestContext at(Bytes key, @Nullable String versionId) {
         RequestTarget other = new RequestTarget(target.tenant(), target.bucket(), key, versionId);
         return new RequestContext(gateway, access, sender, caller, memory, keepAlive, budget, pace, other, found, null);
     }
 
-    /** Returns the same call for an object of another bucket. */
+    /** Returns a copy of this context that addresses an object of another bucket. */
     public RequestContext at(RequestTarget other, Bucket bucket) {
         return new RequestContext(
                 gateway, access, sender, caller, memory, keepAlive, budget, pace, other, bucket, null);
@@ -193,14 +198,16 @@ public record RequestContext(
         return memory.read(new ChecksummedBody(request().body(), headers(), sender.trailer(), List.of()), maxBytes);
     }
 
-    /** Reads the document of a request whose checksum headers are those of an object. */
+    /**
+     * Reads the whole body without verifying checksum headers, which in CompleteMultipartUpload describe the object.
+     */
     public CompletableFuture<Bytes> documentAboutObject() {
         return memory.read(request().body(), MAX_DOCUMENT_BYTES);
     }
 
     /**
-     * Changes what is stored with the call's version. Fails with OperationAborted if another object has taken its
-     * place, to which the sender's rights may not extend.
+     * Updates the metadata of the authorized object version. Fails with OperationAborted if it was overwritten
+     * meanwhile, because the caller may not be authorized for the new object.
      */
     public CompletableFuture<ObjectVersion> update(UnaryOperator<ObjectVersion> edit) {
         ObjectVersion allowed = object();

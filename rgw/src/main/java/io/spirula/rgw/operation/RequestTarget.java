@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RequestTarget(
         String tenant, String bucket, Bytes key, @Nullable String versionId) {
-    /** Far more than a tenant and a bucket need. */
+    /** The maximum length of {@code tenant:bucket} in a request, far above that of any valid name. */
     private static final int MAX_NAME_CHARS = 512;
 
     /**

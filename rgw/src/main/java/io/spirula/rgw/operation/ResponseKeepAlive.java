@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ResponseKeepAlive {
     /**
-     * The AWS SDK for Java waits for 30 s. Most of this time is used, because an early response lacks the headers that
-     * only the result has.
+     * The delay before status 200 is sent ahead of the result. Close to the 30 s timeout of the AWS SDK for Java,
+     * because such a response lacks the result's headers.
      */
     private static final Duration SILENCE = Duration.ofSeconds(20);
 
@@ -37,7 +37,10 @@ public final class ResponseKeepAlive {
         this.reactor = reactor;
     }
 
-    /** Allows an early response with these headers. The operation calls it when it has checked the request. */
+    /**
+     * Starts the timer after which status 200 and these headers are sent ahead of the result. The operation calls this
+     * once it has validated the request.
+     */
     public void start(Headers headers) {
         if (!due.isDone()) {
             stop();
@@ -52,7 +55,7 @@ public final class ResponseKeepAlive {
     }
 
     /**
-     * Returns the operation's result, or an early response.
+     * Returns the operation's response, or a keep-alive response with status 200 if the timer fires first.
      *
      * @param refuse returns the response for an error
      */
@@ -75,7 +78,7 @@ public final class ResponseKeepAlive {
         return answer;
     }
 
-    /** The body of an early response. */
+    /** The body of a keep-alive response: the XML declaration, periodic spaces, then the result document. */
     private final class Blanks implements ByteSource {
         private final CompletableFuture<Bytes> document;
         private CompletableFuture<Bytes> wanted = CompletableFuture.completedFuture(Bytes.EMPTY);
@@ -103,7 +106,7 @@ public final class ResponseKeepAlive {
             return piece;
         }
 
-        /** Passes the document to a reader that waits. */
+        /** Completes a pending read with the result document. */
         private void deliver() {
             stop();
             if (!wanted.isDone()) {

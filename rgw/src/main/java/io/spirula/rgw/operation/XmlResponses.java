@@ -23,12 +23,12 @@ public final class XmlResponses {
         return xml(xml.end(root));
     }
 
-    /** Returns the same response as the result of an operation that does not have to wait. */
+    /** Returns the response of {@link #xml(String, Consumer)} as a completed future. */
     public static CompletableFuture<Response> answer(String root, Consumer<XmlWriter> content) {
         return CompletableFuture.completedFuture(xml(root, content));
     }
 
-    /** Returns a response with a document whose long end has been written before. */
+    /** Returns a response whose XML is {@code beginning} followed by the already serialized {@code end}. */
     public static Response xml(XmlWriter beginning, Bytes end) {
         Bytes first = beginning.toBytes();
         return new Response(

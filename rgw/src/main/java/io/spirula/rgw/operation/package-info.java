@@ -1,3 +1,3 @@
-/** The call that each operation of S3 gets, with its bucket and sender, and the check of the sender's rights. */
+/** The request context that every S3 operation receives, the authorization of requests, and shared helpers. */
 @org.jspecify.annotations.NullMarked
 package io.spirula.rgw.operation;

@@ -27,7 +27,7 @@ public record AccessControlList(String owner, List<Grant> grants) {
         return CannedAcl.PRIVATE.forOwner(owner, owner);
     }
 
-    /** Returns an ACL as {@link #toStored} made it, for a bucket or an object of {@code owner}. */
+    /** Decodes the output of {@link #toStored}. Empty bytes stand for the private ACL of {@code owner}. */
     public static AccessControlList ofStored(Bytes stored, String owner) {
         return stored.isEmpty() ? ofPrivate(owner) : CODEC.fromBytes(stored);
     }

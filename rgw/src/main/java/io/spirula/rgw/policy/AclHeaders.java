@@ -19,7 +19,9 @@ public record AclHeaders(@Nullable CannedAcl canned, List<Grant> grants) {
             Pattern.compile("\\s*(\\w+)\\s*=\\s*(?:\"([^\"]+)\"|([^\",\\s]+))\\s*(?:,|$)");
 
     /**
-     * Reads the headers. Throws InvalidRequest if there are both kinds, and InvalidArgument if a value is not valid.
+     * Parses the x-amz-acl and x-amz-grant-* headers.
+     *
+     * @throws S3Exception with InvalidRequest if both kinds are present, or InvalidArgument if a value is invalid
      */
     public static AclHeaders of(Headers headers) {
         List<Grant> grants = new ArrayList<>();

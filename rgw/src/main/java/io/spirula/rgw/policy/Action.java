@@ -203,7 +203,10 @@ public enum Action {
         return ofObject;
     }
 
-    /** Returns whether the object's ACL applies, not the one of its bucket. Locks bind the bucket's owner. */
+    /**
+     * Returns whether the object's ACL applies, not the one of its bucket. Retention and legal hold use the bucket's
+     * ACL, because they also restrict the bucket's owner.
+     */
     public boolean usesObjectAcl() {
         return ofObject && this != PUT_OBJECT_RETENTION && this != PUT_OBJECT_LEGAL_HOLD;
     }

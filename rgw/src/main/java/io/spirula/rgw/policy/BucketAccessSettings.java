@@ -22,7 +22,7 @@ public record BucketAccessSettings(
         return acl.isPublic() || policy != null && policy.isPublic();
     }
 
-    /** Returns the part of an ACL, of this bucket or one of its objects, that has an effect. */
+    /** Returns the effective bucket or object ACL after applying BucketOwnerEnforced and IgnorePublicAcls. */
     AccessControlList effective(AccessControlList of) {
         if (ownership == ObjectOwnership.BUCKET_OWNER_ENFORCED) {
             return AccessControlList.ofPrivate(owner());

@@ -31,7 +31,11 @@ public enum CannedAcl {
         this.grants = List.of(grants);
     }
 
-    /** Returns the ACL of a name. Throws InvalidArgument if there is none. */
+    /**
+     * Returns the canned ACL with a name such as {@code public-read}.
+     *
+     * @throws S3Exception with InvalidArgument if there is none
+     */
     public static CannedAcl named(String name) {
         return Stream.of(values())
                 .filter(acl -> acl.text.equals(name))

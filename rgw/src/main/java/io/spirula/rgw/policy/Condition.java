@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 
 /** A condition of a statement: the values of a key in the request must match, or not match, those of the policy. */
 record Condition(ConditionOperator operator, Quantifier quantifier, boolean ifExists, String key, List<Value> values) {
-    /** The number of the request's values that must pass. */
+    /** The set operator of a condition: whether any or all of the request's values for the key must match. */
     enum Quantifier {
         /** One value must match one of the policy's. With a negated operator, no value may match. */
         DEFAULT,
@@ -61,7 +61,9 @@ record Condition(ConditionOperator operator, Quantifier quantifier, boolean ifEx
         });
     }
 
-    /** Returns whether only requests from fixed places or principals can meet this condition. */
+    /**
+     * Returns whether this condition limits access to fixed networks or principals, which makes a statement non-public.
+     */
     boolean restrictsToFixedValues() {
         return !operator.negated()
                 && operator != ConditionOperator.NULL

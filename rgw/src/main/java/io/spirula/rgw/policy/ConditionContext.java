@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The facts of a request that conditions and policy variables refer to, such as {@code aws:SourceIp} or
- * {@code s3:ExistingObjectTag/colour}. Keys are compared without case, except for the part after a slash, which is the
- * key of a tag. A key may have several values.
+ * The values of a request's condition keys, which policy conditions and variables refer to, such as
+ * {@code aws:SourceIp} or {@code s3:ExistingObjectTag/colour}. Keys are compared without case, except for the part
+ * after a slash, which is the key of a tag. A key may have several values.
  */
 public final class ConditionContext {
     private final Map<String, List<String>> values = new HashMap<>();
@@ -19,7 +19,7 @@ public final class ConditionContext {
     private final EvaluationBudget budget;
     private @Nullable Consumer<ConditionContext> deferred;
 
-    /** Creates the facts of a decision that belongs to no client's request. */
+    /** Creates an empty context with its own evaluation budget, for a decision outside any client request. */
     public ConditionContext() {
         this(EvaluationBudget.ofRequest());
     }
@@ -28,7 +28,10 @@ public final class ConditionContext {
         budget = request.forDecision();
     }
 
-    /** Returns facts that {@code collect} adds at their first use. Most requests meet no policy that needs any. */
+    /**
+     * Returns a context that {@code collect} fills on first use. Most requests meet no policy that needs condition
+     * keys.
+     */
     public static ConditionContext lazy(EvaluationBudget request, Consumer<ConditionContext> collect) {
         ConditionContext facts = new ConditionContext(request);
         facts.deferred = collect;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The keys for which requests have values. A statement that depends on another key would never have its effect. */
+/** The policy condition keys that the gateway supports. A statement with any other key would never take effect. */
 final class ConditionKeys {
     private static final Pattern OF_REQUESTS = anyOf("""
             aws:(CurrentTime|EpochTime|Referer|ResourceAccount|SecureTransport|UserAgent|userid|username)
@@ -14,7 +14,7 @@ final class ConditionKeys {
             s3:object-lock-(legal-hold|mode|remaining-retention-days|retain-until-date)
             """);
 
-    /** Includes the claims of identity providers, which begin with the provider's address. */
+    /** The condition keys of AssumeRole requests, including OIDC claims, which begin with the provider's address. */
     private static final Pattern OF_ASSUME_ROLE = anyOf("""
             sts:(ExternalId|RoleSessionName) aws:TagKeys aws:RequestTag/.+ (aws|iam):ResourceTag/.+
             (?!aws:|iam:|s3:|sns:|sts:)[^:]+:.+

@@ -57,7 +57,7 @@ enum ConditionOperator {
         Value parse(String text, boolean variables);
     }
 
-    /** The cost of the exception for a request's value that does not have the operator's type. */
+    /** The {@link EvaluationBudget} cost of the exception thrown for a request value of the wrong type. */
     private static final int MISMATCH_STEPS = 5_000;
 
     private final String text;

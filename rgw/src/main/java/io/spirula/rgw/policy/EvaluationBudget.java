@@ -3,19 +3,19 @@ package io.spirula.rgw.policy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work that policies may cause, in steps of about one compared character. Clients write both the policies and the
- * requests, and the cost of an evaluation is the product of their sizes. A policy that exceeds the budget denies.
+ * Limits the CPU work of policy evaluation, in steps of about one compared character. Clients write both the policies
+ * and the requests, and the cost is the product of their sizes. An evaluation that exceeds the budget results in Deny.
  */
 public final class EvaluationBudget {
-    /** The cost of starting a comparison, and of each character that is copied, which also bounds the memory. */
+    /** The steps charged for starting a comparison, and for each copied character, which also bounds the memory. */
     static final int ITEM_STEPS = 8;
 
     private static final long DECISION_STEPS = 2_000_000;
 
-    /** DeleteObjects makes a decision for each of up to 1,000 keys. */
+    /** The steps allowed per request. DeleteObjects makes an access decision for each of up to 1,000 keys. */
     private static final long REQUEST_STEPS = 50_000_000;
 
-    /** Ends an evaluation. Never leaves this package. */
+    /** Aborts a policy evaluation that has exceeded its budget. Never leaves this package. */
     static final class Exhausted extends RuntimeException {
         Exhausted() {
             super(null, null, false, false);
@@ -40,7 +40,7 @@ public final class EvaluationBudget {
         return new EvaluationBudget(this, DECISION_STEPS);
     }
 
-    /** Counts work that cannot be left out. */
+    /** Charges steps to the budget without checking whether it is exceeded. */
     void count(long cost) {
         steps -= cost;
         if (request != null) {
@@ -49,7 +49,7 @@ public final class EvaluationBudget {
     }
 
     /**
-     * Pays for work.
+     * Charges steps to the budget.
      *
      * @throws Exhausted if the budget does not cover it
      */

@@ -7,9 +7,9 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.rgw.message.Enums;
 import org.jspecify.annotations.Nullable;
 
-/** To whom an ACL grants a permission. */
+/** The user or predefined group to which an ACL grants a permission. */
 public sealed interface Grantee {
-    /** A user is stored with an empty URI, and the ID; a group with its URI. */
+    /** Encodes a user as an empty URI followed by the user ID, and a group as its URI. */
     Codec<Grantee> CODEC = Codec.of(Grantee::encode, Grantee::decode);
 
     record CanonicalUser(String id) implements Grantee {}

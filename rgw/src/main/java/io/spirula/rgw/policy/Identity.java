@@ -29,7 +29,7 @@ public sealed interface Identity {
     /** A request without credentials. */
     record Anonymous() implements Identity {}
 
-    /** A user without a tenant has an empty one. The member is null for users that belong to no IAM account. */
+    /** An RGW user. The tenant is empty for the default tenant; {@code member} is null outside IAM accounts. */
     record User(String tenant, String id, @Nullable Member member) implements Identity {
         @Override
         public Set<String> canonicalIds() {
@@ -48,7 +48,7 @@ public sealed interface Identity {
         }
     }
 
-    /** The place of a user in an IAM account. The path starts and ends with a slash. */
+    /** A user's membership in an IAM account. The path starts and ends with a slash. */
     record Member(String account, String path, String name, boolean root) {}
 
     /** Temporary credentials of a role. The account is null for roles that belong to a tenant only. */
@@ -63,9 +63,9 @@ public sealed interface Identity {
     /** A user that an OpenID Connect provider vouches for. The provider is its URL without the scheme. */
     record WebIdentity(String provider) implements Identity {}
 
-    /** A part of the gateway that acts on its own. */
+    /** A service principal, under which the gateway itself accesses buckets. */
     record Service(String name) implements Identity {
-        /** The delivery of access logs. */
+        /** The service principal that writes server access logs. */
         public static final Service LOGGING = new Service("logging.s3.amazonaws.com");
     }
 }

@@ -19,13 +19,16 @@ public enum ObjectOwnership {
         this.text = text;
     }
 
-    /** Returns the control of a name, or null if there is none. */
+    /** Returns the ownership setting with an S3 name such as {@code ObjectWriter}, or null if there is none. */
     public static @Nullable ObjectOwnership named(String name) {
         return Enums.find(values(), ObjectOwnership::toString, name);
     }
 
     /**
-     * Returns the ACL of a new object. Throws AccessControlListNotSupported if the request must not ask for that ACL.
+     * Returns the ACL of a new object.
+     *
+     * @throws io.spirula.rgw.message.S3Exception with AccessControlListNotSupported if ACLs are disabled and the
+     *     request specifies one other than bucket-owner-full-control
      */
     public AccessControlList ofNewObject(AclHeaders requested, String writer, String bucketOwner) {
         boolean toBucketOwner = requested.canned() == CannedAcl.BUCKET_OWNER_FULL_CONTROL;
@@ -37,12 +40,20 @@ public enum ObjectOwnership {
                 : requested.forOwner(writer, bucketOwner);
     }
 
-    /** Throws AccessControlListNotSupported if ACLs cannot be set. */
+    /**
+     * Checks that this ownership setting allows ACLs to be set.
+     *
+     * @throws io.spirula.rgw.message.S3Exception with AccessControlListNotSupported otherwise
+     */
     public void requireAcls() {
         S3Error.ACCESS_CONTROL_LIST_NOT_SUPPORTED.throwIf(this == BUCKET_OWNER_ENFORCED);
     }
 
-    /** Throws InvalidBucketAclWithObjectOwnership if this control cannot apply to a bucket with such an ACL. */
+    /**
+     * Checks that this ownership setting can apply to a bucket with the given ACL.
+     *
+     * @throws io.spirula.rgw.message.S3Exception with InvalidBucketAclWithObjectOwnership otherwise
+     */
     public void requireCompatible(AccessControlList bucketAcl) {
         S3Error.INVALID_BUCKET_ACL_WITH_OBJECT_OWNERSHIP.throwIf(this == BUCKET_OWNER_ENFORCED && bucketAcl.isShared());
     }

@@ -4,14 +4,14 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/** The parsed policies that were used last. Threads may share it. */
+/** A thread-safe LRU cache of parsed policies. */
 public final class PolicyCache {
-    /** The length of all texts together. A parsed policy can need 80 bytes for each character. */
+    /** The maximum total length of the cached policies. A parsed policy can need 80 bytes per character. */
     private static final int MAX_CHARS = 512 << 10;
 
     private record Key(PolicyParser.Kind kind, String text) {}
 
-    /** The least recently used comes first. */
+    /** The cached policies, least recently used first. */
     private final SequencedMap<Key, PolicyDocument> parsed = new LinkedHashMap<>(16, 0.75f, true);
 
     private int chars;

@@ -17,16 +17,20 @@ public final class PolicyDocument {
     }
 
     /**
-     * Parses the policy of a bucket. Throws MalformedPolicy if it is not valid, or names resources of another tenant or
-     * another bucket.
+     * Parses a bucket policy.
+     *
+     * @throws io.spirula.rgw.message.S3Exception with MalformedPolicy if it is invalid, or names resources of another
+     *     tenant or bucket
      */
     public static PolicyDocument ofBucket(String text, String tenant, String bucket) {
         return of(new PolicyParser.Kind.OfBucket(tenant, bucket), text);
     }
 
     /**
-     * Parses a policy of a user, group, role or session. Its resources belong to {@code tenant}, or to any account if
-     * that is null: then the other account has to agree. Throws MalformedPolicyDocument if the policy is not valid.
+     * Parses a policy of a user, group, role or session. Its resources belong to {@code tenant}; if that is null, they
+     * may belong to any account, which must then allow the access too.
+     *
+     * @throws io.spirula.rgw.message.S3Exception with MalformedPolicyDocument if the policy is invalid
      */
     public static PolicyDocument ofIdentity(String text, @Nullable String tenant) {
         return of(new PolicyParser.Kind.OfIdentity(tenant, false), text);
@@ -40,7 +44,11 @@ public final class PolicyDocument {
         return of(new PolicyParser.Kind.OfIdentity(tenant, true), text);
     }
 
-    /** Parses the trust policy of a role: who may assume it. Throws MalformedPolicyDocument if it is not valid. */
+    /**
+     * Parses the trust policy of a role, which says who may assume it.
+     *
+     * @throws io.spirula.rgw.message.S3Exception with MalformedPolicyDocument if it is invalid
+     */
     public static PolicyDocument ofRole(String text) {
         return of(new PolicyParser.Kind.OfRole(), text);
     }
@@ -49,12 +57,19 @@ public final class PolicyDocument {
         return new PolicyDocument(text, new PolicyParser(kind).parse(text));
     }
 
-    /** Parses the policy of a notification topic. Throws MalformedPolicyDocument if it is not valid. */
+    /**
+     * Parses the policy of a notification topic.
+     *
+     * @throws io.spirula.rgw.message.S3Exception with MalformedPolicyDocument if it is invalid
+     */
     public static PolicyDocument ofTopic(String text) {
         return of(new PolicyParser.Kind.OfTopic(), text);
     }
 
-    /** Returns this policy, which is about to be stored. Fails if it names a key that no request has. */
+    /**
+     * Checks a policy before it is stored, and returns it. Fails with {@code error} if it uses an unsupported condition
+     * key.
+     */
     public PolicyDocument requireKnownKeys(S3Error error) {
         ConditionKeys.unknown(text, statements).findFirst().ifPresent(key -> {
             throw error.exception("The gateway does not support the condition key " + key);

@@ -27,8 +27,8 @@ final class PolicyParser {
         record OfBucket(String tenant, String bucket) implements Kind {}
 
         /**
-         * The tenant is null for members of IAM accounts, whose policies may name resources of any account. Policies of
-         * roles may name principals, which have no effect.
+         * An identity policy. The tenant is null for members of IAM accounts, whose policies may name resources of any
+         * account. Policies of roles may name principals, which have no effect.
          */
         record OfIdentity(@Nullable String tenant, boolean ofRole) implements Kind {}
 
@@ -57,7 +57,10 @@ final class PolicyParser {
     private static final int MAX_CHARS = 20 << 10;
 
     private final Kind kind;
-    /** A policy may be parsed again for any decision, so that must not cost more than its evaluation. */
+    /**
+     * Limits the work of parsing to that of one access decision, because any decision may have to parse the policy
+     * again.
+     */
     private final EvaluationBudget budget = EvaluationBudget.ofRequest().forDecision();
 
     /** True if the document's version has policy variables. */

@@ -108,7 +108,10 @@ record PolicyTemplate(List<Part> parts) {
         return false;
     }
 
-    /** Returns a pattern that matches every text that this text may match in any request. */
+    /**
+     * Returns a pattern with each variable replaced by {@code *}, which covers all possible expansions of this
+     * template.
+     */
     WildcardPattern widest() {
         return WildcardPattern.join(parts.stream()
                 .map(part -> part instanceof Constant constant ? constant.pattern() : WildcardPattern.ALL)

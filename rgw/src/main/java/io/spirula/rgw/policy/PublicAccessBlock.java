@@ -14,7 +14,7 @@ public record PublicAccessBlock(
     /** Applies to buckets without a public access block. */
     public static final PublicAccessBlock NONE = new PublicAccessBlock(false, false, false, false);
 
-    /** Returns the block of a text as {@link #toString} makes it. */
+    /** Parses the stored form that {@link #toString} produces. */
     public static PublicAccessBlock of(String text) {
         List<String> on = List.of(text.split(" "));
         return new PublicAccessBlock(
@@ -24,14 +24,22 @@ public record PublicAccessBlock(
                 on.contains("RestrictPublicBuckets"));
     }
 
-    /** Throws AccessDenied if this ACL must not be set. */
+    /**
+     * Checks a new ACL against BlockPublicAcls.
+     *
+     * @throws io.spirula.rgw.message.S3Exception with AccessDenied if it is blocked
+     */
     public void requireAllowed(AccessControlList acl) {
         if (blockPublicAcls && acl.isPublic()) {
             throw S3Error.ACCESS_DENIED.exception("The public access block refuses public ACLs.");
         }
     }
 
-    /** Throws AccessDenied if this bucket policy must not be set. */
+    /**
+     * Checks a new bucket policy against BlockPublicPolicy.
+     *
+     * @throws io.spirula.rgw.message.S3Exception with AccessDenied if it is blocked
+     */
     public void requireAllowed(PolicyDocument bucketPolicy) {
         if (blockPublicPolicy && bucketPolicy.isPublic()) {
             throw S3Error.ACCESS_DENIED.exception("The public access block refuses public policies.");

@@ -128,7 +128,10 @@ public record Requester(Identity identity, List<PolicyDocument> policies, List<P
         return allowed ? PolicyDecision.ALLOW : PolicyDecision.PASS;
     }
 
-    /** Returns whether the requester's own policies can allow anything on a resource: they end at its tenant. */
+    /**
+     * Returns whether the requester's identity policies can grant access to a resource. Outside IAM accounts, they
+     * apply only within the requester's tenant.
+     */
     private boolean reaches(Arn resource) {
         return identity.account() != null
                 || switch (identity) {

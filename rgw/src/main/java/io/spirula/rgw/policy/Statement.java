@@ -11,9 +11,9 @@ record Statement(
         Selection<ArnPattern> resources,
         List<Condition> conditions) {
 
-    /** The members that an element such as Action lists, or all others if the element is one such as NotAction. */
+    /** Matches the values that a statement element such as Action lists, or all others for one such as NotAction. */
     record Selection<T>(boolean inverted, List<T> members) {
-        /** Returns the selection of a statement that lacks the element. */
+        /** Returns a matcher for everything, used if a statement lacks the element. */
         static <T> Selection<T> everything() {
             return new Selection<>(true, List.of());
         }

@@ -15,12 +15,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shares the reactor and the store between users. A user who is alone is never delayed. While users compete, the work
- * of each one is a queue of steps, of which a turn runs about a millisecond; the reactor serves its sockets between
- * turns.
+ * Schedules the reactor thread and store accesses fairly between users. A single active user is never delayed. Under
+ * contention, each user's work is a queue of steps that runs in time slices of about a millisecond, and the reactor
+ * serves its sockets between slices.
  *
- * <p>A step cannot be interrupted, so a long one delays everybody. Its user then pauses for many times as long, which
- * keeps such delays rare. {@link RequestMemoryBudget} bounds the number of requests, and so the queues. Reactor only.
+ * <p>A step cannot be preempted, so a long one delays all users. Its user is then paused for a multiple of that time,
+ * which keeps such delays rare. {@link RequestMemoryBudget} bounds the number of requests, and so the queues. Must be
+ * used on the reactor thread.
  */
 public final class FairScheduler {
     private static final long TURN_NANOS = 1_000_000;
@@ -28,10 +29,13 @@ public final class FairScheduler {
     private static final int PAUSE_FACTOR = 4;
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Pauses are waived up to this sum, because anybody has some long steps, above all in a new JVM. */
+    /**
+     * The total penalty for long steps that a user may accumulate before being paused. Every user has some long steps,
+     * especially before JIT compilation.
+     */
     private static final long WAIVED_NANOS = TimeUnit.SECONDS.toNanos(6);
 
-    /** The time after a request for which its user counts as a competitor. */
+    /** How long a user counts as active after its last request. */
     private static final long PRESENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final int IN_FLIGHT_BYTES = 8 << 20;
@@ -42,7 +46,7 @@ public final class FairScheduler {
     private @Nullable Lane last;
     private long lastNanos;
 
-    /** The time of the latest request of another user than the last one; null if that is long ago. */
+    /** The time of the latest request from a user other than the most recent one; null if there is no contention. */
     private @Nullable Long otherNanos;
 
     private boolean inTurn;
@@ -61,22 +65,22 @@ public final class FairScheduler {
         return reactor.clock().nanoTime();
     }
 
-    /** The work of one user. */
+    /** The queue of one user's pending steps and store calls. */
     public final class Lane implements UserThrottle {
         private final Queue<Runnable> steps = new ArrayDeque<>();
         private final Queue<Runnable> calls = new ArrayDeque<>();
         private long inFlightBytes;
         private long pausedUntilNanos = now();
 
-        /** The processor time since this lane last gave way. */
+        /** The CPU time used since this queue last yielded the reactor. */
         private long spentNanos;
 
-        /** True while a turn runs or is scheduled. */
+        /** True while a time slice of this queue runs or is scheduled. */
         private boolean active;
 
         private Lane() {}
 
-        /** Notes a request of the user. */
+        /** Records that this user has sent a request, for the detection of contention between users. */
         public void compete() {
             if (cpuNanos != null) {
                 if (last != null && !equals(last)) {
@@ -97,7 +101,7 @@ public final class FairScheduler {
                     : last != null && now() - lastNanos < PRESENCE_NANOS;
         }
 
-        /** Starts work in a turn. */
+        /** Starts work in one of this user's time slices, or immediately if there is no contention. */
         public <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> work) {
             if (!isContended()) {
                 return Failures.attempt(work);
@@ -108,12 +112,14 @@ public final class FairScheduler {
             return result;
         }
 
-        /** Returns a future with the same result, whose dependents run in a turn. */
+        /**
+         * Returns a future with the same result. Under contention, its dependent stages run in this user's time slices.
+         */
         public <T> CompletableFuture<T> resume(CompletableFuture<T> future) {
             if (!isContended()) {
                 return future;
             }
-            // A turn must not begin before the caller has added the dependents.
+            // A time slice must not begin before the caller has added the dependent stages.
             boolean pending = !future.isDone();
             CompletableFuture<T> result = new CompletableFuture<>();
             Futures.whenDone(future, (value, error) -> submit(() -> Failures.settle(result, value, error), pending));

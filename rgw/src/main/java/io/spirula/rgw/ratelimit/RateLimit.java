@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param writeRequests the number of all other requests
  */
 public record RateLimit(boolean enabled, long readRequests, long writeRequests, long readBytes, long writeBytes) {
-    /** The setting of users and the document of buckets that holds their limit. */
+    /** The name of the user setting and of the bucket attribute that store a rate limit. */
     public static final String SETTING = "rate-limit";
 
     public static final RateLimit NONE = new RateLimit(false, 0, 0, 0, 0);

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Counts requests and bytes against limits. Each gateway counts for itself, as on Ceph, so the limits for several
- * gateways are the configured ones times their number.
+ * Enforces the rate limits of users and buckets. As in Ceph, each gateway counts separately, so the effective limit is
+ * the configured one times the number of gateways.
  */
 public final class RateLimiter {
     private static final int MAX_SUBJECTS = 100_000;
@@ -21,7 +21,7 @@ public final class RateLimiter {
         this.clock = clock;
     }
 
-    /** One subject of a request, with its limit. */
+    /** The charge of one request against the rate limit of one user or bucket. */
     public final class Use {
         private final Subject subject;
         private final long requests;
@@ -43,12 +43,12 @@ public final class RateLimiter {
             return Duration.ofNanos(Math.max(0, wait));
         }
 
-        /** Counts the request. */
+        /** Takes one token for the request from the rate limit. */
         public void start() {
             subject.requests.take(requests, 1, clock.nanoTime());
         }
 
-        /** Takes back {@link #start}. */
+        /** Returns the token that {@link #start} took. */
         public void cancel() {
             subject.requests.take(requests, -1, clock.nanoTime());
         }
@@ -60,7 +60,7 @@ public final class RateLimiter {
     }
 
     /**
-     * Returns a request's use of a limit.
+     * Returns a handle that checks and charges one request against the rate limit of a user or bucket.
      *
      * @param name a name of the user or bucket that no other one has
      * @param read whether the request reads

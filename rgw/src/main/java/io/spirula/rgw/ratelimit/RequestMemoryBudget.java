@@ -29,14 +29,14 @@ public final class RequestMemoryBudget {
         return new Account();
     }
 
-    /** Returns the error for a request that has found no room. */
+    /** Returns the SlowDown error for a request that does not fit into the memory budget. */
     public static S3Exception refusal() {
         return S3Error.SLOW_DOWN.exception("Too many of your requests are in progress.");
     }
 
     private record Waiter(long bytes, CompletableFuture<Lease> granted) {}
 
-    /** The memory of one user. */
+    /** The memory that one user's requests hold, and that user's requests that wait for memory. */
     public final class Account {
         private final SequencedMap<Waiter, Reactor.Timer> queue = new LinkedHashMap<>();
         private long usedBytes;
@@ -84,7 +84,7 @@ public final class RequestMemoryBudget {
         }
     }
 
-    /** The memory of one request. */
+    /** The memory reserved by one request. */
     public final class Lease {
         private final Account account;
         private long bytes;
@@ -94,7 +94,9 @@ public final class RequestMemoryBudget {
             resize(bytes);
         }
 
-        /** Takes more. Fails with SlowDown if the user's other requests have left much too little. */
+        /**
+         * Reserves additional bytes. Fails with SlowDown if the user has other requests and would far exceed its share.
+         */
         public void grow(long more) {
             // Waiting requests fill the account to its limit, so those that run may exceed it a little.
             if (account.usedBytes > bytes && !account.fits(more - limitBytes / 4)) {
@@ -103,7 +105,10 @@ public final class RequestMemoryBudget {
             resize(bytes + more);
         }
 
-        /** Counts memory that is in use already. 0 releases all. */
+        /**
+         * Sets the reserved size without checking the limit, for memory that is already in use. 0 releases the
+         * reservation.
+         */
         public void resize(long newBytes) {
             long change = newBytes - bytes;
             bytes = newBytes;

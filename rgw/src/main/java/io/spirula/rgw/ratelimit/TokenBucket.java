@@ -1,8 +1,8 @@
 package io.spirula.rgw.ratelimit;
 
 /**
- * The unused part of a limit. Grows steadily up to the limit of one minute. Bytes are counted after they were
- * transferred, so it can become negative, down to what two minutes make good.
+ * A token bucket that refills continuously, up to the limit for one minute. Bytes are charged after their transfer, so
+ * the balance can become negative, by at most two minutes' worth of tokens.
  */
 final class TokenBucket {
     private static final double MINUTE_NS = 60e9;

@@ -31,11 +31,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts a request when its user has memory for it and has a turn. All members of an IAM account count as one user, and
- * so do all anonymous requests from one address. The data of objects has a budget of its own.
+ * Admits a request once its user's memory budget covers it and the {@link FairScheduler} schedules that user. All
+ * members of an IAM account count as one user, and so do all anonymous requests from one address. Object data has a
+ * separate budget.
  */
 final class AdmissionControl {
-    /** Shorter than the time for which SDKs wait for an answer. */
+    /** The maximum time that a request waits for memory. Shorter than the response timeout of the AWS SDKs. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private static final int MAX_USERS = 10_000;
@@ -50,7 +51,7 @@ final class AdmissionControl {
     private static final int BYTES_PER_PART = 512;
     private static final int SMALLEST_PART_BYTES = 5 << 20;
 
-    /** The state of one user. */
+    /** The scheduler queue and the memory accounts of one user. */
     record Share(
             FairScheduler.Lane lane,
             RequestMemoryBudget.Account running,
@@ -58,7 +59,12 @@ final class AdmissionControl {
             RequestMemoryBudget.Account spare,
             RequestBodyBudget documents) {}
 
-    /** @param spare for plain requests for objects, when lists and documents have taken the other memory */
+    /**
+     * The memory budgets for either authenticated or anonymous requests.
+     *
+     * @param spare a reserve for plain object requests, used when listings and XML documents have exhausted
+     *     {@code running}
+     */
     private record Pool(RequestMemoryBudget running, RequestMemoryBudget waiting, RequestMemoryBudget spare) {
         Pool(Reactor reactor, long runningBytes, long spareBytes) {
             this(
@@ -68,9 +74,9 @@ final class AdmissionControl {
         }
     }
 
-    /** An admitted request. */
+    /** An admitted request, with its user's share and its memory reservation. */
     record Ticket(Share share, RequestMemoryBudget.Lease lease) {
-        /** Counts the parsed policies of the sender. Fails with SlowDown. */
+        /** Charges the memory of the caller's parsed policies to the request. Fails with SlowDown. */
         void count(Caller caller) {
             long bytes = 0;
             for (PolicyDocument policy : caller.requester().policies()) {
@@ -79,7 +85,10 @@ final class AdmissionControl {
             grow(bytes);
         }
 
-        /** Counts the bucket's documents and the events, which a call holds. Fails with SlowDown. */
+        /**
+         * Charges the memory of the bucket's configuration and of notification events to the request. Fails with
+         * SlowDown.
+         */
         void count(Request request, @Nullable Bucket bucket) {
             long bytes = 0;
             if (bucket != null) {
@@ -94,7 +103,7 @@ final class AdmissionControl {
             grow(bytes);
         }
 
-        /** Counts the longest list of parts that a download may hold. Fails with SlowDown. */
+        /** Charges the memory of the largest possible multipart part list to a download. Fails with SlowDown. */
         private Response count(Response response) {
             if (response.body() != ByteSource.EMPTY) {
                 try {
@@ -118,7 +127,7 @@ final class AdmissionControl {
     private final Reactor reactor;
     private final FairScheduler turns;
     private final Pool ofUsers;
-    /** Separate, because one sender can have any number of addresses. */
+    /** The budgets of anonymous requests. Separate, because one client can use any number of addresses. */
     private final Pool ofAnonymous;
 
     private final Map<String, Share> shares = new RecentlyUsed<>(MAX_USERS);
@@ -131,7 +140,8 @@ final class AdmissionControl {
     }
 
     /**
-     * Runs a request, which counts until its response has been read or closed. Fails with SlowDown.
+     * Runs a request once it is admitted, or fails with SlowDown. Its memory stays reserved until the response body has
+     * been read or closed.
      *
      * @param signer the request's own copy of its user, which it holds also while it waits
      */
@@ -150,7 +160,7 @@ final class AdmissionControl {
                         pool.waiting.newAccount(),
                         pool.spare.newAccount(),
                         new RequestBodyBudget()));
-        if (sender.user() != null || !target.isService()) { // The health checks of a proxy are no competitor.
+        if (sender.user() != null || !target.isService()) { // A proxy's health checks are not contention.
             share.lane.compete();
         }
         long workBytes = estimate(sender, target);
@@ -191,7 +201,7 @@ final class AdmissionControl {
         return share.running.await(bytes, PATIENCE).whenComplete((x, error) -> head.resize(0));
     }
 
-    /** Delays SlowDown while users compete, because a client may try again at once. */
+    /** Delays a SlowDown error by one second while users compete, because a client may retry immediately. */
     private CompletableFuture<Response> delay(Share share, Throwable error) {
         return share.lane.isContended()
                         && Failures.cause(error) instanceof S3Exception refusal
@@ -240,7 +250,7 @@ final class AdmissionControl {
 
             @Override
             public void close() {
-                if (response.length() < 0) { // An early answer: its operation goes on until the body ends.
+                if (response.length() < 0) { // A keep-alive response: its operation continues until the body ends.
                     Futures.whenDone(
                             Loop.whileTrue(() -> next().thenApply(piece -> !piece.isEmpty())),
                             (x, error) -> body.close());

@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The headers x-amz-* and the parameters that a request for a change may have. Any other is refused, because its sender
- * relies on an effect that it would not have.
+ * The allowlist of x-amz-* headers and query parameters for each write request. Any other is rejected, because ignoring
+ * it would silently drop an effect that the client relies on.
  */
 final class AllowedWriteInputs {
     private static final String PREFIX = "x-amz-";
 
-    /** The signature, the transfer, and what SDKs and content delivery networks say about themselves. */
+    /** The x-amz-* headers allowed in every request: for signing, transfer encoding, and identifying SDKs and CDNs. */
     private static final Set<String> COMMON = words("""
             algorithm content-sha256 credential date expires security-token signature signedheaders
             decoded-content-length sdk-checksum-algorithm trailer expected-bucket-owner request-payer
@@ -44,7 +44,10 @@ final class AllowedWriteInputs {
             object-annotation-directive source-expected-bucket-owner
             """;
 
-    /** Clients repeat the headers of an object in all requests of its upload, where only the first one counts. */
+    /**
+     * The additional x-amz-* headers allowed per route. Clients repeat an object's headers in all requests of a
+     * multipart upload, although only those of the first request take effect.
+     */
     private static final Map<String, Set<String>> OF_ROUTES = Map.ofEntries(
             route("bucket PUT", ACL + "bucket-namespace bucket-object-lock-enabled object-ownership"),
             route("bucket PUT acl", ACL),
@@ -64,7 +67,9 @@ final class AllowedWriteInputs {
             route("object PUT uploadId+copy", COPY + "copy-source-range"),
             route("object POST uploadId", OBJECT + "mp-object-size"));
 
-    /** Includes the plain headers that signers of URLs copy into the query. */
+    /**
+     * The query parameters allowed in every write request, including HTTP headers that presigners copy into the query.
+     */
     private static final Set<String> PARAMETERS = words("""
             awsaccesskeyid expires signature partNumber versionId
             cache-control content-disposition content-encoding content-language content-length content-md5 content-type
@@ -103,7 +108,10 @@ final class AllowedWriteInputs {
         }
     }
 
-    /** Presigned parameters x-amz-* have become headers. Other parameters x-* are notes for access logs. */
+    /**
+     * Returns whether an x-* query parameter is allowed. The x-amz-* parameters of presigned URLs were already
+     * converted to headers; other x-* parameters only annotate access logs.
+     */
     private static boolean isAllowed(QueryParameters.Parameter given, Headers headers) {
         String parameter = given.name().toLowerCase(Locale.ROOT);
         return parameter.startsWith(PREFIX)

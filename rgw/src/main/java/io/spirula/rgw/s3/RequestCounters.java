@@ -38,7 +38,11 @@ final class RequestCounters {
         }
     }
 
-    /** @param backgroundFailures supplies a counter that upstream Ceph does not have */
+    /**
+     * Creates the counters.
+     *
+     * @param backgroundFailures the number of failed background tasks, a counter that upstream Ceph lacks
+     */
     RequestCounters(LongSupplier backgroundFailures) {
         group.total(
                 "background_failures",

@@ -65,7 +65,10 @@ final class RequestMeter {
         }));
     }
 
-    /** Notes the signer, or null, and returns the name under which the sender shares the gateway with others. */
+    /**
+     * Records the signing user (null if anonymous) and returns the key for fair sharing of the gateway: the IAM
+     * account, the user ID or the client's network.
+     */
     String identify(@Nullable User user) {
         signer = user == null ? null : user.id();
         String name = user == null
@@ -88,7 +91,7 @@ final class RequestMeter {
         }
     }
 
-    /** Begins to count for the user and the bucket of a request. Fails with SlowDown if one is over its limit. */
+    /** Charges a request to the rate limits of its user and bucket. Fails with SlowDown if either limit is exceeded. */
     void start(RequestContext started, Route route) {
         call = started;
         category = route.category();
@@ -149,7 +152,7 @@ final class RequestMeter {
         }
         uses.forEach(use -> use.transferred(received));
         Consumer<UsageCounts> usage = log && call != null ? usage(call, response) : null;
-        call = null; // An unread answer must not keep the bucket and the policies, which no longer count.
+        call = null; // An unread response must not retain the bucket and policies: no budget covers them.
         if (usage == null && uses.isEmpty()) {
             return response;
         }
@@ -167,7 +170,10 @@ final class RequestMeter {
         return new Response(response.status(), response.headers(), body, response.length());
     }
 
-    /** Returns the log of the bucket's owner. As on Ceph, the bucket of an answer 404 is a hyphen. */
+    /**
+     * Returns a consumer that adds traffic to the usage log of the bucket's owner. As in Ceph, a 404 response is logged
+     * under the bucket name "-".
+     */
     private Consumer<UsageCounts> usage(RequestContext finished, Response response) {
         Bucket bucket = finished.found();
         User user = finished.user();

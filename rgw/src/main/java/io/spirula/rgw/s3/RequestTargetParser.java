@@ -12,15 +12,15 @@ import java.util.Locale;
  * before one of the gateway's own names.
  *
  * @param domains the gateway's host names (Ceph's rgw_dns_name), in lower case
- * @param websites the host names before which a bucket's name leads to its website (Ceph's rgw_dns_s3website_name)
+ * @param websites the domains of static website endpoints (Ceph's rgw_dns_s3website_name)
  */
 public record RequestTargetParser(List<String> domains, List<String> websites) {
-    /** Returns the bucket that the header Host names, or an empty text. */
+    /** Returns the bucket that the header Host names, or an empty string. */
     public String bucketOfHost(Request request) {
         return bucket(request, domains);
     }
 
-    /** Returns the bucket whose website a browser visits, or an empty text. */
+    /** Returns the bucket whose website a browser visits, or an empty string. */
     String bucketOfWebsite(Request request) {
         return bucket(request, websites);
     }
@@ -49,7 +49,7 @@ public record RequestTargetParser(List<String> domains, List<String> websites) {
     }
 
     /**
-     * Returns the target.
+     * Returns the tenant, bucket, key and version ID that a request addresses.
      *
      * @param sendersTenant the tenant of a bucket's name without a colon, see {@link RequestTarget#of}
      */

@@ -5,7 +5,7 @@ import io.spirula.rgw.policy.Action;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A kind of request and the operation for it.
+ * One entry of the S3 routing table: the operation to run and the IAM action that authorizes it.
  *
  * @param action what the sender must be allowed to do; null if the operation checks it
  * @param category the name of such requests in the usage log

@@ -78,7 +78,7 @@ final class Routes {
             session tagging torrent uploadId uploads usage versioning versions website
             """.split("\\s+"));
 
-    /** The parameters of lists, which clients also send without a value. */
+    /** The query parameters of listings, which clients may send without a value. */
     private static final Set<String> LIST_PARAMETERS = Set.of("""
             allow-unordered bucket-region continuation-token delimiter encoding-type fetch-owner format list-type marker
             max-buckets max-keys prefix start-after
@@ -180,14 +180,14 @@ final class Routes {
     }
 
     /**
-     * Sync policies decide on the replication, and this document does not. Terraform asks for this configuration of
-     * each bucket.
+     * Answers GetBucketReplication with "not found", because only multisite sync policies control replication.
+     * Terraform requests this configuration for every bucket.
      */
     private static CompletableFuture<Response> noReplication(RequestContext call) {
         throw S3Error.REPLICATION_CONFIGURATION_NOT_FOUND.ofBucket(call.bucket().name());
     }
 
-    /** Adds a route whose name in the usage log follows from its request, as most names of Ceph's gateway do. */
+    /** Adds a route and derives its usage log category, such as {@code get_obj}, from the method and subresource. */
     private void add(String request, S3Operation operation, @Nullable Action action) {
         String[] words = request.split(" ");
         String kind = words[0].equals("bucket") ? "bucket" : "obj";
@@ -202,7 +202,11 @@ final class Routes {
         add(request, operation, action, (words[1] + "_" + subject).toLowerCase(Locale.ROOT));
     }
 
-    /** @param request the kind of the target, the method, and the subresource if there is one */
+    /**
+     * Adds a route.
+     *
+     * @param request the target type, method and optional subresource, such as {@code bucket GET acl}
+     */
     private void add(String request, S3Operation operation, @Nullable Action action, String category) {
         routes.put(request, new Route(operation, action, category));
     }
@@ -238,7 +242,7 @@ final class Routes {
             checkChange(request, target, subresource);
         }
         if (subresource.isEmpty() && target.key().isEmpty() && request.method().equals("GET")) {
-            // MinIO's clients ask for a stream of events with this parameter. A list would pass for an empty one.
+            // MinIO's clients ask for a stream of events with this parameter. A listing would look like an empty one.
             S3Error.NOT_IMPLEMENTED.throwIf(request.query().has("events")
                     || request.query().has("max-directory-buckets")
                     || hasUnknownSubresource(request.query(), LIST_PARAMETERS));
@@ -258,7 +262,7 @@ final class Routes {
         return route;
     }
 
-    /** Refuses a request for a change that has a part of another operation than its route's. */
+    /** Rejects a write request that has a subresource, parameter or header of a different operation. */
     private static void checkChange(Request request, RequestTarget target, String subresource) {
         QueryParameters query = request.query();
         if (subresource.isEmpty() && hasUnknownSubresource(query)) {
@@ -287,8 +291,8 @@ final class Routes {
     }
 
     /**
-     * Returns whether a query has an unknown parameter without a value. That is how operations are named, also those
-     * that S3 gets in the future. Taken for a plain request, they would overwrite or delete objects.
+     * Returns whether a query has an unknown parameter without a value, which is how S3 names subresources, including
+     * future ones. Treating such a request as a plain PUT or DELETE would overwrite or delete objects.
      */
     private static boolean hasUnknownSubresource(QueryParameters query) {
         return hasUnknownSubresource(query, Set.of());
@@ -310,7 +314,7 @@ final class Routes {
                 && !hasUnknownSubresource(request.query());
     }
 
-    /** Returns the subresource that a query names, or an empty text. */
+    /** Returns the subresource that a query names, or an empty string. */
     static String subresource(QueryParameters query) {
         for (QueryParameters.Parameter parameter : query.all()) {
             if (SUBRESOURCES.contains(parameter.name())) {

@@ -58,7 +58,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers requests of S3: finds the sender, the operation and the bucket, checks the sender's rights, and runs it. */
+/**
+ * Handles S3 requests: authenticates the client, resolves the operation and the bucket, authorizes the operation and
+ * runs it.
+ */
 public final class S3Service {
     private static final Logger LOG = LoggerFactory.getLogger(S3Service.class);
 
@@ -93,7 +96,9 @@ public final class S3Service {
         this(gateway, reactor, authenticator, addressing, options, null);
     }
 
-    /** @param cpuNanos the processor time of the reactor's thread, by which users take turns; null for no turns */
+    /**
+     * @param cpuNanos the CPU time of the reactor thread, for fair scheduling of users; null disables fair scheduling
+     */
     public S3Service(
             ObjectGateway gateway,
             Reactor reactor,
@@ -121,7 +126,7 @@ public final class S3Service {
         return counters.group();
     }
 
-    /** Answers a request. Errors become S3's documents, so the future fails only if the gateway itself is broken. */
+    /** Handles a request. Errors become S3 error responses, so the future fails only on a bug in the gateway. */
     public CompletableFuture<Response> handle(Request received) {
         Request request = options.proxy().original(received);
         String id = requestId();
@@ -175,7 +180,7 @@ public final class S3Service {
                                 target -> routes.find(sender.request(), target)));
     }
 
-    /** Finds the sender's rights and runs its request, both on the sender's account. */
+    /** Passes a request through admission control, then loads the caller's policies and runs {@code work}. */
     private CompletableFuture<Response> admit(
             AuthenticatedRequest sender,
             RequestTarget addressed,
@@ -277,7 +282,7 @@ public final class S3Service {
                 && Routes.subresource(call.query()).isEmpty();
     }
 
-    /** Runs the operation, and starts again if the version that it reads is replaced at the same time. */
+    /** Authorizes and runs the operation. Retries if the object version that it reads is replaced concurrently. */
     private CompletableFuture<Response> run(RequestContext call, Route route, int attempts) {
         Action action = route.action();
         CompletableFuture<RequestContext> authorized =
@@ -290,7 +295,7 @@ public final class S3Service {
                 .exceptionallyCompose(error -> checkBucket(call, Failures.cause(error)));
     }
 
-    /** Fails with NoSuchBucket if the bucket was deleted while the request was carried out, and otherwise as before. */
+    /** Fails with NoSuchBucket if the bucket was deleted while the request ran, and with {@code error} otherwise. */
     private CompletableFuture<Response> checkBucket(RequestContext call, Throwable error) {
         Bucket bucket = call.found();
         CompletableFuture<Boolean> exists = CompletableFuture.completedFuture(true);
@@ -303,7 +308,7 @@ public final class S3Service {
                 still ? error : S3Error.NO_SUCH_BUCKET.ofBucket(call.bucket().name())));
     }
 
-    /** Answers a browser that visits a website. */
+    /** Handles an anonymous request to a bucket's static website endpoint. */
     private CompletableFuture<Response> visit(Request request, String bucket, RequestMeter meter) {
         String key = UriEncoding.decode(request.path().replaceFirst("^/", ""), false);
         AuthenticatedRequest visitor = anonymous(request);
@@ -317,7 +322,7 @@ public final class S3Service {
                         .thenCompose(call -> Cors.added(call, Website.visit(call, page -> run(page, PAGE, meter)))));
     }
 
-    /** Answers a browser that asks for the rules of a bucket. The request is never signed. */
+    /** Handles a CORS preflight (OPTIONS) request, which is never signed. */
     private CompletableFuture<Response> preflight(Request request) {
         return unverifiedTarget(request)
                 .thenCompose(target -> bucket(target).thenApply(bucket -> {
@@ -328,7 +333,7 @@ public final class S3Service {
                 }));
     }
 
-    /** Fails with an error of the authentication, such as an expired URL, which the bucket's rules let pages read. */
+    /** Fails with an authentication error, such as an expired URL, after adding the bucket's CORS headers to it. */
     private CompletableFuture<AuthenticatedRequest> failWithCors(Request request, Throwable error) {
         if (!request.headers().has("origin") || !(Failures.cause(error) instanceof S3Exception refused)) {
             return CompletableFuture.failedFuture(error);
@@ -345,7 +350,7 @@ public final class S3Service {
                 });
     }
 
-    /** Returns the target of a request whose sender is not known. Only a presigned URL tells its bucket's tenant. */
+    /** Returns the target of an unauthenticated request. The tenant comes from the access key of a presigned URL. */
     private CompletableFuture<RequestTarget> unverifiedTarget(Request request) {
         String credential =
                 request.query().get("X-Amz-Credential", request.query().get("AWSAccessKeyId", ""));
@@ -428,7 +433,7 @@ public final class S3Service {
         return ErrorDocument.of(known, id);
     }
 
-    /** Returns an id in the form of Ceph's gateway. */
+    /** Returns a new request ID in the format of radosgw. */
     private String requestId() {
         String time = HexFormat.of().toHexDigits(gateway.clock().now().getEpochSecond(), 10);
         return "tx" + gateway.uniqueName().substring(0, 21) + "-" + time + "-1-default";

@@ -6,14 +6,14 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * The options of the service.
+ * The configuration of an {@link S3Service}.
  *
  * @param usageLog whether to log what requests transfer (rgw_enable_usage_log)
  * @param usagePeriod the time between two additions to the usage log (rgw_usage_log_tick_interval)
  * @param adminEntry the first part of the paths of the administration's API (rgw_admin_entry); empty to serve none
  * @param userDefaults the settings of users whom the API creates
- * @param proxy the headers of a proxy that tell about its clients
- * @param apis the parts of the service that answer (rgw_enable_apis)
+ * @param proxy the trusted proxy headers with the client's address and protocol
+ * @param apis the enabled APIs (rgw_enable_apis)
  */
 public record S3ServiceOptions(
         boolean usageLog,

@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The headers that the gateway believes, because all requests come through a proxy that sets them. Of a header with
- * several entries the last one counts: the proxy has appended it, and the client may have made up the others.
+ * The forwarding headers that the gateway trusts, because all requests come through a reverse proxy that sets them.
+ * Only the last entry of a header is used: the proxy appended it, and the client may have forged the others.
  *
  * @param https whether Forwarded and X-Forwarded-Proto tell that the client used TLS (rgw_trust_forwarded_https)
  * @param addressHeader the header with the client's address; empty if there is none

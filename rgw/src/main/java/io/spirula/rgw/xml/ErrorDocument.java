@@ -12,7 +12,7 @@ public final class ErrorDocument {
 
     private ErrorDocument() {}
 
-    /** Shortens a text that repeats a client's input. */
+    /** Truncates client input to 2,048 characters before it is echoed in an error response or a log. */
     public static String brief(String text) {
         return text.length() > MAX_CHARS ? text.substring(0, MAX_CHARS) + "..." : text;
     }

@@ -12,16 +12,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The elements that the documents of requests may have. Any other is refused, because its sender relies on an effect
- * that it would not have. Stored documents are not checked again.
+ * The allowlist of elements in the XML bodies of requests. Any other is rejected, because ignoring it would silently
+ * drop an effect that the client relies on. Stored documents are not checked again.
  *
  * <p>CompleteMultipartUpload has no schema: it sets nothing, and clients send back whole entries of ListParts.
  */
 public final class RequestXmlSchema {
     /**
-     * Children follow their element in parentheses, and an asterisk marks elements that may be repeated. Only these
-     * have no effect: DisplayName, which an ID determines; BucketKeyEnabled and RecordsBatchSize, which tune costs; and
-     * TargetGrants, which upstream Ceph ignores, too, so that logs stay private.
+     * The allowed elements of each document type. Children follow their element in parentheses, and an asterisk marks
+     * elements that may be repeated. Only these have no effect: DisplayName, which an ID determines; BucketKeyEnabled
+     * and RecordsBatchSize, which tune costs; and TargetGrants, which upstream Ceph ignores, too, so that logs stay
+     * private.
      */
     private static final String ELEMENTS = """
             AccelerateConfiguration(Status)

@@ -5,12 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /**
- * The parsed documents that were used last, by their text. Most requests need configurations of their bucket, and
+ * An LRU cache of parsed XML documents, keyed by their text. Most requests need configurations of their bucket, and
  * parsing one takes longer than everything else that is done with it.
  */
 final class XmlDocumentCache {
     private final int maxChars;
-    /** The least recently used comes first. */
+    /** The cached documents, least recently used first. */
     private final SequencedMap<String, XmlElement> parsed = new LinkedHashMap<>(16, 0.75f, true);
 
     private int chars;

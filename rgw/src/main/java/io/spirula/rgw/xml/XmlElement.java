@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record XmlElement(String name, Map<String, String> attributes, List<XmlElement> children, String text) {
     private static final int MAX_DEPTH = 32;
-    /** The list of an upload's 10,000 parts has up to 40,001 elements. */
+    /**
+     * The maximum number of nodes in a document. CompleteMultipartUpload with 10,000 parts has up to 40,001 elements.
+     */
     private static final int MAX_NODES = 100_000;
 
     private static final XMLInputFactory FACTORY = factory();
@@ -68,7 +70,10 @@ public record XmlElement(String name, Map<String, String> attributes, List<XmlEl
         }
     }
 
-    /** Counts the nodes that need memory of their own, in the result or in the parser's table of names. */
+    /**
+     * An XML reader that fails with MalformedXML after too many elements and attributes, to bound the memory for
+     * parsing.
+     */
     private static final class LimitedReader extends StreamReaderDelegate {
         private int nodes;
 
@@ -153,7 +158,7 @@ public record XmlElement(String name, Map<String, String> attributes, List<XmlEl
         return child == null ? EMPTY : child;
     }
 
-    /** Returns this element with a text as its first child, and without other children of that name. */
+    /** Returns a copy of this element whose children of a name are replaced with one text child, placed first. */
     public XmlElement with(String childName, String value) {
         List<XmlElement> all = new ArrayList<>(children);
         all.removeIf(child -> child.name.equals(childName));
@@ -181,7 +186,9 @@ public record XmlElement(String name, Map<String, String> attributes, List<XmlEl
         return exact(childName).strip();
     }
 
-    /** Returns a child's text like {@link #required}, with its blanks: those of keys and tags have a meaning. */
+    /**
+     * Returns a child's text like {@link #required}, but keeps surrounding whitespace, which matters in keys and tags.
+     */
     public String exact(String childName) {
         XmlElement child = child(childName);
         if (child == null) {

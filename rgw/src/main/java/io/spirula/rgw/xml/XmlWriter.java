@@ -14,14 +14,14 @@ public final class XmlWriter {
     /** The namespace of S3's documents. */
     public static final String S3 = "http://s3.amazonaws.com/doc/2006-03-01/";
 
-    /** The beginning of each document. */
+    /** The XML declaration that starts each document. */
     public static final Bytes DECLARATION = Bytes.of("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
     private static final String NAMESPACE = "xmlns=\"" + S3 + "\"";
 
-    /** Says for each byte whether a text must not have it as it is. */
+    /** Whether a byte value must be escaped in XML text. */
     private static final boolean[] ESCAPED = new boolean[256];
 
     static {
@@ -35,7 +35,7 @@ public final class XmlWriter {
 
     private byte[] out = new byte[512];
     private int size;
-    /** The day of the last time that was written, since 1970, and its text with the letter T. */
+    /** The epoch day of the most recently written time, whose formatted date {@code dayText} caches. */
     private long day = Long.MIN_VALUE;
 
     private Bytes dayText = Bytes.EMPTY;
@@ -58,12 +58,12 @@ public final class XmlWriter {
         return new XmlWriter().start(root, NAMESPACE);
     }
 
-    /** Returns the elements of a document that this class has written. */
+    /** Strips the XML declaration from a document that this class has written. */
     public static Bytes withoutDeclaration(Bytes document) {
         return document.slice(DECLARATION.size(), document.size() - DECLARATION.size());
     }
 
-    /** Makes room for more bytes. A caller that can estimate a long document's size saves its copies. */
+    /** Grows the buffer for {@code bytes} more bytes. Reserving the estimated size of a long document avoids copies. */
     public XmlWriter reserve(int bytes) {
         if (size + bytes > out.length) {
             out = Arrays.copyOf(out, Math.max(size + bytes, 2 * out.length));
@@ -148,7 +148,10 @@ public final class XmlWriter {
         return start(name).value(value).end(name);
     }
 
-    /** Writes a time without an element. A list has a thousand, mostly of few days, and a formatter is slow. */
+    /**
+     * Writes an ISO 8601 time without an element. Caches the date, because a listing has up to 1,000 times, mostly of a
+     * few days, and DateTimeFormatter is slow.
+     */
     public XmlWriter value(Instant time) {
         long days = Math.floorDiv(time.getEpochSecond(), SECONDS_PER_DAY);
         if (days != day) {
@@ -194,7 +197,7 @@ public final class XmlWriter {
         return put(xml.backingArray(), xml.backingOffset(), xml.size());
     }
 
-    /** Returns a text as it stands between tags. */
+    /** Returns a string with XML special characters escaped. */
     static String escaped(String value) {
         return fragment().value(Bytes.of(value)).toBytes().utf8();
     }

@@ -38,7 +38,7 @@ class ChecksummedBodyTest {
                             : ((S3Exception) Failures.cause(error)).error().code())
                     .join();
         } catch (S3Exception e) {
-            return "at once " + e.error().code();
+            return "upfront " + e.error().code();
         }
     }
 
@@ -49,24 +49,24 @@ class ChecksummedBodyTest {
                 "x-amz-checksum-algorithm:CRC32;x-amz-checksum-type:FULL_OBJECT | '' | ''",
                 "content-md5:JfnnlDI7RTiF9RgfG2JNCw== | '' | ''",
                 "content-md5:JfnnlDI7RTiF9RgfG2JNCA== | '' | BadDigest",
-                "content-md5:JfnnlDI7RTiF9RgfG2JN | '' | at once InvalidDigest",
-                "content-md5:AWS HAHAHA | '' | at once InvalidDigest",
-                "content-md5: | '' | at once InvalidDigest",
+                "content-md5:JfnnlDI7RTiF9RgfG2JN | '' | upfront InvalidDigest",
+                "content-md5:AWS HAHAHA | '' | upfront InvalidDigest",
+                "content-md5: | '' | upfront InvalidDigest",
                 "x-amz-checksum-crc32:y/Q5Jg== | '' | ''",
                 "x-amz-checksum-crc32:y/Q5Jw== | '' | BadDigest",
                 "x-amz-checksum-crc64nvme:rosUhgp5mIg= | '' | ''",
-                "x-amz-checksum-crc32:y/Q5 | '' | at once BadDigest",
-                "x-amz-checksum-crc99:y/Q5Jg== | '' | at once InvalidRequest",
-                "x-amz-checksum-crc32:y/Q5Jg==;x-amz-checksum-crc32c:4waSgw== | '' | at once InvalidRequest",
+                "x-amz-checksum-crc32:y/Q5 | '' | upfront BadDigest",
+                "x-amz-checksum-crc99:y/Q5Jg== | '' | upfront InvalidRequest",
+                "x-amz-checksum-crc32:y/Q5Jg==;x-amz-checksum-crc32c:4waSgw== | '' | upfront InvalidRequest",
                 "x-amz-checksum-crc32:y/Q5Jg==;x-amz-sdk-checksum-algorithm:crc32 | '' | ''",
-                "x-amz-checksum-crc32:y/Q5Jg==;x-amz-sdk-checksum-algorithm:SHA1 | '' | at once InvalidRequest",
-                "x-amz-sdk-checksum-algorithm:CRC32 | '' | at once InvalidRequest",
-                "x-amz-sdk-checksum-algorithm:CRC31 | '' | at once InvalidRequest",
+                "x-amz-checksum-crc32:y/Q5Jg==;x-amz-sdk-checksum-algorithm:SHA1 | '' | upfront InvalidRequest",
+                "x-amz-sdk-checksum-algorithm:CRC32 | '' | upfront InvalidRequest",
+                "x-amz-sdk-checksum-algorithm:CRC31 | '' | upfront InvalidRequest",
                 "x-amz-trailer:x-amz-checksum-crc32c | x-amz-checksum-crc32c:4waSgw== | ''",
                 "x-amz-trailer:x-amz-checksum-crc32c | x-amz-checksum-crc32c:4waShw== | BadDigest",
                 "x-amz-trailer:x-amz-checksum-crc32c | x-amz-checksum-crc32c:4waS | BadDigest",
                 "x-amz-trailer:x-amz-checksum-crc32c | '' | MalformedTrailerError",
-                "x-amz-trailer:x-amz-meta-a | '' | at once InvalidRequest",
+                "x-amz-trailer:x-amz-meta-a | '' | upfront InvalidRequest",
             })
     void theBodyIsComparedWithWhatTheRequestDeclares(String headers, String trailer, String error) {
         assertThat(read(headers, trailer)).isEqualTo(error);

@@ -64,7 +64,7 @@ class AccountingTest {
         assertThat(s3.send("PUT", "/shop/key").status()).isEqualTo(200);
     }
 
-    /** Stock Ceph 16.2.15 counts the same requests in the same categories. */
+    /** Upstream Ceph 16.2.15 counts the same requests in the same categories. */
     @Test
     void theUsageLogCountsRequestsByCategory() {
         User alice = s3.gateway.users().find("alice").join();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The expected documents and errors are those of stock Ceph 16.2.15. */
+/** The expected documents and errors are those of upstream Ceph 16.2.15. */
 class AdminApiTest {
     private static final String NO_QUOTA =
             "{\"enabled\":false,\"check_on_raw\":false,\"max_size\":-1,\"max_size_kb\":0,\"max_objects\":-1}";

@@ -54,7 +54,7 @@ class ObjectsTest {
                 .isEqualTo(key.equals("+") || key.equals("%2B") ? "%2B" : key));
     }
 
-    /** Stock Ceph 16.2.15 answers in the same way, for an object of 5 bytes. */
+    /** Upstream Ceph 16.2.15 answers in the same way, for an object of 5 bytes. */
     @ParameterizedTest
     @CsvSource({
         "bytes=0-1, 206, he",

@@ -48,7 +48,7 @@ class QuotaTest {
         assertThat(answer.code()).isEqualTo("QuotaExceeded");
     }
 
-    /** Stock Ceph 16.2.15 refuses the overwrite, too. */
+    /** Upstream Ceph 16.2.15 refuses the overwrite, too. */
     @Test
     void anOverwriteAtTheLimitIsRefused() {
         setBucketQuota(-1, 1);

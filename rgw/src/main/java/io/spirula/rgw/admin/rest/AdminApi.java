@@ -76,7 +76,7 @@ public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
         };
     }
 
-    /** Names the store, by which Rook checks that an endpoint belongs to its cluster. Ceph: rgw_rest_info.cc. */
+    /** Handles {@code GET /admin/info}: returns the cluster's fsid, which Rook checks. Ceph: rgw_rest_info.cc. */
     private static CompletableFuture<Response> info(AdminCall call) {
         requireGet(call);
         Optional<Uuid> cluster = call.gateway().store().cluster();

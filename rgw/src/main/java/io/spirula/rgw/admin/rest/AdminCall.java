@@ -23,14 +23,14 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request to the API.
+ * One request to the Admin Ops API.
  *
  * @param user the sender; null if the request is anonymous
  * @param parameters the query, with the names that radosgw-admin's options have
  */
 record AdminCall(
         ObjectGateway gateway, UserAdmin users, @Nullable User user, Request request, AdminParameters parameters) {
-    /** Parameters that have other names than the options of radosgw-admin. */
+    /** Maps Admin Ops query parameters to radosgw-admin options where their names differ. */
     private static final Map<String, String> NAMES = Map.of(
             "user-caps",
             "caps",
@@ -62,8 +62,8 @@ record AdminCall(
     }
 
     /**
-     * Returns this call. Fails with AccessDenied unless the sender has a capability: reads need "read" and changes need
-     * "write".
+     * Returns this request after checking the caller's admin capability of a type: GET needs "read", other methods need
+     * "write". Fails with AccessDenied.
      */
     AdminCall needing(String type) {
         int needed = request.method().equals("GET") ? UserCaps.READ : UserCaps.WRITE;
@@ -84,14 +84,14 @@ record AdminCall(
         return new BucketAdmin(gateway);
     }
 
-    /** Returns a call whose parameters ask for generated keys, unless the client does not want them. */
+    /** Returns this request with the gen-secret option added, unless the client sent {@code generate-key=false}. */
     AdminCall withGeneratedKey() {
         return parameters.isOn("generate-key", true)
                 ? new AdminCall(gateway, users, user, request, parameters.with("gen-secret", ""))
                 : this;
     }
 
-    /** Fails with NoSuchUser if the user does not exist. */
+    /** Returns the user that the uid or access-key parameter names. Fails with NoSuchUser if there is none. */
     CompletableFuture<User> namedUser() {
         if (parameters.user().isEmpty() && !parameters.has("access-key")) {
             throw AdminError.INVALID.exception("the parameter uid is missing");

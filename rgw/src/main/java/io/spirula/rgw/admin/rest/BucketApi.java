@@ -8,7 +8,7 @@ import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import java.util.concurrent.CompletableFuture;
 
-/** Buckets: their statistics, owners, quotas and removal. */
+/** Handles {@code /admin/bucket}: bucket statistics, linking, quotas and removal. */
 record BucketApi(AdminCall call) {
     CompletableFuture<Response> run() {
         S3Error.NOT_IMPLEMENTED.throwIf(call.has("policy"));

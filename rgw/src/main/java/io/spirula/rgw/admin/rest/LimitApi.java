@@ -18,7 +18,7 @@ import io.spirula.rgw.stream.ByteAccumulator;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** Quotas and rate limits of users and buckets. */
+/** Handles the Admin Ops requests for the quotas and rate limits of users and buckets. */
 record LimitApi(AdminCall call) {
     private static final ObjectMapper JSON = Jackson.mapper();
     private static final int KIB = 1024;
@@ -48,7 +48,10 @@ record LimitApi(AdminCall call) {
         });
     }
 
-    /** Sets one quota to the parameters or the body, or both quotas to the members of the body. */
+    /**
+     * Sets the quota that quota-type names from the query or the JSON body, or both user and bucket quota from the
+     * body.
+     */
     CompletableFuture<Response> changeUserQuota() {
         String type = call.parameters().text("quota-type");
         String id = call.parameters().user();
@@ -74,7 +77,7 @@ record LimitApi(AdminCall call) {
                 .thenApply(AdminCall::done);
     }
 
-    /** Returns the change that the body describes, or the parameters if there is no body. */
+    /** Returns a quota update from the JSON body, or from the query parameters if the body is empty. */
     private UnaryOperator<Quota> change(String body) {
         if (!body.isEmpty()) {
             Quota quota = quota(parse(body));

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Users, their keys, subusers, capabilities and quotas. */
+/** Handles {@code /admin/user}: users and their keys, subusers, capabilities and quotas. */
 record UserApi(AdminCall call) {
     CompletableFuture<Response> run() {
         UserAdmin users = call.users();

@@ -92,7 +92,10 @@ final class AccessKeyActions {
         });
     }
 
-    /** Keeps the rights that an operator gave one member from the others of its account. */
+    /**
+     * Prevents privilege escalation: only a user with admin rights or capabilities may create access keys for that
+     * user.
+     */
     private static void requireNoGain(IamRequest request, User user) {
         boolean privileged = user.isAdministrator()
                 || !user.settingsUnder(UserSettingNames.CAPABILITY).isEmpty();

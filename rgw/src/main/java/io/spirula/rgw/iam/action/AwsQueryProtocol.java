@@ -22,7 +22,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the operation that a form names in its parameter Action. */
+/** Dispatches IAM, STS and SNS requests, which are POST forms whose Action parameter names the operation. */
 public final class AwsQueryProtocol implements S3Operation {
     /** An operation of IAM or STS. */
     @FunctionalInterface

@@ -109,7 +109,7 @@ record IamRequest(RequestContext call, QueryParameters form) {
         return find(parameter) == null ? null : name(parameter, maxLength);
     }
 
-    /** Returns the path of an entity. */
+    /** Returns a validated IAM path parameter, or {@code otherwise} if it is missing. */
     String path(String parameter, String otherwise) {
         return checked(parameter, get(parameter, otherwise), PATH, MAX_PATH);
     }
@@ -183,7 +183,10 @@ record IamRequest(RequestContext call, QueryParameters form) {
         }
     }
 
-    /** Checks an action on an entity. An unauthorized sender does not learn whether the entity exists. */
+    /**
+     * Authorizes an action on an IAM entity and returns the entity. Fails with NoSuchEntity only after authorization,
+     * so that an unauthorized caller does not learn whether it exists.
+     */
     <T> T authorized(@Nullable T entity, Function<T, Arn> arn, Action action, String otherwise, String capability) {
         authorize(action, entity == null ? Arn.ofIam(owner(), otherwise) : arn.apply(entity), capability);
         return S3Error.NO_SUCH_ENTITY.throwIfNull(entity, "There is no %s.", otherwise);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFuture<Holder>> finder) {
     private static final int MAX_NAME = 128;
 
-    /** A user, a group or a role, with its policies and the way to change them. */
+    /** The policies of one user, group or role, and a function that updates them. */
     private record Holder(
             IdentityPolicies policies, @Nullable String tenant, Update update) {}
 

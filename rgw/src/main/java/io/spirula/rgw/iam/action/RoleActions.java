@@ -22,7 +22,7 @@ import java.util.function.BiFunction;
 
 /** The operations on the roles of an IAM account or a tenant. */
 final class RoleActions {
-    /** The type of entities in the capabilities of administrators. */
+    /** The admin capability type that permits role operations, as in {@code roles=*}. */
     static final String CAPABILITY = "roles";
 
     private static final int MAX_NAME = 64;

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Reads and writes the XML document of an ACL: AccessControlPolicy. */
 final class AclDocument {
-    /** The limit of S3 and Ceph's rgw_acl_grants_max_num. */
+    /** The maximum number of grants in an ACL, as on S3 and in Ceph's rgw_acl_grants_max_num. */
     private static final int MAX_GRANTS = 100;
 
     private static final String TYPE = "xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\" xsi:type=";
@@ -55,8 +55,10 @@ final class AclDocument {
     }
 
     /**
-     * Parses a document. Users in it may be unknown, or be named by e-mail addresses. Throws AccessDenied if it names
-     * another owner, and MalformedACLError or InvalidArgument if it is not valid.
+     * Parses an AccessControlPolicy document without checking that its grantees exist.
+     *
+     * @throws S3Exception with AccessDenied if it names another owner, or MalformedACLError or InvalidArgument if it is
+     *     invalid
      */
     static List<Grant> parse(Bytes document, String owner) {
         XmlElement policy = RequestXmlSchema.parse(document, "AccessControlPolicy");

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Reads, replaces and removes the policy of a bucket, and tells whether the bucket is public. */
 public final class BucketPolicy {
-    /** The limit of S3. */
+    /** The maximum size of a bucket policy, as on Amazon S3. */
     private static final int MAX_BYTES = 20 << 10;
 
     private BucketPolicy() {}
@@ -43,7 +43,7 @@ public final class BucketPolicy {
                         bucket.withDocument(Authorizer.POLICY, null).withDocument(Authorizer.POLICY_BINDS_OWNER, null));
     }
 
-    /** Tells whether the ACL or the policy opens the bucket to the public. */
+    /** Handles GetBucketPolicyStatus: reports whether the ACL or the policy makes the bucket public. */
     public static CompletableFuture<Response> status(RequestContext call) {
         return XmlResponses.answer(
                 "PolicyStatus",

@@ -16,7 +16,7 @@ import io.spirula.rgw.stream.Loop;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The ACLs that requests ask for, in headers or in a document. All users in them exist. */
+/** Reads the ACL that a request specifies in its headers or XML body, and verifies that all grantees exist. */
 public final class RequestedAcl {
     private RequestedAcl() {}
 

@@ -11,7 +11,7 @@ import io.spirula.rgw.operation.XmlResponses;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.concurrent.CompletableFuture;
 
-/** Returns the usage of the sender's buckets, with the quotas: an extension of Ceph, {@code GET /?usage}. */
+/** Implements Ceph's extension {@code GET /?usage}: the storage usage of the caller's buckets, with the quotas. */
 public final class AccountUsage implements S3Operation {
     @Override
     public CompletableFuture<Response> run(RequestContext call) {

@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
 public final class CreateBucket implements S3Operation {
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
 
-    /** A dot beside another one or a hyphen, or a name that looks like an IP address. */
+    /** Matches invalid bucket names: those with "..", ".-" or "-.", and those that look like an IP address. */
     private static final Pattern REFUSED = Pattern.compile("\\.\\.|\\.-|-\\.|^([0-9]{1,3}\\.){3}[0-9]{1,3}$");
 
     @Override
@@ -103,7 +103,7 @@ public final class CreateBucket implements S3Operation {
         if (call.found() != null) {
             return CompletableFuture.completedFuture(existing(call.gateway(), call.found(), draft));
         }
-        // The requests of an owner take turns, so that each one counts the buckets of those before it.
+        // Serialized per owner, so that concurrent requests cannot exceed the bucket limit.
         return call.gateway()
                 .queues("new buckets")
                 .add(Bytes.of(user.id()), () -> checkLimit(call, user).thenCompose(x -> create(call.gateway(), draft)));
@@ -122,7 +122,10 @@ public final class CreateBucket implements S3Operation {
                                         : CompletableFuture.completedFuture(existing(gateway, other, draft))));
     }
 
-    /** Returns the response if the bucket exists and is the one that the request asks for. */
+    /**
+     * Returns status 200 if an existing bucket has the requested owner and settings. Fails with BucketAlreadyExists or
+     * BucketAlreadyOwnedByYou otherwise.
+     */
     private static Response existing(ObjectGateway gateway, Bucket bucket, Bucket draft) {
         if (!bucket.owner().equals(draft.owner()) || !bucket.acl().equals(draft.acl())) {
             throw S3Error.BUCKET_ALREADY_EXISTS.ofBucket(bucket.name());

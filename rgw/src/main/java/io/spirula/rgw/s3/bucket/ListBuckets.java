@@ -17,7 +17,7 @@ import java.util.stream.Gatherers;
 public final class ListBuckets implements S3Operation {
     private static final int MAX = 10_000;
 
-    /** The number of buckets in memory at a time. The documents of one can have megabytes. */
+    /** The number of buckets loaded at a time. The configuration of one bucket can take megabytes. */
     private static final int BATCH = 8;
 
     @Override

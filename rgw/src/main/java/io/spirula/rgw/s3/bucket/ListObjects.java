@@ -17,14 +17,14 @@ import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Lists a bucket's objects, in both versions of the operation. */
+/** Implements ListObjects and ListObjectsV2. */
 public final class ListObjects implements S3Operation {
     static final int MAX_KEYS = 1000;
-    /** The usual size of an entry without its key, its checksum and its owner. */
+    /** The typical XML size of a listing entry without its key, checksum and owner. */
     private static final int ENTRY_BYTES = 210;
-    /** The usual size of an entry's checksum, and that of its owner. */
+    /** The typical XML size of a listing entry's checksum, and also of its owner. */
     private static final int DETAIL_BYTES = 100;
-    /** The part of the heap for pages that are kept. */
+    /** The listing cache may use the maximum heap size divided by this number. */
     private static final int HEAP_PER_CACHE = 32;
 
     private static final Bytes FULL_OBJECT = Bytes.of("FULL_OBJECT");
@@ -88,7 +88,7 @@ public final class ListObjects implements S3Operation {
         });
     }
 
-    /** Estimates the size of a page's entries. */
+    /** Estimates the size in bytes of the XML for the entries of a listing page. */
     static int expectedBytes(ObjectListing page, boolean withOwner) {
         boolean withChecksum = !page.entries().isEmpty()
                 && !page.entries().getFirst().summary().checksumAlgorithms().isEmpty();
@@ -96,7 +96,7 @@ public final class ListObjects implements S3Operation {
         return page.entries().size() * (ENTRY_BYTES + details + page.last().size());
     }
 
-    /** Writes the elements that describe a version's data. */
+    /** Writes the ETag, size, storage class and checksum elements of a listing entry. */
     static void describe(XmlWriter xml, ObjectVersion.Summary version) {
         xml.raw(BEFORE_ETAG).value(version.etag()).raw(BEFORE_SIZE).value(version.size());
         xml.raw(BEFORE_CLASS).value(version.storageClass()).raw(AFTER_CLASS);
@@ -106,7 +106,7 @@ public final class ListObjects implements S3Operation {
         }
     }
 
-    /** Returns the token of the page after a key, which clients do not look into. */
+    /** Returns the opaque continuation token for the page that follows a key. */
     private static String encode(Bytes last) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(last.toArray());
     }

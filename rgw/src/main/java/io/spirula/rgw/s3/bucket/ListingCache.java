@@ -16,12 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Reads the pages of a long list ahead of its client, and keeps pages for the next list.
+ * Prefetches and caches pages of bucket listings.
  *
  * <p>A page that was read before its request arrived is used only if the store confirms, after the arrival, that its
- * revisions are current. So a list shows every change that any gateway has acknowledged before. Pages are kept and read
- * ahead only where the index had not changed between two reads, so a bucket that changes all the time causes no work in
- * vain.
+ * index revisions are current. So a listing shows every change that any gateway has acknowledged before. Pages are
+ * cached and prefetched only where the index did not change between two reads, so a constantly changing bucket wastes
+ * no work.
  */
 final class ListingCache {
     /** The number of pages that are read ahead of a client. */
@@ -29,16 +29,16 @@ final class ListingCache {
 
     private static final int MAX_READING = 16;
     private static final int MAX_SEEN = 1024;
-    /** The estimated memory of a page beside its texts. */
+    /** The estimated memory of a cached page in addition to its XML and key strings. */
     private static final int PAGE_OVERHEAD_BYTES = 1024;
 
     private final Executor reactor;
     private final long limitBytes;
-    /** The pages in the order of their last use. */
+    /** The cached listing pages, least recently used first. */
     private final LinkedHashMap<Selection, ListingPage> pages = new LinkedHashMap<>(16, 0.75f, true);
     /** The pages that are being read ahead. */
     private final Map<Selection, Reading> reading = new HashMap<>();
-    /** The revisions of the last pages that were read. */
+    /** The bucket index revisions of the most recently read pages. */
     private final LinkedHashSet<TableRevision> seen = new LinkedHashSet<>();
 
     private long usedBytes;
@@ -47,7 +47,7 @@ final class ListingCache {
     private static final class Reading {
         /** Completes when the read has succeeded or failed. */
         final CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        /** The number of pages to read behind this one. */
+        /** The number of further pages to prefetch after this one. */
         int further;
     }
 
@@ -56,7 +56,7 @@ final class ListingCache {
         this.limitBytes = limitBytes;
     }
 
-    /** Returns a page that is as new as the call. */
+    /** Returns a listing page that reflects all changes acknowledged before this call. */
     CompletableFuture<ListingPage> find(Selection selection, BucketObjects objects, UserRegistry users) {
         Source source = new Source(objects, users);
         Reading running = reading.get(selection);
@@ -67,7 +67,7 @@ final class ListingCache {
         return running.ended.thenCompose(x -> source.find(selection));
     }
 
-    /** Reads the pages of one bucket. */
+    /** Loads and prefetches the listing pages of one bucket. */
     private final class Source {
         private final BucketObjects objects;
         private final UserRegistry users;
@@ -85,7 +85,7 @@ final class ListingCache {
                 return read(selection, ahead);
             }
             CompletableFuture<Boolean> confirmed = known.isCurrent(users);
-            if (known.truncated()) { // at once, because the confirmation may wait at the OSD behind another page
+            if (known.truncated()) { // Prefetch now, because the confirmation may wait at the OSD behind another page
                 readAhead(selection.behind(known.last()), ahead, known.revisions());
             }
             return confirmed.thenCompose(current -> {
@@ -121,7 +121,7 @@ final class ListingCache {
         }
 
         /**
-         * Makes sure that a number of pages are known or being read.
+         * Prefetches {@code count} listing pages from {@code first} on, except those that are cached or in flight.
          *
          * @param before the revisions of the page before the first one. A known page that has none of them is likely to
          *     be out of date.
@@ -156,7 +156,7 @@ final class ListingCache {
         }
     }
 
-    /** Notes the revisions of a page, and returns whether an earlier page had one of them. */
+    /** Records the bucket index revisions of a page, and returns whether an earlier page had one of them. */
     private boolean see(Set<TableRevision> revisions) {
         if (revisions.contains(TableRevision.UNKNOWN)) {
             return false;

@@ -7,7 +7,7 @@ import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.List;
 
-/** Writes keys and prefixes in lists, encoded if the request wants it. */
+/** Writes the keys and prefixes of a listing, URL-encoded if the request has {@code encoding-type=url}. */
 public record ListingKeyEncoding(boolean encoded) {
     public ListingKeyEncoding(QueryParameters query) {
         this(wantsEncoding(query));

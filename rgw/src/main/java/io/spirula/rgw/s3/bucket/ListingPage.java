@@ -23,7 +23,7 @@ record ListingPage(
     private static final Bytes AFTER_TIME = Bytes.of("</LastModified>");
     private static final Bytes END = Bytes.of("</Contents>");
 
-    /** The parts of a request on which a page depends. */
+    /** The listing parameters that determine a page. Serves as the key of the {@link ListingCache}. */
     record Selection(String bucketId, ObjectListing.Range range, ListingKeyEncoding text, boolean withOwner) {
         /** Returns the selection of the page after one that ends with this key or common prefix. */
         Selection behind(Bytes last) {

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class RequestPayment {
     private static final String ROOT = "RequestPaymentConfiguration";
-    /** The configuration of buckets. */
+    /** The stored RequestPaymentConfiguration document of a bucket. */
     public static final BucketXmlConfiguration DOCUMENT =
             new BucketXmlConfiguration("requestPayment", ROOT, S3Error.INVALID_REQUEST, RequestPayment::check);
 

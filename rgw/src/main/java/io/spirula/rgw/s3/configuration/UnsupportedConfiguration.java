@@ -7,8 +7,8 @@ import io.spirula.rgw.operation.XmlResponses;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A configuration whose function the gateway does not have. It is always empty: a client that switches it off succeeds,
- * and one that relies on it gets NotImplemented.
+ * A stub for a bucket feature that the gateway lacks, such as transfer acceleration. Reading returns an empty document,
+ * disabling succeeds, and enabling fails with NotImplemented.
  */
 public record UnsupportedConfiguration(String root) {
     public CompletableFuture<Response> get(RequestContext call) {

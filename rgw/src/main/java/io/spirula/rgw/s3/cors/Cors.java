@@ -17,12 +17,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** The rules of buckets for requests of web pages, and the headers that tell browsers about them. */
+/** Evaluates a bucket's CORS rules and produces the Access-Control-* response headers. */
 public final class Cors {
     private static final int MAX_RULES = 100;
     private static final int MAX_REQUESTED_HEADERS = 100;
 
-    /** The configuration of buckets. */
+    /** The stored CORSConfiguration document of a bucket. */
     public static final BucketXmlConfiguration DOCUMENT =
             new BucketXmlConfiguration("cors", "CORSConfiguration", S3Error.NO_SUCH_CORS_CONFIGURATION, Cors::rules);
 
@@ -38,7 +38,7 @@ public final class Cors {
         return rules.stream().map(CorsRule::of).toList();
     }
 
-    /** Answers a browser that asks whether a page may send a request. */
+    /** Returns the response to a CORS preflight request. Fails with AccessForbidden if no rule allows it. */
     public static Response preflight(Bucket bucket, Headers request) {
         String method = request.get(REQUESTED_METHOD);
         if (!request.has("origin") || method == null) {
@@ -52,7 +52,7 @@ public final class Cors {
         return response;
     }
 
-    /** Adds the headers for browsers to the response to a request or to its error. */
+    /** Adds the CORS headers to the response or the error, if the request has an Origin header. */
     public static CompletableFuture<Response> added(RequestContext call, CompletableFuture<Response> answer) {
         Bucket bucket = call.found();
         if (bucket == null || !call.headers().has("origin")) {

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A rule that allows requests of web pages. Origins and headers may contain one asterisk.
+ * One CORSRule of a bucket. Origins and headers may contain one asterisk as a wildcard.
  *
  * @param origins the origins of the pages, such as {@code https://*.example.com}
  * @param headers the headers that the requests may have

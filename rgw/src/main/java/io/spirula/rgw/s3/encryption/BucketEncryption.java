@@ -8,25 +8,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encryption of a bucket's new objects whose uploads name none.
+ * A bucket's default server-side encryption, used for uploads without encryption headers.
  *
  * @param masterKey the name of the master key for aws:kms; null for AES256
  */
 public record BucketEncryption(@Nullable String masterKey) {
-    /** The configuration of buckets. */
+    /** The stored ServerSideEncryptionConfiguration document of a bucket. */
     public static final BucketXmlConfiguration DOCUMENT = new BucketXmlConfiguration(
             "encryption",
             "ServerSideEncryptionConfiguration",
             S3Error.SERVER_SIDE_ENCRYPTION_NOT_FOUND,
             BucketEncryption::parse);
 
-    /** Returns the default of a bucket, or null if it has none. */
+    /** Returns a bucket's default encryption, or null if it has none. */
     static @Nullable BucketEncryption of(Bucket bucket) {
         XmlElement document = DOCUMENT.of(bucket);
         return document == null ? null : parse(document);
     }
 
-    /** Fails with AccessDenied if a bucket accepts no new data with a customer's key. */
+    /** Fails with AccessDenied if the bucket's encryption configuration blocks SSE-C uploads. */
     static void requireCustomerKeysAllowed(Bucket bucket) {
         XmlElement document = DOCUMENT.of(bucket);
         S3Error.ACCESS_DENIED.throwIf(

@@ -15,16 +15,17 @@ import org.jspecify.annotations.Nullable;
  * @param md5 the MD5 of the key in base64
  */
 record CustomerKey(DataKey key, String md5) {
-    /** The beginning of the headers for the object that a request reads or writes. */
+    /** The prefix of the SSE-C headers for the object that a request reads or writes. */
     static final String HEADERS = "x-amz-server-side-encryption-customer-";
 
-    /** The beginning of the headers for the object that a request copies. */
+    /** The prefix of the SSE-C headers for the source of a copy. */
     static final String SOURCE_HEADERS = "x-amz-copy-source-server-side-encryption-customer-";
 
     /**
-     * Returns the key of a request, or null if it has none. Fails with InvalidArgument or InvalidRequest.
+     * Returns the SSE-C key in a request's headers, or null if it has none. Fails with InvalidArgument or
+     * InvalidRequest.
      *
-     * @param prefix the beginning of the headers' names
+     * @param prefix the prefix of the header names
      */
     static @Nullable CustomerKey of(RequestContext call, String prefix) {
         Headers headers = call.headers();

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encryption of a new version. Its data has a key of its own, which is stored encrypted by a master key or by the
- * customer's key.
+ * The server-side encryption of a new object version. Each version has its own data key, which is stored wrapped by a
+ * master key or by the SSE-C key.
  *
  * @param key encrypts the data; null if it is stored as it is
  * @param attributes what is stored with the version, to find the key again
@@ -84,7 +84,7 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
         return headers.has(HEADER) || headers.has(CustomerKey.HEADERS + "algorithm");
     }
 
-    /** Returns the key of the version that a request reads, or null if its data is not encrypted. */
+    /** Returns the data key of the object version that a request reads, or null if it is not encrypted. */
     public static CompletableFuture<@Nullable DataKey> ofRead(RequestContext call, ObjectVersion version) {
         if (call.headers().has(HEADER) || call.headers().has(MASTER_KEY)) {
             throw S3Error.INVALID_ARGUMENT.exception("The header " + HEADER + " is for uploads only.");
@@ -92,12 +92,12 @@ public record ServerSideEncryption(@Nullable DataKey key, Map<String, String> at
         return find(call, version.attributes(), CustomerKey.HEADERS);
     }
 
-    /** Returns the key of the version that a request copies, or null if its data is not encrypted. */
+    /** Returns the data key of a copy's source version, or null if it is not encrypted. */
     public static CompletableFuture<@Nullable DataKey> ofSource(RequestContext call, ObjectVersion version) {
         return find(call, version.attributes(), CustomerKey.SOURCE_HEADERS);
     }
 
-    /** Returns the key for the parts of an upload, or null if they are not encrypted. */
+    /** Returns the data key for the parts of a multipart upload, or null if they are not encrypted. */
     public static CompletableFuture<@Nullable DataKey> ofParts(RequestContext call, MultipartUpload upload) {
         if (CUSTOMER.equals(upload.attributes().get(ObjectAttributeNames.ENCRYPTION))) {
             BucketEncryption.requireCustomerKeysAllowed(call.bucket());

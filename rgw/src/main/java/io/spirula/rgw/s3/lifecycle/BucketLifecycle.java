@@ -23,14 +23,17 @@ public final class BucketLifecycle {
 
     private BucketLifecycle() {}
 
-    /** Returns the rules and the minimum size for transitions. Terraform waits until it reads the one it has sent. */
+    /**
+     * Returns the lifecycle rules and the minimum object size for transitions. Terraform polls until it reads back the
+     * minimum size that it set.
+     */
     public static CompletableFuture<Response> get(RequestContext call) {
         return DOCUMENT.get(call)
                 .thenApply(response -> response.withOptional(
                         TransitionMinimumSize.HEADER, call.bucket().document(TransitionMinimumSize.HEADER)));
     }
 
-    /** Replaces the rules. Those without an ID get one. */
+    /** Replaces the bucket's lifecycle rules, and generates an ID for each rule that lacks one. */
     public static CompletableFuture<Response> put(RequestContext call) {
         return call.xml(LifecycleConfiguration.ROOT).thenCompose(document -> {
             List<XmlElement> children = new ArrayList<>();

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Reads and changes the legal hold of a version, which keeps it until the hold is switched off. */
 public final class LegalHold {
-    /** Switches the hold on or off. */
+    /** The PutObjectLegalHold operation. */
     public static final S3Operation PUT = new ObjectSettingOperation("LegalHold", LegalHold::toHeaders, LegalHold::put);
 
     private static final String HEADER = "x-amz-object-lock-legal-hold";

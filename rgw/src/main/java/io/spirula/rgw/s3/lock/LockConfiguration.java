@@ -30,7 +30,9 @@ public final class LockConfiguration {
         return DOCUMENT.get(call);
     }
 
-    /** Replaces the configuration. Enables locks for a bucket with versions, which cannot be undone. */
+    /**
+     * Handles PutObjectLockConfiguration. Irreversibly enables Object Lock; the bucket must have versioning enabled.
+     */
     public static CompletableFuture<Response> put(RequestContext call) {
         return call.xml(ROOT).thenCompose(document -> {
             check(document);
@@ -71,7 +73,7 @@ public final class LockConfiguration {
         return (days == null ? ChronoUnit.YEARS : ChronoUnit.DAYS).getDuration().multipliedBy(Integer.parseInt(text));
     }
 
-    /** Returns the retention of versions that a bucket gets now, or null if it has no default. */
+    /** Returns the default retention for an object version created at {@code now}, or null if the bucket has none. */
     static @Nullable Retention defaultRetention(Bucket bucket, Instant now) {
         XmlElement configuration = bucket.objectLock() ? DOCUMENT.of(bucket) : null;
         XmlElement rule = configuration == null ? null : configuration.child("Rule");

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The locks of new versions, and the check whether a version may be deleted. */
+/** Applies S3 Object Lock: sets the retention and legal hold of new versions, and checks deletions against them. */
 public final class ObjectLock {
     private static final String HEADER = "x-amz-object-lock-";
 
@@ -90,12 +90,12 @@ public final class ObjectLock {
         return S3Error.INVALID_ARGUMENT.throwIfNull(mode, "Unknown object lock mode.");
     }
 
-    /** Fails with InvalidRequest if the call's bucket does not have object locks. */
+    /** Fails with InvalidRequest if the request's bucket does not have object locks. */
     static void requireLocks(RequestContext call) {
         S3Error.INVALID_REQUEST.throwUnless(call.bucket().objectLock(), "The bucket has no object lock configuration.");
     }
 
-    /** Returns whether the sender may end GOVERNANCE retentions, and asks for it. */
+    /** Returns whether the request sets x-amz-bypass-governance-retention and the caller is allowed to bypass. */
     public static boolean bypass(RequestContext call) {
         return "true".equalsIgnoreCase(call.headers().get("x-amz-bypass-governance-retention"))
                 && call.access().isAllowed(call, Action.BYPASS_GOVERNANCE_RETENTION);

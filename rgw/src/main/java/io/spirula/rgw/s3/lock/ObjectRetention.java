@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Reads and changes the retention of a version. */
 public final class ObjectRetention {
-    /** Sets the retention. An empty document removes it. */
+    /** The PutObjectRetention operation. An empty document removes the retention. */
     public static final S3Operation PUT =
             new ObjectSettingOperation("Retention", ObjectRetention::toHeaders, ObjectRetention::put);
 

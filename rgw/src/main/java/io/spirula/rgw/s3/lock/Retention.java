@@ -17,7 +17,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time until which a version cannot be deleted. While an event hold is on, the end moves with the clock.
+ * The Object Lock retention of a version: the time until which it cannot be deleted. While an event hold is on, the
+ * retention lasts at least until the current time plus the hold's duration.
  *
  * @param until the earliest end
  * @param hold the duration of the event hold; null unless one is on
@@ -75,7 +76,7 @@ record Retention(
         return end;
     }
 
-    /** Returns the end that the retention has if its event hold is released now. */
+    /** Returns the time at which the retention would expire if its event hold were released at {@code now}. */
     Instant end(Instant now) {
         return end(until, hold, now);
     }
@@ -84,7 +85,7 @@ record Retention(
         return hold != null && hold.after(now).isAfter(until) ? hold.after(now) : until;
     }
 
-    /** Returns ON or OFF, or null if there has been no event hold. */
+    /** Returns the status of the event hold, ON or OFF, or null if there has been none. */
     @Nullable
     String holdStatus() {
         return hold != null ? ON : released ? OFF : null;

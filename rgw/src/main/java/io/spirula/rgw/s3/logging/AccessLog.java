@@ -24,13 +24,13 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Writes records of the requests to buckets that have a log. */
+/** Writes server access log records for requests to buckets that have logging enabled. */
 public record AccessLog(LogObjectWriter objects) {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "'['dd/MMM/yyyy:HH:mm:ss Z']'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
-    /** The resources of operations whose names S3 does not derive from their subresource. */
+    /** The last part of logged operation names, as in {@code REST.PUT.PART}, where it differs from the subresource. */
     private static final Map<String, String> RESOURCES = Map.of(
             "POST uploadId", "UPLOAD",
             "PUT uploadId", "PART",
@@ -39,7 +39,7 @@ public record AccessLog(LogObjectWriter objects) {
             "POST delete", "MULTI_OBJECT_DELETE",
             "GET versions", "BUCKETVERSIONS");
 
-    /** The operations that a journal records. */
+    /** The operations that are logged if the bucket's LoggingType is Journal. */
     private static final Set<String> CHANGES = Set.of(
             "REST.PUT.OBJECT",
             "REST.POST.OBJECT",
@@ -51,7 +51,7 @@ public record AccessLog(LogObjectWriter objects) {
             "REST.PUT.RETENTION",
             "REST.PUT.LEGAL_HOLD");
 
-    /** The changes that a journal records if it can, and that succeed without it. */
+    /** The operations that succeed even if their journal log record cannot be written. */
     private static final Set<String> DELETIONS = Set.of("REST.DELETE.OBJECT", "REST.POST.DELETE_MULTI_OBJECT");
 
     /** The parameters with which a reader of the log could use a presigned URL. */
@@ -59,9 +59,11 @@ public record AccessLog(LogObjectWriter objects) {
             Pattern.compile("(?i)((?:signature|x-amz-security-token|customer-key)=)[^&]*");
 
     /**
-     * Runs a request and records it. The action is null if the operation itself checks what its sender may do. A
-     * journal must accept changes other than deletions before they are made, and has them when the client gets the
-     * response. Other records are written after the response was made, and may be lost.
+     * Runs a request and logs it if the bucket has logging enabled. In Journal mode, a write other than a deletion runs
+     * only if the target bucket accepts log records, and its record is stored before the response is sent. In Standard
+     * mode, records are written asynchronously and may be lost.
+     *
+     * @param action the IAM action of the request; null if the operation does its own authorization
      */
     public CompletableFuture<Response> record(
             RequestContext call,
@@ -85,7 +87,7 @@ public record AccessLog(LogObjectWriter objects) {
     }
 
     /**
-     * Makes a change of one object, and records it if the bucket has a journal.
+     * Runs a write to one object, and logs it if the bucket's LoggingType is Journal.
      *
      * @param headers returns the headers that tell the ETag and the version of the result
      */
@@ -217,7 +219,7 @@ public record AccessLog(LogObjectWriter objects) {
         return stores ? Long.toString(call.sender().length()) : "-";
     }
 
-    /** Returns a text without blanks and quotes; a hyphen stands for an empty one. */
+    /** Formats a log field: URL-encoded so that it has no spaces or quotes, or "-" if it is empty. */
     private static String word(String text) {
         return text.isEmpty() ? "-" : UriEncoding.encodePath(ErrorDocument.brief(text));
     }

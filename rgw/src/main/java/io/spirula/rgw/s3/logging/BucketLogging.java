@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class BucketLogging {
     private static final String ROOT = LoggingConfiguration.ROOT;
     private static final int MAX_PREFIX_BYTES = 512;
-    /** The document with the time when the configuration was changed. */
+    /** The name of the bucket attribute that holds the modification time of the logging configuration. */
     private static final String MODIFIED = "logging-modified";
 
     private BucketLogging() {}
@@ -68,7 +68,7 @@ public final class BucketLogging {
         }
     }
 
-    /** Stores the configuration. Records that wait under another one become an object at once. */
+    /** Stores the logging configuration. If it has changed, flushes the pending records to a log object. */
     private static CompletableFuture<Response> store(RequestContext call, @Nullable String document) {
         String now = call.gateway().clock().now().toString();
         String before = call.bucket().document(LoggingConfiguration.DOCUMENT);
@@ -89,10 +89,10 @@ public final class BucketLogging {
     }
 
     /**
-     * Makes an object of the records that wait when the log of a call's bucket ends or changes. Returns its key, or an
-     * empty text if there is none.
+     * Flushes pending log records when a bucket's logging is disabled or reconfigured. Returns the key of the log
+     * object, or an empty string if none was written.
      *
-     * @param evenIfEmpty whether to make an object without records if there are none, as Ceph does when a log changes
+     * @param evenIfEmpty whether to write an empty log object if there are none, as Ceph does when a log changes
      */
     public static CompletableFuture<String> finish(RequestContext call, boolean evenIfEmpty) {
         LoggingConfiguration log = LoggingConfiguration.of(call.bucket());
@@ -105,7 +105,7 @@ public final class BucketLogging {
         return XmlResponses.xml(root, xml -> xml.text("FlushedLoggingObject", key));
     }
 
-    /** Makes an object of the records that wait, as Ceph's gateway does. */
+    /** Handles Ceph's PostBucketLogging extension: flushes the pending records to a log object. */
     public static CompletableFuture<Response> post(RequestContext call) {
         LoggingConfiguration log =
                 S3Error.INVALID_REQUEST.throwIfNull(LoggingConfiguration.of(call.bucket()), "The bucket has no log.");

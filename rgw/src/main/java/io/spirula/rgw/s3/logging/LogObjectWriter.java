@@ -37,24 +37,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the records of bucket logging and writes them to log objects. Records wait in the table of the bucket that
- * the log goes to, one row for each prefix. One change replaces them by the content of a new object, so each record
- * gets into one object even if several gateways do this at the same time, or die.
+ * Collects bucket logging records and writes them to log objects. Pending records are kept in the target bucket's
+ * table, one row per prefix. One atomic change replaces them with the content of a new log object, so each record gets
+ * into exactly one object even if gateways flush concurrently or crash.
  */
 public final class LogObjectWriter {
     private static final DateTimeFormatter DAY =
             DateTimeFormatter.ofPattern("yyyy/MM/dd/").withZone(ZoneOffset.UTC);
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd-HH-mm-ss-").withZone(ZoneOffset.UTC);
-    /** The beginning of the names of records, which continue with the time in hexadecimal microseconds. */
+    /** The name prefix of pending log records. The time in hexadecimal microseconds follows it. */
     private static final String RECORD = "record/";
-    /** The beginning of the names of contents whose objects may not exist yet. */
+    /** The name prefix of entries that hold the content of a log object until that object is stored. */
     private static final String CONTENT = "content/";
 
     private static final int MAX_RECORDS = 10_000;
     private static final int MAX_COMPARED = 10_000;
 
-    /** The number of records in flight that no request waits for. */
+    /** The maximum number of log records being written in the background. Above it, requests wait for their record. */
     private static final int MAX_UNAWAITED = 32;
 
     private static final int PAUSE_FACTOR = 4;
@@ -81,7 +81,7 @@ public final class LogObjectWriter {
                 .thenApply(target -> S3Error.NO_SUCH_KEY.throwIfNull(target, "The logging bucket does not exist."));
     }
 
-    /** Returns the bucket that a log goes to, or null if this zone group does not have it. */
+    /** Returns the target bucket of a logging configuration, or null if it does not exist in this zonegroup. */
     CompletableFuture<@Nullable Bucket> findTarget(Bucket source, LoggingConfiguration log) {
         return gateway.buckets().find(log.tenant(), log.bucket()).thenApply(target -> {
             if (target == null || gateway.location(target).elsewhere() != null) {
@@ -115,7 +115,10 @@ public final class LogObjectWriter {
         return Bytes.of("/" + log.prefix());
     }
 
-    /** Adds a record that may be lost. Completes at once, unless the store lags behind the requests. */
+    /**
+     * Stores a log record in the background, where it may be lost. Completes immediately unless too many records are in
+     * flight.
+     */
     CompletableFuture<Void> addLater(Bucket source, LoggingConfiguration log, String record) {
         Supplier<CompletableFuture<Void>> add =
                 () -> target(source, log).thenCompose(target -> add(source, gateway.changeLog(target), log, record));
@@ -137,7 +140,10 @@ public final class LogObjectWriter {
         return "write the log of bucket " + source.name();
     }
 
-    /** Stores one record. Makes an object of earlier ones first if the roll time has passed, as Ceph's gateway does. */
+    /**
+     * Stores one log record. First flushes earlier records to a log object if the roll time has passed, as radosgw
+     * does.
+     */
     CompletableFuture<Void> add(Bucket source, ChangeLog target, LoggingConfiguration log, String record) {
         Instant now = gateway.clock().now();
         long time = ChronoUnit.MICROS.between(Instant.EPOCH, now);
@@ -168,8 +174,8 @@ public final class LogObjectWriter {
     /**
      * Writes the pending records to a log object.
      *
-     * @param evenIfEmpty whether to make an object without records if there are none
-     * @return the object's key, or an empty text if there is none
+     * @param evenIfEmpty whether to write an empty log object if there are none
+     * @return the object's key, or an empty string if there is none
      */
     CompletableFuture<String> flush(Bucket source, LoggingConfiguration log, boolean evenIfEmpty) {
         return inTurn(source, () -> target(source, log).thenCompose(target -> flush(source, target, log, evenIfEmpty)));
@@ -204,8 +210,9 @@ public final class LogObjectWriter {
     }
 
     /**
-     * Writes the waiting records of a log that ends to log objects. They need no permission, because the target bucket
-     * allowed them earlier. An empty object in the bucket of another owner does. Does nothing if the bucket is gone.
+     * Flushes the pending records when logging ends. Permission is not checked again, because the target bucket
+     * accepted them earlier; only an empty log object in another owner's bucket needs it. Does nothing if the target
+     * bucket is gone.
      */
     CompletableFuture<String> finish(Bucket source, LoggingConfiguration log, boolean evenIfEmpty) {
         return inTurn(
@@ -257,7 +264,7 @@ public final class LogObjectWriter {
     }
 
     /**
-     * Flushes a bucket's due records, and pauses in proportion to the time it took, so that requests keep most of it.
+     * Flushes a bucket's due log records, then pauses in proportion to the time taken, to leave capacity for requests.
      */
     private CompletableFuture<Void> rollAndPause(Bucket source, Reactor reactor) {
         if (source.document(LoggingConfiguration.DOCUMENT) == null) {

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * The target and the format of a bucket's log, with Ceph's extensions.
  *
  * @param partitioned the source of the date in partitioned keys of log objects; null for simple keys
- * @param journal whether the log has short records of changes only, without which no change succeeds
+ * @param journal whether the LoggingType is Journal: only writes are logged, and all but deletions fail if they cannot
+ *     be logged
  * @param rollTime the time after which records become a log object
  * @param keyPrefix journals have records of keys with this prefix and suffix only
  */
@@ -41,7 +42,7 @@ record LoggingConfiguration(
         return stored == null ? null : of(XmlElement.ofStored(stored, ROOT), source);
     }
 
-    /** Reads a document. Returns null if it disables the log. */
+    /** Parses a BucketLoggingStatus document. Returns null if it disables logging. */
     static @Nullable LoggingConfiguration of(XmlElement document, Bucket source) {
         XmlElement enabled = document.child(ENABLED);
         if (enabled == null) {

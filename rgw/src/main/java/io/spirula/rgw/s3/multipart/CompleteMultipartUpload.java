@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Makes an object of the parts that the request lists. */
+/** Implements CompleteMultipartUpload: assembles the object from the parts that the request lists. */
 public final class CompleteMultipartUpload implements S3Operation {
     private static final long MIN_PART_BYTES = 5 << 20;
 
@@ -50,7 +50,7 @@ public final class CompleteMultipartUpload implements S3Operation {
         });
     }
 
-    /** Checks the customer's key. As on S3, a request needs it only for checksums: clients without them send none. */
+    /** Verifies the SSE-C key. As on S3, the key is required only if parts have checksums; other clients send none. */
     private static void checkKey(RequestContext call, MultipartUpload upload, List<Part> parts) {
         if (ServerSideEncryption.isRequested(call.headers())
                 || parts.stream().anyMatch(part -> !part.checksums().isEmpty())) {
@@ -154,9 +154,7 @@ public final class CompleteMultipartUpload implements S3Operation {
         return ChecksumAlgorithm.MD5.of(sums).hex() + "-" + parts.size();
     }
 
-    /**
-     * A client that lost the first answer asks again: it gets the same answer if its object is still the current one.
-     */
+    /** Makes retries idempotent: on NoSuchUpload, returns the current object version if this upload created it. */
     private static CompletableFuture<ObjectVersion> alreadyDone(RequestContext call, String id, Throwable error) {
         if (!(error instanceof S3Exception s3) || s3.error() != S3Error.NO_SUCH_UPLOAD) {
             return CompletableFuture.failedFuture(error);

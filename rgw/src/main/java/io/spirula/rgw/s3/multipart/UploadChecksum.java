@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** The kind of checksum that a multipart upload's object will have, if it has one. */
 record UploadChecksum(
         @Nullable ChecksumAlgorithm algorithm, @Nullable ChecksumType type) {
-    /** Marks an upload's algorithm, until the object has a checksum. */
+    /** The name of the attribute that stores the checksum algorithm of an incomplete multipart upload. */
     private static final String ALGORITHM = "upload-checksum";
 
     static UploadChecksum of(Headers headers) {

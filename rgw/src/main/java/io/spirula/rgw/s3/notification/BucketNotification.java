@@ -40,7 +40,9 @@ public final class BucketNotification {
         return stored == null ? Stream.empty() : stored.children().stream();
     }
 
-    /** Replaces the rules. Those without an id get one. The sender must be allowed to send events to their topics. */
+    /**
+     * Replaces the notification rules and generates missing IDs. The caller must be allowed to publish to their topics.
+     */
     public static CompletableFuture<Response> put(RequestContext call) {
         return call.xml(ROOT).thenCompose(document -> {
             List<XmlElement> rules = new ArrayList<>();

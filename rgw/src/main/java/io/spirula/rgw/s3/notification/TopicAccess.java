@@ -25,7 +25,7 @@ final class TopicAccess {
         }
     }
 
-    /** Fails with AuthorizationError unless the sender may do an action with its own topics. */
+    /** Fails with AuthorizationError unless the caller's identity policies allow an action on its own topics. */
     static void requireOwn(RequestContext call, Arn topic, Action action) {
         S3Error.AUTHORIZATION_ERROR.throwUnless(call.access().isAllowedOwn(call, action, topic));
     }

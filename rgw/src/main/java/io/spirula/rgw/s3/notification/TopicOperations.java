@@ -45,7 +45,7 @@ public final class TopicOperations {
         return HANDLERS.keySet().stream().sorted().toList();
     }
 
-    /** Runs the operation of a form. Fails with NotImplemented if it is not one of these. */
+    /** Runs the SNS operation that the form's Action parameter names. Fails with NotImplemented if it is unknown. */
     public static CompletableFuture<Response> run(RequestContext call, QueryParameters form) {
         S3Error.ACCESS_DENIED.throwIf(call.user() == null);
         String name = form.get("Action", "");
@@ -77,7 +77,7 @@ public final class TopicOperations {
                 .thenApply(x -> respond("CreateTopic", call, xml -> xml.text("TopicArn", arn.toString())));
     }
 
-    /** Adds an attribute. Fails with NotImplemented if it is an endpoint that gets no events. */
+    /** Validates and adds a topic attribute. Fails with NotImplemented for AMQP endpoints. */
     private static void put(Map<String, String> attributes, String name, String value) {
         if (name.equals(Topic.ENDPOINT) && !value.isEmpty() && !value.matches("(https?|kafka)://.+")) {
             throw value.matches("amqps?://.+")

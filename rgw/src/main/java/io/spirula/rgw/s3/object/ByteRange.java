@@ -43,7 +43,7 @@ record ByteRange(long from, long length) {
         return from >= size || to < from ? outside(size) : new ByteRange(from, to - from + 1);
     }
 
-    /** Returns the number, or the largest one if it is too large. Some clients send 2^64-1 for the end. */
+    /** Parses a byte position, saturating at {@code Long.MAX_VALUE}. Some clients send 2^64-1 for the end. */
     private static long position(String digits) {
         return digits.length() > DIGITS ? Long.MAX_VALUE : Long.parseLong(digits);
     }

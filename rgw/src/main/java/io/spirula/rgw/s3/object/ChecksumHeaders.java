@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The checksums that clients send with data and that are kept with it. */
+/** Converts object checksums between x-amz-checksum-* headers, stored attributes and XML responses. */
 public final class ChecksumHeaders {
     private ChecksumHeaders() {}
 
@@ -55,7 +55,7 @@ public final class ChecksumHeaders {
         return values;
     }
 
-    /** Returns the attributes of an object for the checksum that its body declares or that is wanted. */
+    /** Returns the object attributes that store the checksum that the request declares, and that of {@code wanted}. */
     static Map<String, String> attributes(ChecksummedBody body, @Nullable ChecksumAlgorithm wanted) {
         Map<String, String> attributes = new TreeMap<>();
         values(body, wanted).forEach((algorithm, value) -> {
@@ -87,7 +87,7 @@ public final class ChecksumHeaders {
         write(response, of(version), version.attribute(ObjectAttributeNames.CHECKSUM_TYPE));
     }
 
-    /** Adds checksums, which have the names of their algorithms, to a response. */
+    /** Adds checksums, keyed by algorithm name, to a response as x-amz-checksum-* headers. */
     public static void write(Response response, Map<String, String> checksums, @Nullable String type) {
         checksums.forEach((name, value) -> {
             ChecksumAlgorithm algorithm = ChecksumAlgorithm.named(name);

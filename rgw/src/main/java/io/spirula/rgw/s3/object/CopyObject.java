@@ -95,7 +95,10 @@ public final class CopyObject implements S3Operation {
         return response;
     }
 
-    /** Returns the algorithm of a checksum of parts, or null. A copy has no parts, so it needs another checksum. */
+    /**
+     * Returns the algorithm of a version's COMPOSITE checksum, or null. A copy has no parts, so its checksum must be
+     * recomputed.
+     */
     private static @Nullable ChecksumAlgorithm compositeAlgorithm(ObjectVersion version) {
         return "COMPOSITE".equals(version.attribute(ObjectAttributeNames.CHECKSUM_TYPE))
                 ? ChecksumHeaders.of(version).keySet().stream()

@@ -87,8 +87,8 @@ public final class DeleteObject implements S3Operation {
     }
 
     /**
-     * Deletes the object or the version that a call addresses. If there are conditions and nothing that could meet
-     * them, this does nothing, as on Ceph.
+     * Deletes the object or version that a request addresses. A conditional delete of a missing object succeeds without
+     * effect, as in Ceph.
      */
     public static CompletableFuture<Deleted> delete(RequestContext call, Conditions conditions) {
         PutObject.checkKey(call.key());

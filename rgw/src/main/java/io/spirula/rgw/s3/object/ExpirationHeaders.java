@@ -12,7 +12,7 @@ import io.spirula.rgw.operation.RequestContext;
 public final class ExpirationHeaders {
     private ExpirationHeaders() {}
 
-    /** Adds when the object will expire, if a rule says that. */
+    /** Adds the x-amz-expiration header if a lifecycle rule will expire the object. */
     public static Response write(Response response, RequestContext call, ObjectVersion version) {
         LifecycleConfiguration rules = call.versionId() == null ? LifecycleConfiguration.of(call.bucket()) : null;
         Expiry expiry = rules == null ? null : rules.expiry(call.key(), version);
@@ -24,7 +24,7 @@ public final class ExpirationHeaders {
                                 + Headers.encode(expiry.rule()) + "\"");
     }
 
-    /** Adds when the upload will be aborted, if a rule says that. */
+    /** Adds x-amz-abort-date and x-amz-abort-rule-id if a lifecycle rule will abort the multipart upload. */
     public static Response write(Response response, RequestContext call, MultipartUpload upload) {
         LifecycleConfiguration rules = LifecycleConfiguration.of(call.bucket());
         Expiry expiry = rules == null ? null : rules.expiry(call.key(), upload);

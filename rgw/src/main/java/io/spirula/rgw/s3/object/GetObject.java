@@ -48,10 +48,10 @@ public final class GetObject implements S3Operation {
     }
 
     /**
-     * Returns the error of a condition that does not hold, or null. The order is the one of RFC 9110, section 13.2.2.
-     * Conditions with invalid times are ignored, as it demands.
+     * Evaluates If-Match, If-None-Match and If-(Un)Modified-Since in the order of RFC 9110, section 13.2.2. Returns the
+     * error of the first that fails, or null. Invalid dates are ignored, as the RFC demands.
      *
-     * @param prefix the beginning of the names of the conditions' headers
+     * @param prefix the prefix of the header names: empty, or {@code x-amz-copy-source-}
      */
     static @Nullable S3Error failedCondition(Headers headers, String prefix, ObjectVersion version) {
         String match = headers.get(prefix + "if-match");

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Times in headers. */
+/** Formats and parses the dates in HTTP headers. */
 public final class HttpTime {
     private static final String[] DAYS = "Mon Tue Wed Thu Fri Sat Sun".split(" ");
     private static final String[] MONTHS = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");

@@ -35,7 +35,7 @@ public record NewObjectSettings(AccessControlList acl, ServerSideEncryption encr
         return attributes;
     }
 
-    /** Returns the draft of the object. The parameters are those of {@link ObjectDraft}. */
+    /** Returns the metadata for storing the new object. The parameters are those of {@link ObjectDraft}. */
     public ObjectDraft draft(RequestContext call, long length, Function<String, Map<String, String>> attributes) {
         String storageClass = StorageClasses.of(call);
         Map<String, String> headers = ObjectHeaders.of(call.headers());

@@ -16,9 +16,12 @@ import java.util.regex.Pattern;
 
 /** The headers that are stored with an object and returned with it. */
 public final class ObjectHeaders {
-    /** The user's own metadata. */
+    /** The prefix of user-defined metadata headers. */
     static final String METADATA = "x-amz-meta-";
-    /** Ceph's rgw_max_attrs_size has no limit; this bounds what a record in the index may need. */
+    /**
+     * The maximum size of an object's metadata, which bounds its bucket index entry. Ceph's rgw_max_attrs_size has no
+     * limit.
+     */
     private static final int MAX_METADATA_BYTES = 8 << 10;
 
     private static final String REDIRECT = "x-amz-website-redirect-location";
@@ -34,7 +37,7 @@ public final class ObjectHeaders {
     /** The headers whose values may arrive in several lines. */
     private static final Set<String> LISTS = Set.of("cache-control", "content-encoding", "content-language");
 
-    /** The names that HTTP allows. Forms and URLs can contain others. */
+    /** Matches valid HTTP header names. POST forms and presigned URLs can carry invalid ones. */
     private static final Pattern NAME = Pattern.compile("[-!#$%&'*+.^_`|~0-9a-z]+");
 
     private ObjectHeaders() {}
@@ -97,7 +100,9 @@ public final class ObjectHeaders {
         }
     }
 
-    /** Fails if an anonymous request replaces headers: a link could make a web page of any public object. */
+    /**
+     * Rejects response-* header overrides in anonymous requests: a link could turn any public object into a web page.
+     */
     static void checkReplacements(RequestContext call) {
         if (call.user() == null && STORED.stream().anyMatch(name -> call.query().has("response-" + name))) {
             throw S3Error.INVALID_REQUEST.exception("Only signed requests can replace headers of the response.");

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Stores an object that a browser sends with a form. */
 public final class PostObject implements S3Operation {
-    /** Headers of the request itself, which a form cannot replace. */
+    /** The HTTP request headers that form fields cannot override. */
     private static final List<String> KEPT =
             List.of("host", "origin", "access-control-request-method", "referer", "user-agent", EventCauses.REQUEST_ID);
 
@@ -93,7 +93,7 @@ public final class PostObject implements S3Operation {
         return Response.of(201, "application/xml", xml.toBytes()).with("location", location);
     }
 
-    /** Returns whether a redirection is possible. S3 ignores other values. */
+    /** Returns whether a success_action_redirect value is an HTTP or HTTPS URL. S3 ignores other values. */
     private static boolean isWebAddress(String text) {
         try {
             URI uri = new URI(text);

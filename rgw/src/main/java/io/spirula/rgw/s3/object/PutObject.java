@@ -28,7 +28,7 @@ public final class PutObject implements S3Operation {
                         describe(Response.of(200).with("etag", XmlResponses.quoted(version.etag())), call, version));
     }
 
-    /** Stores the body of a request as the object that the call addresses. */
+    /** Stores the body of a request as the object that the request addresses. */
     static CompletableFuture<ObjectVersion> store(RequestContext call) {
         return NewObjectSettings.of(call).thenCompose(object -> store(call, object));
     }

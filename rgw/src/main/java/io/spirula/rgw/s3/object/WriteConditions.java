@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** The conditions of an upload for the version that it replaces: the headers If-Match and If-None-Match. */
 public record WriteConditions(
         @Nullable String match, @Nullable String noneMatch) {
-    /** Returns the check of the version that an upload replaces, against the policies and the request's headers. */
+    /**
+     * Returns a check of the version that an upload overwrites, against tag-based policies, If-Match and If-None-Match.
+     */
     public static Consumer<@Nullable ObjectVersion> of(RequestContext call) {
         Headers headers = call.headers();
         WriteConditions conditions = new WriteConditions(headers.get("if-match"), headers.get("if-none-match"));

@@ -5,7 +5,7 @@ import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.xml.XmlElement;
 import org.jspecify.annotations.Nullable;
 
-/** The tags of buckets. */
+/** Validates and stores the tags of buckets. */
 public final class BucketTagging {
     public static final BucketXmlConfiguration DOCUMENT = new BucketXmlConfiguration(
             "tagging", "Tagging", S3Error.NO_SUCH_TAG_SET, tagging -> TagSet.of(tagging, TagSet.BUCKET_MAX));

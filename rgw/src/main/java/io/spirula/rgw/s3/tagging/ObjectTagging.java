@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads, replaces and removes the tags of objects. */
 public final class ObjectTagging {
-    /** Replaces the tags. */
+    /** The PutObjectTagging operation. */
     public static final S3Operation PUT =
             new ObjectSettingOperation("Tagging", ObjectTagging::toHeaders, ObjectTagging::put);
 

@@ -13,15 +13,15 @@ import io.spirula.rgw.xml.XmlElement;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Answers browsers that visit a bucket at the gateway's address for websites. */
+/** Serves a bucket as a static website: applies redirects and routing rules, and serves index and error documents. */
 public final class Website {
-    /** The configuration of buckets. */
+    /** The stored WebsiteConfiguration document of a bucket. */
     public static final BucketXmlConfiguration DOCUMENT = new BucketXmlConfiguration(
             "website", "WebsiteConfiguration", S3Error.NO_SUCH_WEBSITE_CONFIGURATION, WebsiteConfiguration::of);
 
     private static final String REDIRECT = "x-amz-website-redirect-location";
 
-    /** Reads the object that a call addresses, if its sender may. */
+    /** Authorizes and runs a GetObject for one page of the website. */
     public interface Reader extends Function<RequestContext, CompletableFuture<Response>> {}
 
     private final RequestContext call;
@@ -34,7 +34,7 @@ public final class Website {
         this.reader = reader;
     }
 
-    /** Returns the page for a request. Errors become pages too. */
+    /** Returns the response to a website request. S3 errors become HTML pages or the bucket's error document. */
     public static CompletableFuture<Response> visit(RequestContext call, Reader reader) {
         String method = call.request().method();
         XmlElement document = call.found() == null ? null : DOCUMENT.of(call.found());
@@ -86,7 +86,7 @@ public final class Website {
         if (folder) {
             return errorPage(error);
         }
-        // A folder's name without its slash leads to the folder.
+        // Redirect "dir" to "dir/" if that has an index document.
         RequestContext page = call.at(Bytes.of(key + "/" + configuration.index()), null);
         return call.objects()
                 .find(page.key(), null)

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration of a bucket that is served as a website.
  *
- * @param all redirects all requests; null for a site of its own
- * @param index the last part of the keys that stand for folders
+ * @param all the RedirectAllRequestsTo target; null if the bucket serves its own objects
+ * @param index the suffix of the index document, appended to keys that end with a slash
  * @param error the key of the page for errors, or null
  */
 record WebsiteConfiguration(
@@ -43,7 +43,7 @@ record WebsiteConfiguration(
                 list.stream().map(RoutingRule::of).toList());
     }
 
-    /** Returns the first rule for a key, or null. */
+    /** Returns the first routing rule that matches a key and an HTTP error status (0 for none), or null. */
     @Nullable
     RoutingRule rule(String key, int error) {
         for (RoutingRule rule : rules) {
