@@ -67,7 +67,7 @@ public record AllowedEndpoints(
         }
     }
 
-    /** @throws IOException if an HTTP endpoint must not have this address */
+    /** @throws IOException if notifications must not be sent to an HTTP endpoint at this address */
     void check(InetAddress resolved) throws IOException {
         // The resolver leaves ::ffff:127.0.0.1 an IPv6 address, although a socket connects it to 127.0.0.1.
         InetAddress address = InetAddress.getByAddress(resolved.getAddress());

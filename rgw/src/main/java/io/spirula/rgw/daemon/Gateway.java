@@ -37,7 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A gateway in this process, on a store and one reactor. Serves S3 on one or more addresses. */
+/** An S3 gateway that runs in this process, on one store and one reactor. Serves S3 on one or more addresses. */
 public final class Gateway implements AutoCloseable {
     /** The time that an endpoint has to accept an event. */
     private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(10);
@@ -103,7 +103,9 @@ public final class Gateway implements AutoCloseable {
         return CpuClock.THREADS.getCurrentThreadCpuTime();
     }
 
-    /** Loads the management classes only when users compete. */
+    /**
+     * Holds the thread MXBean, so that the JDK's management classes are loaded only when users compete for CPU time.
+     */
     private static final class CpuClock {
         static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     }

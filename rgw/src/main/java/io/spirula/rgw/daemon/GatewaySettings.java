@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of a gateway.
  *
- * @param domains the gateway's host names, before which a bucket's name may stand (rgw_dns_name)
- * @param websites the host names before which a bucket's name leads to its website (rgw_dns_s3website_name)
+ * @param domains the base domains for virtual-hosted-style bucket names (rgw_dns_name)
+ * @param websites the base domains of static bucket websites (rgw_dns_s3website_name)
  * @param garbageDelay the time for which the data of replaced and deleted objects stays (rgw_gc_obj_min_wait)
  * @param garbagePeriod the time between two collections of garbage (rgw_gc_processor_period)
  * @param encryption the settings of server-side encryption
@@ -72,7 +72,10 @@ public record GatewaySettings(
         boolean appliesLifecycle,
         long maxPutBytes,
         @Nullable Path healthDisablingFile) {
-    /** The settings of a gateway for one machine, where nobody reads an object for hours. */
+    /**
+     * The defaults of a standalone gateway. Garbage is collected after a minute, because local downloads do not take
+     * hours.
+     */
     public static final GatewaySettings LOCAL = new GatewaySettings(
             List.of("localhost"),
             List.of(),

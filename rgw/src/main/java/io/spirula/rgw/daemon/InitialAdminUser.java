@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The user {@code admin}, whom a gateway creates at its first start if it is standalone or was given keys.
  *
- * @param standalone whether the user gets all capabilities, because radosgw-admin cannot open a folder in use
+ * @param standalone whether the user gets all capabilities, because radosgw-admin cannot open a directory in use
  */
 record InitialAdminUser(ObjectGateway gateway, boolean standalone) {
     private static final String ID = "admin";
 
     /**
-     * Returns the user's key: the given one, else the one that the user has, else a new one. In a standalone gateway, a
-     * new access key replaces all others, so that a key that has leaked stops working. On a cluster, other gateways may
-     * have been given other keys.
+     * Creates or updates the admin user, and returns its key: the given one, else the stored one, else a new one. In a
+     * standalone gateway, a new access key replaces all others, so that a leaked key stops working. On a cluster the
+     * others stay, because other gateways may have been given them.
      */
     CompletableFuture<User.AccessKey> find(User.@Nullable AccessKey given) {
         return gateway.users().find(ID).thenCompose(before -> {

@@ -54,7 +54,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The program {@code radosgw}. Serves S3 from a cluster, or with {@code --standalone DIR} from a folder, until SIGTERM.
+ * The program {@code radosgw}. Serves S3 from a cluster, or with {@code --standalone DIR} from a directory, until
+ * SIGTERM.
  */
 public final class RgwMain {
     private static final Logger LOG = LoggerFactory.getLogger(RgwMain.class);
@@ -62,10 +63,13 @@ public final class RgwMain {
     private static final String PORT = "--port";
     private static final String ACCESS_KEY = "--access-key";
     private static final String SECRET_KEY = "--secret-key";
-    /** A gateway has a page with metrics only if the configuration names its port, because no manager lists it. */
+    /** Disables the metrics endpoint unless the configuration names its port, because no manager lists it. */
     private static final Map<String, String> NO_METRICS = Map.of("exporter_http_port", "-1");
 
-    /** The weight of a usual entry of an index: see {@link RadosStoreSettings#shardBytes}. */
+    /**
+     * The typical size in bytes of a bucket index entry, with its overhead. Converts rgw_max_objs_per_shard to
+     * {@link RadosStoreSettings#shardBytes}.
+     */
     private static final long ENTRY_BYTES = 700;
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -230,7 +234,10 @@ public final class RgwMain {
         return DaemonProgram.on(reactor, () -> AdminDesk.open(config, commands, reactor, log));
     }
 
-    /** A store holds one zone. The gateways of another one would mix their data with it. */
+    /**
+     * Fails unless rgw_zone is unset or names the zone that the store holds. A gateway of another zone would mix its
+     * data with that zone's.
+     */
     private void requireZone(RealmMembership membership) {
         String wanted = config.get(RGW_ZONE);
         var zone = membership.period().zone(membership.self().id());

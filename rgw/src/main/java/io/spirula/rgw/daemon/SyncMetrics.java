@@ -42,13 +42,12 @@ record SyncMetrics(MetricsText out, MultisiteAgent site, SyncStatus status, Stri
                 peer -> peer.problem().isEmpty() ? 1 : 0);
         ofPeers(
                 "period_conflict",
-                "Whether the zone has a period from a split past",
+                "Whether the zone has a period that has diverged from this zone's",
                 peer -> peer.periodProblem().isEmpty() ? 0 : 1);
         ofBacklogs("behind_seconds", "Age of the oldest change that the zone lacks", SyncBacklog::behindSeconds);
         ofBacklogs("pending_changes", "Changes that the zone lacks", SyncBacklog::changes);
         ofBacklogs("pending_bytes", "Bytes of the changes that the zone lacks", SyncBacklog::bytes);
-        ofBacklogs(
-                "full_sync_buckets", "Buckets whose full sync has not looked at all objects", SyncBacklog::uncompared);
+        ofBacklogs("full_sync_buckets", "Buckets whose full sync has not scanned all objects", SyncBacklog::uncompared);
         ofPeers("mended_versions", "Versions that comparisons have found missing in the zone", SyncStatus.Peer::mended);
         ofPeers("clock_ahead_seconds", "Time by which the zone's clock is ahead", peer -> peer.clockAheadMs() / 1e3);
     }
@@ -58,7 +57,8 @@ record SyncMetrics(MetricsText out, MultisiteAgent site, SyncStatus status, Stri
     }
 
     /**
-     * Leaves out the zones whose changes have not been counted yet, because a zero would say that they lack nothing.
+     * Adds a gauge with a value of each peer zone's sync backlog. Omits zones whose backlog has not been counted yet,
+     * because a zero would mean that they are caught up.
      */
     private void ofBacklogs(String name, String help, ToDoubleFunction<SyncBacklog> value) {
         List<SyncStatus.Peer> counted = status.peers().stream()

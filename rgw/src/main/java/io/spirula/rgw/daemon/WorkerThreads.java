@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /** Runs a gateway's computations on up to one thread for each processor. Idle threads end. */
 final class WorkerThreads implements WorkerPool, AutoCloseable {
-    /** The number of tasks that may wait for a thread. The caller runs further ones itself. */
+    /** The maximum number of queued tasks. When the queue is full, the calling thread runs the task itself. */
     private static final int QUEUE = 256;
 
     private final Executor reactor;

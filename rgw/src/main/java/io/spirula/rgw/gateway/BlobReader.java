@@ -13,12 +13,15 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a range of bytes that lies in one or more blobs. The next reads run while the reader uses the last one. */
+/** Streams a byte range that spans one or more blobs, with read-ahead. */
 final class BlobReader extends AbstractByteSource {
-    /** The most reads ahead of the reader, if there is memory for them. */
+    /** The maximum number of read-ahead requests in flight, if the memory budget allows them. */
     private static final int WINDOW = 4;
 
-    /** The largest read while users compete: its data is decrypted and checked in one step. */
+    /**
+     * The maximum size of a read while several users compete for the reactor, because each read is decrypted and
+     * checked in one reactor task.
+     */
     private static final int STEP_BYTES = 1 << 20;
 
     private final ObjectDataStore store;
@@ -85,7 +88,7 @@ final class BlobReader extends AbstractByteSource {
         }
     }
 
-    /** Gives a lent buffer back now, because the garbage collector may need hours to notice it. */
+    /** Returns an unused read buffer to its pool now, because the JVM's garbage collector may take hours to find it. */
     private static void discard(Bytes unwanted) {
         LentBuffer.retain(unwanted);
         LentBuffer.release(unwanted);

@@ -2,7 +2,10 @@ package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Codec;
 
-/** A blob in a place of the store, its length in bytes, and the size of all its pieces but the last one. */
+/**
+ * A reference to a blob of object data: its placement target, its id, its length in bytes, and the size of each piece
+ * but the last.
+ */
 public record BlobRef(String place, String id, long length, int pieceBytes) {
     static final Codec<BlobRef> CODEC = Codec.of(
             (blob, out) ->

@@ -23,19 +23,19 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the bytes of a stream. Short ones are returned, to be stored with their version. Others go to a new blob,
- * which the key's row lists as garbage before the first piece is written: the change that uses the blob removes it from
- * there, and fails if the blob has been collected meanwhile.
+ * Stores the body of an upload. A short body is returned, to be stored inline in the bucket index. A longer one goes to
+ * a new blob, for which a garbage collection entry is stored before the first piece is written. The commit that links
+ * the blob to its object removes that entry, and fails if the blob has been collected meanwhile.
  */
 final class BlobWriter {
-    /** Up to this size, data is stored with its version. */
+    /** The largest object whose data is stored inline in the bucket index. */
     static final int INLINE_BYTES = 16 << 10;
 
     private static final long MAX_BYTES = ObjectGateway.MAX_PUT_BYTES;
-    /** The number of pieces that are written at a time, if there is memory for them. */
+    /** The maximum number of piece writes in flight per upload, if the memory budget allows them. */
     private static final int WINDOW = 4;
 
-    /** The size from which a piece is worth a worker's thread. */
+    /** The piece size from which the MD5 is computed on a worker thread. */
     private static final int WORKER_BYTES = 256 << 10;
 
     private static final String REMOVE = "remove the data of a failed upload";
@@ -46,7 +46,7 @@ final class BlobWriter {
      * @param size the number of bytes before the encryption
      * @param md5 the MD5 of these bytes in hexadecimal digits
      * @param inline the data itself, if there is no blob
-     * @param intent lists the blob as garbage until then
+     * @param intent the garbage collection entry that covers the blob until an object refers to it
      */
     record Written(
             long size, String md5, Bytes inline, @Nullable BlobRef blob, GarbageEntry.@Nullable Intent intent) {
@@ -69,9 +69,9 @@ final class BlobWriter {
     /** Completes when {@link #md5} has all pieces so far. */
     private CompletableFuture<Void> digested = CompletableFuture.allOf();
 
-    /** The incomplete piece. */
+    /** The piece that is being filled from the stream. */
     private ByteAccumulator piece = new ByteAccumulator(0);
-    /** Bytes that have arrived and did not fit into the piece. */
+    /** Received bytes that did not fit into the current piece. */
     private Bytes rest = Bytes.EMPTY;
 
     private boolean ended;
@@ -79,7 +79,7 @@ final class BlobWriter {
     private long storedSize;
     private long pieces;
     private int writing;
-    /** The last writes of pieces, the oldest one first. */
+    /** The piece writes in flight, oldest first. */
     private final Queue<CompletableFuture<Void>> writes = new ArrayDeque<>();
 
     BlobWriter(
@@ -103,7 +103,7 @@ final class BlobWriter {
      * Reads the stream to its end and stores it.
      *
      * @param expectedLength the stream's length, or -1 if it is not known
-     * @param inlineLimit the size up to which the data is returned
+     * @param inlineLimit the size in bytes up to which the data is returned instead of being written to a blob
      * @param use makes the data part of an object. If it fails, the data is removed.
      */
     <T> CompletableFuture<T> write(long expectedLength, int inlineLimit, Function<Written, CompletableFuture<T>> use) {
@@ -119,7 +119,8 @@ final class BlobWriter {
     }
 
     /**
-     * Removes the blob unless an object uses it, because the answer to a change may be lost. Fails with {@code error}.
+     * Removes the blob of a failed upload, unless an object refers to it after all: a commit may have succeeded
+     * although its reply was lost. Then fails with {@code error}.
      */
     private <T> CompletableFuture<T> discard(GarbageEntry.Intent intent, Throwable error) {
         return table.commit(intent.withdraw(key))
@@ -208,7 +209,7 @@ final class BlobWriter {
         return store.pace().call(data.size(), () -> blobs.write(id, index, data));
     }
 
-    /** Adds a piece to the MD5, behind those before it. Encrypted pieces were added before their encryption. */
+    /** Adds a piece to the MD5, after the earlier pieces. Encrypted pieces were added before their encryption. */
     private CompletableFuture<Void> digest(Bytes complete) {
         if (sealer == null) {
             WorkerPool workers = complete.size() < WORKER_BYTES ? WorkerPool.NONE : store.workers();
@@ -217,14 +218,16 @@ final class BlobWriter {
         return digested;
     }
 
-    /** Removes the blob. It would be collected later, but its space may be needed now. */
+    /**
+     * Removes the blob of a failed upload now, without waiting for garbage collection, because its space may be needed.
+     */
     private CompletableFuture<Boolean> remove(GarbageEntry.Intent intent) {
         return store.blobs(place)
                 .remove(intent.cell().column().utf8(), pieces)
                 .thenCompose(x -> table.commit(new RowChange(key).remove(intent.cell())));
     }
 
-    /** Completes when another piece may be written. */
+    /** Completes when the write window and the memory budget allow another piece to be written. */
     private CompletableFuture<Void> room(StreamMemoryBudget.Share memory) {
         return Loop.whileTrue(() -> {
             CompletableFuture<Void> oldest = writes.peek();
@@ -234,7 +237,7 @@ final class BlobWriter {
         });
     }
 
-    /** Adds a write to the running ones. All of them but one need borrowed memory. */
+    /** Tracks a piece write in flight. Each write beyond the first needs memory borrowed from the budget. */
     private void track(CompletableFuture<Void> write, StreamMemoryBudget.Share memory) {
         writing++;
         writes.add(write.whenComplete((x, error) -> {
@@ -243,7 +246,7 @@ final class BlobWriter {
         }));
     }
 
-    /** Completes when no piece is being written. */
+    /** Completes when all piece writes in flight have completed. */
     private CompletableFuture<Void> written() {
         return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new));
     }

@@ -59,12 +59,12 @@ public record Bucket(
         return new Bucket(tenant, name, id, owner, created, versioning, objectLock, other, documents);
     }
 
-    /** Returns a bucket with the same settings, and with another name, id and time of creation. */
+    /** Returns a copy of this bucket with another name, id and creation time. */
     public Bucket copy(String newName, String newId, Instant time) {
         return new Bucket(tenant, newName, newId, owner, time, versioning, objectLock, acl, documents);
     }
 
-    /** Returns this bucket with another owner, tenant and name. Only the owner may use it. */
+    /** Returns this bucket with another owner, tenant and name. Its ACL is reset to private. */
     public Bucket moved(User newOwner, String newName) {
         return new Bucket(
                 newOwner.tenant(), newName, id, newOwner.id(), created, versioning, objectLock, Bytes.EMPTY, documents);
@@ -89,7 +89,10 @@ public record Bucket(
                 in.map(Decoder::string, Decoder::string));
     }
 
-    /** Returns a copy for queues and caches, without the ACL and the other documents, which can take megabytes. */
+    /**
+     * Returns a small copy for queues and caches, without the ACL and with only the named configuration documents,
+     * because they can take megabytes.
+     */
     public Bucket withOnly(String... names) {
         Map<String, String> kept = new TreeMap<>(documents);
         kept.keySet().retainAll(List.of(names));

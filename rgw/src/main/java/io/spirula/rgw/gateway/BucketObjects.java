@@ -34,16 +34,19 @@ public final class BucketObjects {
     public record Deleted(
             @Nullable ObjectVersion removed, @Nullable ObjectVersion marker) {}
 
-    /** The place among the versions of its key that a version must have when it is deleted. */
+    /** A precondition for deleting a version: its position among the versions of its key. */
     public enum Rank {
         ANY,
-        /** The version is not the current one. */
+        /** The version must be noncurrent. */
         OLDER,
-        /** The key has no other version. */
+        /** The version must be the only one of its key. */
         ONLY
     }
 
-    /** @param sender the user whose request it is, if the quotas may rely on this state of the user */
+    /**
+     * @param sender the requesting user, if already loaded; the quota check uses it instead of reading the bucket's
+     *     owner again
+     */
     BucketObjects(
             ObjectDataStore store, Bucket bucket, ObjectIndex index, QuotaEnforcer quotas, @Nullable User sender) {
         this.store = store;
@@ -58,7 +61,7 @@ public final class BucketObjects {
         return index.find(key, versionId, false);
     }
 
-    /** Finds a version as {@link #find} does, and reads the version's data at once if it is short. */
+    /** Finds a version as {@link #find} does, and fetches its inline data, if any, in the same read. */
     public CompletableFuture<@Nullable ObjectVersion> findWithData(Bytes key, @Nullable String versionId) {
         return index.find(key, versionId, true);
     }
@@ -66,7 +69,7 @@ public final class BucketObjects {
     /**
      * Stores a new version with the bytes of a stream.
      *
-     * @param condition gets the current version when the new one takes its place, and throws to refuse it
+     * @param condition is called with the key's current version, or null, before the commit; throws to reject the write
      */
     public CompletableFuture<ObjectVersion> put(
             Bytes key, ObjectDraft draft, ByteSource body, Consumer<@Nullable ObjectVersion> condition) {
@@ -80,12 +83,12 @@ public final class BucketObjects {
         });
     }
 
-    /** Stores something that counts against the quotas: see {@link QuotaEnforcer#upload}. */
+    /** Runs a write with its object count and size reserved against the quotas; see {@link QuotaEnforcer#upload}. */
     <T> CompletableFuture<T> counted(int objects, long size, QuotaEnforcer.Storing<T> storing) {
         return quotas.upload(bucket, sender, objects, size, storing);
     }
 
-    /** Returns the runner of work whose failure no client sees. */
+    /** Returns the runner of background tasks, which logs and counts their failures. */
     public BackgroundTasks background() {
         return store.background();
     }
@@ -153,8 +156,8 @@ public final class BucketObjects {
     }
 
     /**
-     * Deletes a version, or adds a delete marker if {@code versionId} is null and the bucket has versions. A marker
-     * that hides an object is added beyond the quotas; any other is left out if they have no space for it.
+     * Deletes a version, or adds a delete marker if {@code versionId} is null and the bucket is versioned. A marker
+     * that hides an object is exempt from quotas; any other marker is omitted if it would exceed a quota.
      *
      * @param condition gets the version that the deletion concerns, or null if it does not exist
      */
@@ -190,7 +193,10 @@ public final class BucketObjects {
                         Failures.on(NothingToHide.class, () -> ifQuotasAdmit(() -> mark.apply(condition))));
     }
 
-    /** While versioning is suspended, a marker also replaces the key's older null version, and adds none after that. */
+    /**
+     * Throws {@link NothingToHide} if a new delete marker would hide no object. While versioning is suspended, a marker
+     * on top of another one is still written, because it replaces the key's older null version.
+     */
     private void requireEffect(@Nullable ObjectVersion current) {
         if (current == null || current.deleteMarker() && bucket.versioning() == Versioning.ENABLED) {
             throw new NothingToHide();
@@ -209,13 +215,19 @@ public final class BucketObjects {
     /** A key has no current object for a delete marker to hide. */
     private static final class NothingToHide extends RuntimeException {}
 
-    /** Deletes a version for good. Fails with PreconditionFailed if it has another rank by now. */
+    /**
+     * Deletes a version permanently. Fails with PreconditionFailed if its position among the key's versions no longer
+     * matches {@code rank}.
+     */
     public CompletableFuture<Deleted> deleteVersion(
             Bytes key, String versionId, Rank rank, Consumer<@Nullable ObjectVersion> condition) {
         return index.delete(key, versionId, rank, condition);
     }
 
-    /** Changes what is stored with a version. Fails with NoSuchKey or NoSuchVersion if it does not exist. */
+    /**
+     * Updates a version's metadata, such as its tags or ACL. Fails with NoSuchKey or NoSuchVersion if it does not
+     * exist.
+     */
     public CompletableFuture<ObjectVersion> update(
             Bytes key, @Nullable String versionId, UnaryOperator<ObjectVersion> edit) {
         return index.update(key, versionId, (version, change) -> edit.apply(version));

@@ -57,7 +57,9 @@ public final class BucketRegistry {
         return table.find(ROW, cell(tenant, name), value -> Bucket.CODEC.fromBytes(value));
     }
 
-    /** Returns the present state of a bucket, or null if it was removed, even if another bucket has its name now. */
+    /**
+     * Reads a bucket's metadata again. Returns null if the bucket was removed, even if another bucket has its name now.
+     */
     public CompletableFuture<@Nullable Bucket> findAgain(Bucket known) {
         return find(known.tenant(), known.name())
                 .thenApply(now -> now != null && now.id().equals(known.id()) ? now : null);
@@ -91,7 +93,8 @@ public final class BucketRegistry {
     }
 
     /**
-     * Brings back a bucket with its id, and so with the objects that its table has. Returns false if its name is taken.
+     * Registers a bucket again under its old id, and so with the objects in its index table. Returns false if its name
+     * is taken.
      */
     public CompletableFuture<Boolean> restore(Bucket bucket) {
         Cell cell = cell(bucket.tenant(), bucket.name());
@@ -104,7 +107,10 @@ public final class BucketRegistry {
                         : prepare(change).thenCompose(x -> table.commit(change)));
     }
 
-    /** Lists the table of a new bucket as dropped, unless the bucket exists by now. */
+    /**
+     * Abandons a bucket creation: queues its index table for garbage collection, unless the creation has succeeded by
+     * now.
+     */
     private CompletableFuture<Boolean> abandon(Bucket bucket) {
         Bytes value = Bucket.CODEC.toBytes(bucket);
         return table.commit(
@@ -130,7 +136,7 @@ public final class BucketRegistry {
     }
 
     /**
-     * Gives a bucket another owner and name, and lists it among the buckets of its owner. Objects stay as they are.
+     * Links a bucket to another owner and name, as {@code radosgw-admin bucket link} does. Its objects are unchanged.
      *
      * @return false if the bucket has changed since, or if the new name is taken
      */
@@ -198,7 +204,10 @@ public final class BucketRegistry {
         return owned(user, "", after, max);
     }
 
-    /** Returns up to {@code max} names of a user's buckets with a prefix above {@code after}, in order. */
+    /**
+     * Returns, in order, up to {@code max} names of a user's buckets that start with {@code prefix} and sort after
+     * {@code after}.
+     */
     public CompletableFuture<List<String>> owned(String user, String prefix, String after, int max) {
         String owner = user + "/";
         String from = after.compareTo(prefix) < 0 ? prefix : after + "\0";
@@ -255,9 +264,8 @@ public final class BucketRegistry {
     }
 
     /**
-     * Runs an action for each bucket, one after the other. If it fails for a bucket, the others follow nevertheless,
-     * and the returned future fails at the end with the first failure. A bucket that is removed meanwhile is no
-     * failure.
+     * Runs an action for each bucket in sequence. Continues after a failure, and then fails at the end with the first
+     * one. A bucket that is removed meanwhile is not a failure.
      */
     public CompletableFuture<Void> each(Function<Bucket, ? extends CompletableFuture<?>> action) {
         return eachPage(last -> list(last == null ? "" : last.tenant(), last == null ? "" : last.name(), PAGE), action);
@@ -268,7 +276,9 @@ public final class BucketRegistry {
         return eachPage(last -> nextOwned(user, last == null ? "" : last.name()), action);
     }
 
-    /** Returns a page of one bucket, because the documents of each can have megabytes. */
+    /**
+     * Returns the user's next bucket as a page of one, because a bucket's configuration documents can take megabytes.
+     */
     private CompletableFuture<List<Bucket>> nextOwned(User user, String after) {
         return owned(user.id(), after, 1)
                 .thenCompose(next -> next.isEmpty()
@@ -302,7 +312,7 @@ public final class BucketRegistry {
     /**
      * Runs an action for each removed bucket whose table still exists, like {@link #each(Function)}.
      *
-     * @param now the time by which it is decided which creations of buckets have been interrupted
+     * @param now the current time, which decides whether an unfinished bucket creation has timed out
      */
     CompletableFuture<Void> eachDropped(Instant now, Function<Bucket, ? extends CompletableFuture<?>> action) {
         Instant oldest = now.minus(LONGEST_CREATION);
@@ -320,14 +330,14 @@ public final class BucketRegistry {
                         .values(Bucket.CODEC));
     }
 
-    /** Forgets a removed bucket whose table is gone. */
+    /** Removes a deleted bucket from the garbage collection list, after its index table was dropped. */
     CompletableFuture<Void> forget(Bucket bucket) {
         return table.commit(new RowChange(ROW).remove(listed(DROPPED, bucket))).thenAccept(x -> {});
     }
 
     /**
-     * Prepares this zone for a change that another zone has made. Creates the tables of new buckets, and adds to the
-     * change that the buckets which it removes become {@link #orphans}.
+     * Prepares the local commit of a bucket metadata change from another zone: creates the index tables of new buckets,
+     * and extends the change to record the buckets that it removes as {@link #orphans}.
      *
      * @param change a change that expects the old value of each bucket that it changes
      */
@@ -361,19 +371,22 @@ public final class BucketRegistry {
         return listed(ORPHAN, "");
     }
 
-    /** Takes a bucket from the orphans, and leaves its sealed table to the garbage collector if {@code drop} is set. */
+    /**
+     * Removes a bucket from the list of {@link #orphans}. If {@code drop} is set, queues its sealed index table for
+     * garbage collection.
+     */
     public CompletableFuture<Boolean> release(Bucket orphan, boolean drop) {
         Bytes value = Bucket.CODEC.toBytes(orphan);
         RowChange change = new RowChange(ROW).remove(listed(ORPHAN, orphan), value);
         return table.commit(drop ? change.put(listed(DROPPED, orphan), value) : change);
     }
 
-    /** Returns the row of all buckets. */
+    /** Returns the row of the root table that holds the metadata of all buckets. */
     public static Bytes row() {
         return ROW;
     }
 
-    /** Returns the cell of a bucket. */
+    /** Returns the cell of the root table that holds a bucket's metadata. */
     public static Cell cell(String tenant, String name) {
         return new Cell(TableSection.BUCKET, Bytes.of(tenant + "/" + name));
     }
@@ -382,7 +395,10 @@ public final class BucketRegistry {
         return new Cell(TableSection.OWNED_BUCKET, Bytes.of(bucket.owner() + "/" + bucket.name()));
     }
 
-    /** Returns whether a cell is an entry of a list, and no bucket, user or setting that is found by its name. */
+    /**
+     * Returns whether a cell of the root table is read only by scans, such as an entry in a user's bucket list. Such
+     * cells are never cached.
+     */
     static boolean isOnlyListed(Bytes row, Cell cell) {
         return cell.section() == TableSection.OWNED_BUCKET || cell.section() == TableSection.SETTING && row.equals(ROW);
     }

@@ -8,11 +8,14 @@ import io.spirula.rgw.store.TableSection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Records about changes of a bucket's objects. They are stored with the change, and stay until they are removed. */
+/**
+ * A bucket's log of records about object changes, such as undelivered notification events. A record is committed
+ * atomically with its change, and stays until its consumer removes it.
+ */
 public record ChangeLog(Table table) {
     private static final Bytes AFTER = Bytes.wrap(new byte[1]);
 
-    /** A record. Its name is unique among those of the key. */
+    /** A record of the change log. Its name is unique among the records of its object key. */
     public record Entry(Bytes key, String name, Bytes value) {}
 
     /** A page of records in the order of their keys and names, and whether more follow. */
@@ -34,12 +37,14 @@ public record ChangeLog(Table table) {
                         page.more()));
     }
 
-    /** Stores a record that belongs to no change. */
+    /** Stores a record on its own, without a change of the object. */
     public CompletableFuture<Void> put(Bytes key, String name, Bytes value) {
         return table.commit(new RowChange(key).put(cell(name), value)).thenAccept(x -> {});
     }
 
-    /** Replaces records of one key by another one. Returns false if one of them is not there any more. */
+    /**
+     * Atomically replaces several records of one object key with a single record. Returns false if one of them is gone.
+     */
     public CompletableFuture<Boolean> replace(Bytes key, List<Entry> old, String name, Bytes value) {
         RowChange change = new RowChange(key);
         old.forEach(e -> change.remove(cell(e.name()), e.value()));

@@ -3,7 +3,7 @@ package io.spirula.rgw.gateway;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.RowChange;
 
-/** Learns of changes of objects, and can store records about them together with the change. */
+/** Observes changes of objects, and can add {@link ChangeLog} records to the same commit. */
 public interface ChangeObserver {
     /** An observer that ignores all changes. */
     ChangeObserver NONE = (bucket, cause, kind, key, version, change) -> () -> {};
@@ -18,7 +18,7 @@ public interface ChangeObserver {
     }
 
     /**
-     * Called before a change is committed, and again if another one came first.
+     * Is called before a change of an object is committed, and again for each retry after a conflict.
      *
      * @param change the change, to which records of a {@link ChangeLog} may be added
      * @return a task that runs when the change is durable

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Decrypts a range that lies in one or more parts. Each part is a stream of its own. */
+/** Decrypts a byte range of a multipart object. Each part is encrypted separately. */
 final class DecryptedParts implements ByteSource {
     private final ObjectDataStore store;
     private final Iterator<Part> parts;
@@ -51,7 +51,7 @@ final class DecryptedParts implements ByteSource {
         }
     }
 
-    /** Returns the next part's piece of the range, or null at its end. */
+    /** Opens the portion of the range that lies in the next part. Returns null at the end of the range. */
     private @Nullable ByteSource open() {
         while (left > 0 && parts.hasNext()) {
             Part part = parts.next();

@@ -11,7 +11,10 @@ import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Documents of the whole gateway, such as roles and notification topics, or of one bucket, by kind and name. */
+/**
+ * Stores text documents by kind and name, either for the whole gateway (such as IAM roles and notification topics) or
+ * for one bucket.
+ */
 public record DocumentStore(Table table) {
     /** The replacement of one document. A null text stands for a document that does not exist. */
     public record Edit(
@@ -40,7 +43,7 @@ public record DocumentStore(Table table) {
     }
 
     /**
-     * Replaces several documents of one kind at once.
+     * Replaces several documents of one kind atomically.
      *
      * @return false if one of them has changed since; then none is replaced
      */

@@ -30,7 +30,7 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
     /** The number of entries that are collected at the same time. */
     private static final int CONCURRENT = 8;
 
-    /** The number of blobs that were removed, and of those that are not due yet. */
+    /** The result of a garbage collection pass: the number of blobs removed, and of blobs that are not due yet. */
     public record Collected(long removed, long waiting) {}
 
     /** Counts the blobs during a collection. */
@@ -67,16 +67,16 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
         return inAnyCase(existing, () -> buckets.eachDropped(due, dropper)).thenApply(x -> tally.total());
     }
 
-    /** Takes a second step when the first one has ended. Fails if one of them fails. */
+    /** Runs {@code second} after {@code first} has completed, even if it failed. Fails if either fails. */
     private static CompletableFuture<Void> inAnyCase(
             CompletableFuture<Void> first, Supplier<CompletableFuture<Void>> second) {
         return first.handle((x, error) -> true).thenCompose(x -> second.get()).thenCompose(x -> first);
     }
 
     /**
-     * Blobs that wait for their removal.
+     * A garbage collection entry, for listings.
      *
-     * @param blobs the places of the blobs by their names
+     * @param blobs the placement targets of its blobs, by blob id
      */
     public record Waiting(String name, Instant due, Map<String, String> blobs) {}
 
@@ -99,8 +99,8 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
     }
 
     /**
-     * Runs an action for all entries of a section, for several at a time. If it fails for an entry, the others follow
-     * nevertheless, and the returned future fails at the end.
+     * Runs an action for each entry of a table section, several concurrently. Continues after a failure, and then fails
+     * at the end.
      */
     private static CompletableFuture<Void> each(
             Table table, TableSection section, Function<Table.Entry, CompletableFuture<Void>> action) {
@@ -116,7 +116,10 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
                 });
     }
 
-    /** Lists parts as garbage whose multipart upload has ended, in case the gateway that ended it has not done so. */
+    /**
+     * Queues parts for garbage collection whose multipart upload was completed or aborted, in case the gateway that
+     * ended the upload did not.
+     */
     private static CompletableFuture<Void> discardLateParts(Table table) {
         Map<Cell, CompletableFuture<Boolean>> lastUpload = new HashMap<>();
         return each(table, TableSection.PART, entry -> {
@@ -130,7 +133,10 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
         });
     }
 
-    /** Does nothing if the part has become a part of an object since it was read, because then its cell is gone. */
+    /**
+     * Queues one part for garbage collection. Does nothing if an object has taken the part since it was read, because
+     * its cell is then gone.
+     */
     private static CompletableFuture<Void> discardPart(Table table, Table.Entry entry) {
         Cell cell = new Cell(TableSection.PART, entry.column());
         Part part = Part.CODEC.fromBytes(entry.value());
@@ -142,7 +148,7 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
                 .thenAccept(x -> {});
     }
 
-    /** Collects the garbage of a removed bucket, to which the parts of its uploads belong. */
+    /** Collects the garbage of a deleted bucket, including the parts of its unfinished multipart uploads. */
     private CompletableFuture<Collected> collectDropped(Table table, Instant due) {
         return each(table, TableSection.PART, entry -> {
                     BlobRef blob = Part.CODEC.fromBytes(entry.value()).blob();
@@ -152,7 +158,11 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
                 .exceptionally(BucketRegistry.ifRemoved(new Collected(0, 0)));
     }
 
-    /** @param isSealed whether no upload can use the blobs that are listed as garbage */
+    /**
+     * Removes the blobs of a bucket's garbage collection entries that are due.
+     *
+     * @param isSealed whether the table is sealed, so that no upload in flight can still commit one of these blobs
+     */
     private CompletableFuture<Collected> collect(Table table, Instant due, boolean isSealed) {
         Tally tally = new Tally();
         return each(table, TableSection.GARBAGE, entry -> {
@@ -168,8 +178,8 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
     }
 
     /**
-     * Removes the blobs of one entry. Changes the entry of an upload first, so that the upload cannot use its blob any
-     * more. If the upload may still write to the blob, the entry stays until it is due.
+     * Removes the blobs of one garbage collection entry. If it belongs to an upload, rewrites it first, so that the
+     * upload can no longer commit the blob. If the upload may still be writing, the entry stays until it is due.
      */
     private CompletableFuture<Void> collect(Table table, Table.Entry entry, GarbageEntry garbage, boolean isSealed) {
         Cell cell = new Cell(TableSection.GARBAGE, entry.column());

@@ -12,7 +12,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Blobs that no object refers to, and the time from which they may be removed. Readers may need them until then.
+ * A garbage collection entry: blobs that no object refers to, and the time from which they may be removed. Reads in
+ * flight may need them until then.
  *
  * @param received the number of pieces that another zone has sent, if it is writing these blobs; otherwise -1
  */
@@ -27,9 +28,12 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received) {
         return new Cell(TableSection.GARBAGE, Bytes.of(name));
     }
 
-    /** A row's note that a blob is garbage while it is being written, until a change makes it part of an object. */
+    /**
+     * The garbage collection entry that covers a blob while it is being uploaded. The commit that links the blob to an
+     * object removes it.
+     */
     record Intent(Cell cell, Bytes listed) {
-        /** An upload that takes longer fails, because its blob is collected. */
+        /** The time after which the blob of an unfinished upload is garbage collected, which fails the upload. */
         private static final Duration LONGEST_UPLOAD = Duration.ofDays(1);
 
         static Intent of(BlobRef blob, Instant now) {
@@ -38,7 +42,10 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received) {
                     CODEC.toBytes(new GarbageEntry(now.plus(LONGEST_UPLOAD), List.of(blob))));
         }
 
-        /** Returns whether a cell with this content is the note of an upload. */
+        /**
+         * Returns whether a garbage collection entry belongs to an upload or to a transfer from another zone, not to
+         * deleted data.
+         */
         static boolean isListedBy(Cell cell, GarbageEntry garbage) {
             return garbage.received() >= 0
                     || garbage.blobs().size() == 1
@@ -46,17 +53,26 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received) {
                                     GarbageEntry.cell(garbage.blobs().getFirst().id()));
         }
 
-        /** Returns the change that stores this note. It must be durable before the first piece is written. */
+        /**
+         * Returns the change that stores this garbage collection entry. It must be durable before the first piece is
+         * written.
+         */
         RowChange announce(Bytes key) {
             return new RowChange(key).put(cell, listed);
         }
 
-        /** Adds the removal of this note to the change that uses the blob. It fails if the blob has been collected. */
+        /**
+         * Adds the removal of this garbage collection entry to the change that uses the blob. It fails if the blob has
+         * been collected.
+         */
         void adopt(RowChange change) {
             change.remove(cell, listed);
         }
 
-        /** Returns the change after which no other one can use the blob. It fails if one has used it. */
+        /**
+         * Returns the change that makes this entry due, so that no object can take the blob any more. Its commit fails
+         * if an object already has.
+         */
         RowChange withdraw(Bytes key) {
             GarbageEntry due =
                     new GarbageEntry(Instant.EPOCH, CODEC.fromBytes(listed).blobs());

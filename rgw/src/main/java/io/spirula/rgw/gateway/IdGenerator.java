@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 
-/** Draws names for buckets, blobs, uploads and versions. */
+/** Generates the ids of buckets, blobs and uploads, and the sort keys of object versions. */
 record IdGenerator(Clock clock, RandomGenerator random) {
     /** Returns 32 random hexadecimal digits. */
     String unique() {
@@ -13,9 +13,9 @@ record IdGenerator(Clock clock, RandomGenerator random) {
     }
 
     /**
-     * Returns the order of a new version, which sorts before {@code newest}, even if the clock was set back since.
+     * Returns the sort key of a new version. It sorts before {@code newest}, even if the clock was set back.
      *
-     * @param newest the order of the key's newest version, or an empty text
+     * @param newest the sort key of the object's newest version; empty if there is none
      */
     String order(String newest) {
         Instant now = clock.now();
@@ -26,7 +26,7 @@ record IdGenerator(Clock clock, RandomGenerator random) {
         return hex(time) + hex(random.nextLong());
     }
 
-    /** Returns the order of a version that is newer than another one by the least possible time. */
+    /** Returns the sort key of a version that is one microsecond newer than the version with sort key {@code order}. */
     String orderJustAfter(String order) {
         return hex(timeJustAfter(order)) + hex(random.nextLong());
     }

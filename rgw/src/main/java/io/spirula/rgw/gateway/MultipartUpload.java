@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * A multipart upload in progress, and what its object will get.
+ * A multipart upload in progress, with the metadata that the completed object will have.
  *
  * @param id 32 hexadecimal digits
  * @param initiator the id of the user who started the upload

@@ -49,13 +49,13 @@ public final class MultipartUploads {
     /**
      * A page of uploads.
      *
-     * @param prefixes the common prefixes: keys up to and with the delimiter, each once
+     * @param prefixes the common prefixes: keys up to and including the delimiter, each once
      * @param more whether more follow
      * @param last the last key or common prefix of the page, from which the next page continues
      * @param lastId the last upload's id; empty if the page ends with a common prefix
      */
     public record UploadPage(List<Entry> uploads, List<Bytes> prefixes, boolean more, Bytes last, String lastId) {
-        /** An upload with its key. */
+        /** A multipart upload in a listing, with its object key. */
         public record Entry(Bytes key, MultipartUpload upload) {}
     }
 
@@ -63,7 +63,8 @@ public final class MultipartUploads {
     public record PartPage(List<Part> parts, boolean more) {}
 
     /**
-     * Starts an upload, which counts as an object from now on. Fails with QuotaExceeded if there is no space for one.
+     * Starts a multipart upload, which counts as one object against the quotas. Fails with QuotaExceeded if that
+     * exceeds one.
      */
     public CompletableFuture<MultipartUpload> start(Bytes key, ObjectDraft draft, String initiator) {
         MultipartUpload upload = new MultipartUpload(
@@ -144,13 +145,19 @@ public final class MultipartUploads {
         }));
     }
 
-    /** Makes one attempt at a change. Fails with NoSuchUpload if another change came first and has ended the upload. */
+    /**
+     * Commits a change of a multipart upload once. After a conflict, asks for a retry, or fails with NoSuchUpload if
+     * the upload was completed or aborted.
+     */
     private <T> CompletableFuture<Attempt<T>> commit(RowChange change, MultipartUpload upload, T result) {
         return table.commit(change)
                 .thenCompose(held -> unlessEnded(change.row(), upload, Attempt.doneIf(held, result)));
     }
 
-    /** Fails with NoSuchUpload instead of asking for another attempt if the upload has ended. */
+    /**
+     * Returns the outcome of a commit attempt. If it asks for a retry although the multipart upload is gone, fails with
+     * NoSuchUpload instead.
+     */
     private <T> CompletableFuture<Attempt<T>> unlessEnded(Bytes key, MultipartUpload upload, Attempt<T> outcome) {
         return outcome instanceof Attempt.Done
                 ? CompletableFuture.completedFuture(outcome)
@@ -181,7 +188,9 @@ public final class MultipartUploads {
         static final ListCursor START = new ListCursor(Bytes.EMPTY, "", 0);
     }
 
-    /** Lists uploads in the order of their keys and ids. The range's versions stand for ids of uploads. */
+    /**
+     * Lists multipart uploads in the order of their keys and ids. The range's version marker is the upload id marker.
+     */
     public CompletableFuture<UploadPage> list(ObjectListing.Range range) {
         List<UploadPage.Entry> uploads = new ArrayList<>();
         List<Bytes> prefixes = new ArrayList<>();
@@ -217,7 +226,7 @@ public final class MultipartUploads {
                 }));
     }
 
-    /** Ends an upload and discards its parts. */
+    /** Aborts a multipart upload and queues its parts for garbage collection. */
     public CompletableFuture<Void> abort(Bytes key, MultipartUpload upload) {
         return Loop.retry(attempt -> parts(key, upload.id(), 0, MAX_PARTS).thenCompose(page -> {
                     RowChange change = new RowChange(key);
@@ -228,7 +237,9 @@ public final class MultipartUploads {
                 .thenCompose(x -> removeLateParts(key, upload));
     }
 
-    /** Discards parts that were stored after an ended upload had been read. No more of them can follow. */
+    /**
+     * Discards parts that were committed concurrently with the completion or abort of their upload. No more can follow.
+     */
     private CompletableFuture<Void> removeLateParts(Bytes key, MultipartUpload upload) {
         return parts(key, upload.id(), 0, MAX_PARTS).thenCompose(page -> {
             if (page.parts().isEmpty()) {
@@ -240,7 +251,7 @@ public final class MultipartUploads {
         });
     }
 
-    /** Removes an upload. The change holds only if the upload has not ended yet. */
+    /** Adds the removal of a multipart upload to a change, with the precondition that the upload still exists. */
     private static void end(MultipartUpload upload, RowChange change) {
         change.remove(cell(upload.id()), MultipartUpload.CODEC.toBytes(upload)).add(ObjectIndex.PLACEHOLDERS, -1);
     }
@@ -260,18 +271,19 @@ public final class MultipartUploads {
     }
 
     /**
-     * The object that an upload becomes.
+     * The description of the object that CompleteMultipartUpload creates.
      *
      * @param parts the parts that it consists of, in order
-     * @param attributes its attributes beside those that the upload was started with
+     * @param attributes its attributes in addition to those that the upload was started with
      */
     public record Assembly(List<Part> parts, String etag, Map<String, String> attributes) {}
 
     /**
-     * Completes an upload. Reads its parts again if another change of the key comes first, which may have replaced one.
+     * Completes a multipart upload. After a conflict with another write of the key, reads the parts again, because one
+     * may have been replaced.
      *
      * @param assemble gets the stored parts by number and describes the object; throws to refuse the request
-     * @param condition gets the current version when the new one takes its place, and throws to refuse it
+     * @param condition is called with the key's current version, or null, before the commit; throws to reject the write
      */
     public CompletableFuture<ObjectVersion> complete(
             Bytes key,
@@ -288,7 +300,7 @@ public final class MultipartUploads {
                 .thenApply(x -> version));
     }
 
-    /** Returns the draft of the version that replaces an upload and its stored parts. */
+    /** Returns the factory of the object version that replaces a multipart upload and its stored parts. */
     private ObjectIndex.Draft draft(
             MultipartUpload upload, List<Part> stored, Function<Map<Integer, Part>, Assembly> assemble) {
         Map<Integer, Part> byNumber = new HashMap<>();

@@ -2,21 +2,23 @@ package io.spirula.rgw.gateway;
 
 /** The names of a version's attributes, which are part of the stored format. */
 public final class ObjectAttributeNames {
-    /** The tags as a query: {@code key=value&key=value}, encoded. */
+    /** The object's tags as a URL-encoded query string: {@code key=value&key=value}. */
     public static final String TAGS = "tags";
-    /** GOVERNANCE or COMPLIANCE. */
+    /** The Object Lock retention mode: GOVERNANCE or COMPLIANCE. */
     public static final String RETENTION_MODE = "retention-mode";
     /** The end of the retention in ISO 8601. */
     public static final String RETAIN_UNTIL = "retain-until";
     /** The duration of an event hold that is on, in ISO 8601, or OFF. */
     public static final String EVENT_HOLD = "event-hold";
-    /** ON or OFF. */
+    /** The Object Lock legal hold status: ON or OFF. */
     public static final String LEGAL_HOLD = "legal-hold";
-    /** Followed by the name of an algorithm: the object's checksum in base64. */
+    /**
+     * The name prefix of checksum attributes. The algorithm's name follows, and the value is the checksum in base64.
+     */
     public static final String CHECKSUM = "checksum-";
-    /** FULL_OBJECT or COMPOSITE. */
+    /** The type of the object's checksum: FULL_OBJECT or COMPOSITE. */
     public static final String CHECKSUM_TYPE = "checksum-type";
-    /** The multipart upload that made the version. */
+    /** The id of the multipart upload that created the version. */
     public static final String UPLOAD = "upload";
     /** The number of parts that the version was uploaded in. */
     public static final String PARTS = "parts";
@@ -24,7 +26,7 @@ public final class ObjectAttributeNames {
     /** The encryption of the data: AES256, aws:kms, or customer for a key that each request contains. */
     public static final String ENCRYPTION = "encryption";
 
-    /** The key of the data, encrypted with another key, in hexadecimal digits. */
+    /** The object's data encryption key, wrapped with the master key or the customer's key, in hexadecimal digits. */
     public static final String ENCRYPTION_KEY = "encryption-key";
 
     /** The name of the master key, or the MD5 of the customer's key in base64. */

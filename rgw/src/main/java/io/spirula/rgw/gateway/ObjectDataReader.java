@@ -45,7 +45,7 @@ record ObjectDataReader(ObjectDataStore store, ObjectIndex index) {
                         length);
     }
 
-    /** Returns a stream that keeps only the parts of its range. */
+    /** Returns a stream of a byte range of a multipart object. It references only the parts that overlap the range. */
     private ByteSource ofParts(List<Part> all, @Nullable DataKey dataKey, long from, long length) {
         List<Part> parts = new ArrayList<>();
         long skip = from;

@@ -7,7 +7,10 @@ import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.UserThrottle;
 import io.spirula.rgw.stream.WorkerPool;
 
-/** A store's blobs, the places for new ones, and the memory and the workers for streams to and from them. */
+/**
+ * The services for reading and writing object data: the storage driver, the placement of storage classes, the memory
+ * budget, the worker threads and the user's throttle.
+ */
 record ObjectDataStore(
         GatewayStore driver,
         StorageClassPlacement placement,
@@ -24,7 +27,7 @@ record ObjectDataStore(
         this(driver, placement, memory, workers, background, UserThrottle.NONE);
     }
 
-    /** Returns this store for the requests of one user. All anonymous senders have one share of the memory. */
+    /** Returns a view of this store that is charged to one user. All anonymous requests share one memory account. */
     ObjectDataStore of(UserThrottle user, boolean anonymous) {
         return new ObjectDataStore(driver, placement, anonymous ? memory : memory.of(user), workers, background, user);
     }

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The properties of a new version, beside its data.
+ * The metadata of an object version that is about to be written.
  *
  * @param expectedLength the length of the data in bytes, or -1 if it is not known
  * @param attributes gets the data's MD5 in hexadecimal digits after the last byte has arrived, and so can have

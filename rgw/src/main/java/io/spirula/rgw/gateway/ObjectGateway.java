@@ -36,7 +36,7 @@ public final class ObjectGateway {
     /** The name of the gateway's region: the zone group's name on Ceph. */
     public static final String REGION = "default";
 
-    /** The kind of the setting with the key for SSE-S3. */
+    /** The kind (namespace) of the settings document that holds the SSE-S3 master key. */
     public static final String ENCRYPTION = "encryption";
 
     private static final String MASTER_KEY = "master-key";
@@ -48,7 +48,10 @@ public final class ObjectGateway {
 
     private static final int MAX_GLOBAL = 1000;
 
-    /** The part of the heap for incomplete pieces of uploads. Downloads, and pieces that are written, need as much. */
+    /**
+     * The divisor of the heap size that gives the memory budget for upload buffers. Downloads, and writes in flight,
+     * need as much again.
+     */
     private static final int HEAP_PER_UPLOADS = 8;
 
     private final GatewayStore store;
@@ -128,7 +131,7 @@ public final class ObjectGateway {
         data = new ObjectDataStore(store, data.placement(), data.memory(), workers, data.background());
     }
 
-    /** Lowers the size that one request of a client may upload or copy. */
+    /** Lowers the maximum size of a single PUT or copy (rgw_max_put_size). */
     public void limitPuts(long maxBytes) {
         maxPutBytes = maxBytes;
     }
@@ -163,7 +166,7 @@ public final class ObjectGateway {
         return new DataKey(Bytes.ofHex(names.unique() + names.unique()));
     }
 
-    /** Returns a random pair of keys that is active. They have 20 and 40 characters, as on S3. */
+    /** Returns a new, active S3 key pair with a random access key of 20 characters and a secret key of 40. */
     public User.AccessKey newAccessKey() {
         String access = names.unique().substring(0, 20).toUpperCase(Locale.ROOT);
         return new User.AccessKey(access, (names.unique() + names.unique()).substring(0, 40), "", true);
@@ -173,7 +176,7 @@ public final class ObjectGateway {
         return users;
     }
 
-    /** Returns the buckets for a request whose work counts against a user. */
+    /** Returns a view of the bucket registry whose metadata reads and writes pass through a user's throttle. */
     public BucketRegistry buckets(UserThrottle pace) {
         return new BucketRegistry(
                 store, new ThrottledTable(users.table(), pace), names, bucket -> replication.checkEmpty(bucket));
@@ -188,7 +191,10 @@ public final class ObjectGateway {
         return settings;
     }
 
-    /** Returns documents that the gateway itself keeps with a bucket. They are removed with it. */
+    /**
+     * Returns the store for the gateway's internal documents about a bucket, such as lifecycle progress. They are
+     * removed with the bucket.
+     */
     public DocumentStore settings(Bucket bucket) {
         return new DocumentStore(store.table(bucket.table()));
     }
@@ -212,7 +218,7 @@ public final class ObjectGateway {
                 .thenAccept(x -> {});
     }
 
-    /** Returns the runner of all work whose failure no client sees. */
+    /** Returns the runner of background tasks, which logs and counts their failures. */
     public BackgroundTasks background() {
         return data.background();
     }
@@ -243,13 +249,13 @@ public final class ObjectGateway {
      * Returns the objects of a bucket for one request.
      *
      * @param cause why the objects change, for observers
-     * @param sender the user whose request it is; spares the quotas to read the bucket's owner
+     * @param sender the requesting user; saves the quota check a read if this is the bucket's owner
      */
     public BucketObjects objects(Bucket bucket, EventCause cause, @Nullable User sender) {
         return objects(bucket, cause, sender, UserThrottle.NONE);
     }
 
-    /** Returns the objects of a bucket for a request whose work counts against a user. */
+    /** Returns the objects of a bucket for one request, whose store calls pass through a user's throttle. */
     public BucketObjects objects(Bucket bucket, EventCause cause, @Nullable User sender, UserThrottle pace) {
         ChangeObserver told = observer;
         ReplicationHooks zones = replication;
@@ -268,7 +274,7 @@ public final class ObjectGateway {
         observer = next;
     }
 
-    /** Replicates the changes of this gateway from now on. */
+    /** Installs the multisite hooks, so that this gateway's changes are replicated from now on. */
     public void replicate(ReplicationHooks zones) {
         replication = zones;
     }
@@ -277,7 +283,7 @@ public final class ObjectGateway {
         return replication;
     }
 
-    /** Returns where a bucket's objects are. */
+    /** Returns the zone group that holds a bucket's objects. */
     public ReplicationHooks.Location location(Bucket bucket) {
         return replication.location(bucket);
     }
@@ -296,7 +302,7 @@ public final class ObjectGateway {
         return garbageDelay;
     }
 
-    /** Returns the records that observers have stored with changes of a bucket's objects. */
+    /** Returns a bucket's log of records about object changes, such as undelivered notification events. */
     public ChangeLog changeLog(Bucket bucket) {
         return new ChangeLog(store.table(bucket.table()));
     }

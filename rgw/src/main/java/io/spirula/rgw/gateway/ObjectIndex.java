@@ -28,10 +28,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions of one bucket's objects. Each change reads the key's row, decides, and commits if the row is still the
- * same; otherwise it starts again. So changes of one key are atomic over all gateways.
+ * The bucket index: the versions of one bucket's objects. Each change reads the key's row and commits only if the row
+ * is unchanged; otherwise it retries. So changes of one key are atomic across gateways.
  *
- * @param journals is asked at each change, because another zone may join during a long upload
+ * @param journals supplies the multisite sync log, or null; called for each change, because a zone may join during a
+ *     long upload
  */
 record ObjectIndex(
         Table table,
@@ -43,16 +44,19 @@ record ObjectIndex(
     static final String OBJECTS = "objects";
     static final String BYTES = "bytes";
     static final String ROUNDED = "rounded";
-    /** Counts the parts of uploads in progress. */
+    /** The name of the table counter for the rounded bytes in parts of unfinished multipart uploads. */
     static final String PARTS = "parts";
 
-    /** Counts uploads in progress and delete markers, which take space in the index without being objects. */
+    /**
+     * The name of the table counter for unfinished multipart uploads and delete markers, which take space in the index
+     * without being objects.
+     */
     static final String PLACEHOLDERS = "placeholders";
 
-    /** The number of times that a change starts again because the row has changed meanwhile. */
+    /** The maximum number of attempts at a change that keeps conflicting with other writes of its key. */
     private static final int MAX_ATTEMPTS = 100;
 
-    /** A new version whose sort key is not known yet, with the other changes of the row that its insertion needs. */
+    /** Creates a new object version once its sort key is known. */
     interface Draft {
         /** Returns the version, and adds its other cells, such as its inline data, to the change of its row. */
         ObjectVersion finish(String order, RowChange change);
@@ -76,7 +80,7 @@ record ObjectIndex(
     /**
      * Returns a version, or the current one if {@code id} is null. Returns null if it does not exist.
      *
-     * @param withBody whether to read the version's cell in the section BODY with it, if its name is known before
+     * @param withBody whether to fetch the version's inline data or part list in the same read, if possible
      */
     CompletableFuture<@Nullable ObjectVersion> find(Bytes key, @Nullable String id, boolean withBody) {
         Cell body = ObjectRow.body(id == null ? "null" : id);
@@ -109,8 +113,8 @@ record ObjectIndex(
     }
 
     /**
-     * Reads an older version. Asks for another attempt if the key's current version is not {@code current} any more,
-     * because then the older one may have taken its place.
+     * Reads a noncurrent version. Asks for a retry if the key's row no longer equals {@code current}, because the
+     * version may then have become current.
      */
     private CompletableFuture<Attempt<Older>> older(Bytes key, Bytes current, String id) {
         String order = id.equals("null") ? requireNonNull(ObjectRow.of(current)).olderNull() : id;
@@ -122,7 +126,7 @@ record ObjectIndex(
     }
 
     /**
-     * Makes a version the current one. A version "null" replaces the one that the key has; other versions are kept.
+     * Inserts a new current version. A null version replaces the key's existing null version; other versions are kept.
      *
      * @param condition gets the current version or null, and throws to refuse the change
      */
@@ -130,7 +134,10 @@ record ObjectIndex(
         return insert(key, condition, draft, false);
     }
 
-    /** @param yields whether versions that other zones have written meanwhile are to be newer, whatever their times */
+    /**
+     * @param yields whether the new version must sort as older than any version that other zones have written
+     *     concurrently, regardless of timestamps
+     */
     CompletableFuture<ObjectVersion> insert(
             Bytes key, Consumer<@Nullable ObjectVersion> condition, Draft draft, boolean yields) {
         return change(key, insertion(key, condition, draft, yields));
@@ -139,7 +146,7 @@ record ObjectIndex(
     /**
      * Makes one attempt at {@link #insert}, for a caller whose draft is outdated after a conflict.
      *
-     * @param number the number of earlier attempts. After a conflict, this gateway's changes of the key take turns.
+     * @param number the number of earlier attempts. After a conflict, this gateway's changes of the key are serialized.
      */
     CompletableFuture<Attempt<ObjectVersion>> tryInsert(
             Bytes key, Consumer<@Nullable ObjectVersion> condition, Draft draft, int number) {
@@ -205,7 +212,7 @@ record ObjectIndex(
             if (id == null || row.current().id().equals(id)) {
                 condition.accept(row.current());
                 if (id == null && (!row.current().isNull() || row.current().hasLock())) {
-                    // The request began before the bucket had versions, and must not remove one for good.
+                    // The request began before versioning was enabled, and must not delete a version permanently.
                     throw S3Error.OPERATION_ABORTED.exception();
                 }
                 return deleteCurrent(key, row, rank, change);
@@ -320,7 +327,10 @@ record ObjectIndex(
                 });
     }
 
-    /** Reads the row as well, because a new version "null" uses the cell of the one that it replaces. */
+    /**
+     * Reads a version's inline data or part list; null if it is gone. Checks the key's row too, because a new null
+     * version reuses the cell of the one that it replaces.
+     */
     private CompletableFuture<@Nullable Bytes> findBody(Bytes key, ObjectVersion version) {
         Cell cell = ObjectRow.body(version);
         return table.read(key, List.of(ObjectRow.CELL, cell)).thenApply(cells -> {
@@ -330,8 +340,8 @@ record ObjectIndex(
     }
 
     /**
-     * Discards the version "null", whose place a new one takes. Buckets with object locks always add versions, so a
-     * locked one is replaced only by a request that began before the bucket had locks: it fails.
+     * Discards the null version that a new one replaces. Fails with OperationAborted if it has an Object Lock; only a
+     * request that began before the bucket had Object Lock can get here.
      */
     private CompletableFuture<Void> replace(Bytes key, ObjectVersion version, RowChange change) {
         S3Error.OPERATION_ABORTED.throwIf(version.hasLock());
@@ -358,7 +368,7 @@ record ObjectIndex(
         });
     }
 
-    /** Lists blobs as garbage. */
+    /** Adds a garbage collection entry for blobs to a change. */
     void discard(List<BlobRef> blobs, RowChange change) {
         if (!blobs.isEmpty()) {
             GarbageEntry garbage = new GarbageEntry(names.now().plus(garbageDelay), new ArrayList<>(blobs));
@@ -375,7 +385,10 @@ record ObjectIndex(
         });
     }
 
-    /** Makes a change. After a conflict, this gateway's changes of the key take turns, so that none keeps losing. */
+    /**
+     * Runs a change of a key, with retries. After a conflict, this gateway serializes its changes of the key, so that
+     * none starves.
+     */
     private <T> CompletableFuture<T> change(Bytes key, Mutation<T> attempt) {
         if (queues.hasQueue(key)) {
             return queues.add(key, () -> repeat(number -> once(key, attempt)));
@@ -396,7 +409,7 @@ record ObjectIndex(
                         isAlone ? null : cells.get(ReplicationHooks.REMOVED_NULL)));
     }
 
-    /** Makes attempts until one has a result. Fails with OperationAborted if they are too many. */
+    /** Retries a change until it commits. Fails with OperationAborted after {@link #MAX_ATTEMPTS} attempts. */
     static <T> CompletableFuture<T> repeat(IntFunction<CompletableFuture<Attempt<T>>> attempt) {
         return Loop.retry(number -> {
             S3Error.OPERATION_ABORTED.throwIf(number == MAX_ATTEMPTS);

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A page of a bucket's objects or versions, in the order of their keys.
  *
- * @param prefixes the common prefixes: keys up to and with the delimiter, each once
+ * @param prefixes the common prefixes: keys up to and including the delimiter, each once
  * @param truncated whether more follow
  * @param last the last key or common prefix of the page, from which the next page continues; empty if there is none
- * @param lastVersion the order of the last entry in a list of versions; the next page can continue from it even if the
- *     version has been deleted since
- * @param revisions as long as all of them are current, the same range has the same page
+ * @param lastVersion the sort key of the last entry in a list of versions; the next page can continue from it even if
+ *     the version has been deleted since
+ * @param revisions the table revisions that were read; while all are current, the same listing returns the same page
  */
 public record ObjectListing(
         List<Entry> entries,
@@ -31,9 +31,9 @@ public record ObjectListing(
         String lastVersion,
         Set<TableRevision> revisions) {
     /**
-     * A version with its key.
+     * One object version in a bucket listing, with its key.
      *
-     * @param stored the version's stored form; an entry of the section CURRENT has more after it
+     * @param stored the encoded version, which {@link #version} decodes; may have trailing bytes
      */
     public record Entry(Bytes key, ObjectVersion.Summary summary, Bytes stored, boolean latest) {
         /** Decodes the whole version. */
@@ -60,8 +60,8 @@ public record ObjectListing(
      *
      * @param delimiter the text that ends a common prefix; empty for none
      * @param after the last key or common prefix of the page before; empty for the first page
-     * @param afterVersion the id or the order of the version of {@code after} from which on to list its older versions;
-     *     null for the next key
+     * @param afterVersion the id or the sort key of the version of {@code after} from which on to list its older
+     *     versions; null for the next key
      * @param max the largest number of entries and common prefixes
      */
     public record Range(
@@ -75,24 +75,26 @@ public record ObjectListing(
             return new Range(prefix, Bytes.EMPTY, Bytes.EMPTY, null, max);
         }
 
-        /** Returns the range of the objects behind a page that ends with this key or common prefix. */
+        /** Returns the range of the next page of objects, after a page that ends with this key or common prefix. */
         public Range behind(Bytes last) {
             return new Range(prefix, delimiter, last, null, max);
         }
 
-        /** Returns the range behind a page that ends with this version or upload of a key. */
+        /** Returns the range of the next page, after a page that ends with this version or upload of a key. */
         public Range behind(Bytes last, String lastVersion) {
             return new Range(prefix, delimiter, last, lastVersion, max);
         }
 
-        /** Returns the common prefix of a key, or null if it is listed itself. */
+        /** Returns the common prefix under which a key is rolled up, or null if the key is listed individually. */
         @Nullable
         Bytes commonPrefix(Bytes key) {
             int at = delimiter.isEmpty() ? -1 : indexOf(key, delimiter, prefix.size());
             return at < 0 ? null : key.slice(0, at + delimiter.size());
         }
 
-        /** Returns the first key that a page may have if it does not continue within a key. */
+        /**
+         * Returns the first key that the page may contain, unless the listing resumes among the versions of one key.
+         */
         Bytes start() {
             if (after.isEmpty() || after.compareTo(prefix) < 0) {
                 return prefix;
@@ -104,10 +106,10 @@ public record ObjectListing(
 
     private static final Bytes AFTER = Bytes.wrap(new byte[1]);
 
-    /** One more than the longest list of S3, to know whether anything follows. */
+    /** The entries to read per scan: one more than S3's limit of 1000, to detect truncation. */
     private static final int PAGE = 1001;
 
-    /** Collects the page. */
+    /** Accumulates the entries and common prefixes of one listing page. */
     private static final class Collector {
         final Range range;
         final List<Entry> entries = new ArrayList<>();
@@ -157,7 +159,7 @@ public record ObjectListing(
                 .thenApply(x -> page.page(scan.revisions()));
     }
 
-    /** Adds the entries that a scan has read to a page. Returns whether the page needs more. */
+    /** Adds the entries that the scanner has already fetched to a listing page. Returns whether the page needs more. */
     private static boolean take(SectionScanner scan, Collector page) {
         for (Table.Entry entry = scan.peekNow(); entry != null; entry = scan.peekNow()) {
             if (!entry.row().startsWith(page.range.prefix)) {
@@ -192,7 +194,7 @@ public record ObjectListing(
         return orderOfMarker(table, range).thenCompose(after -> versions(table, range, after, page));
     }
 
-    /** Returns the order of the version that the page before ended with; empty if there is none. */
+    /** Returns the sort key of the version that the request's version marker names; empty if there is none. */
     private static CompletableFuture<String> orderOfMarker(Table table, Range range) {
         String id = range.afterVersion;
         if (id == null || !id.equals("null")) {

@@ -10,10 +10,10 @@ import io.spirula.rgw.store.TableSection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of a key's cell in the section CURRENT.
+ * The bucket index entry of an object key, stored in the section CURRENT.
  *
  * @param current the newest version, which may be a delete marker
- * @param olderNull the order of the version "null" if it is not the current one; otherwise empty
+ * @param olderNull the sort key of the null version if it is noncurrent; otherwise empty
  */
 public record ObjectRow(ObjectVersion current, String olderNull) {
     public static final Cell CELL = new Cell(TableSection.CURRENT);
@@ -30,14 +30,14 @@ public record ObjectRow(ObjectVersion current, String olderNull) {
         return new ObjectRow(in.get(ObjectVersion.CODEC), in.string());
     }
 
-    /** Returns whether the cell {@link #body} of a version has its data, and not that of another version "null". */
+    /** Returns whether a version's {@link #body} cell still holds its data, and not that of a later null version. */
     boolean hasBodyOf(ObjectVersion version) {
         return !version.isNull() || version.order().equals(current.isNull() ? current.order() : olderNull);
     }
 
     /**
-     * Returns the row in which the next older version is the current one, or null if there is no such version. Adds the
-     * removal of its cell to a change.
+     * Returns the index entry in which the newest noncurrent version has become current, or null if there is no such
+     * version. Adds the removal of that version's old cell to {@code change}.
      *
      * @param older the beginning of the key's entries in the section VERSION
      */
@@ -52,7 +52,7 @@ public record ObjectRow(ObjectVersion current, String olderNull) {
         return new ObjectRow(next, next.isNull() ? "" : olderNull);
     }
 
-    /** Returns the cell of an older version. */
+    /** Returns the cell of the noncurrent version with this sort key. */
     public static Cell older(String order) {
         return new Cell(TableSection.VERSION, Bytes.of(order));
     }

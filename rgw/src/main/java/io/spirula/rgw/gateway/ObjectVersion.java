@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One version of an object, or a delete marker.
  *
- * @param order the version's place among those of its key: 32 hexadecimal digits, and newer versions sort first
+ * @param order the version's sort key among the versions of its object: 32 hexadecimal digits; newer versions sort
+ *     first
  * @param isNull whether this is the version with the id "null", of which a key has at most one
  * @param etag the entity tag without quotes
  * @param owner the id of the user who owns the version
@@ -41,20 +42,20 @@ public record ObjectVersion(
         Content content) {
     public static final Codec<ObjectVersion> CODEC = Codec.struct(1, 1, ObjectVersion::encode, ObjectVersion::decode);
 
-    /** The places where a version's data can be. */
+    /** The ways in which a version's data can be stored. */
     public enum Place {
         /** There is no data. */
         NONE,
-        /** The data is the value of the version's cell in the section BODY. */
+        /** The data is stored in the bucket index, in the version's cell of the section BODY. */
         INLINE,
         /** The data is one blob. */
         BLOB,
-        /** The data is a list of parts, which the version's cell in the section BODY has. */
+        /** The data consists of multipart parts, listed in the version's cell of the section BODY. */
         PARTS
     }
 
     /**
-     * The place of a version's data.
+     * The location of a version's data: inline, in one blob, or in parts.
      *
      * @param blob the blob, if it is a single one
      * @param body the value of the version's cell in the section BODY, if it was read together with the version; it is
@@ -168,12 +169,12 @@ public record ObjectVersion(
                 order, isNull, true, modified, 0, "", owner, storageClass, acl, headers, attributes, Content.NONE);
     }
 
-    /** Returns this version with its data at another place. */
+    /** Returns this version with another storage class and data location. */
     public ObjectVersion moved(String otherClass, Content otherContent) {
         return with(owner, otherClass, acl, attributes, otherContent);
     }
 
-    /** Returns this version with the value of its cell in the section BODY. */
+    /** Returns this version with its inline data or part list attached, which saves a later read. */
     ObjectVersion withBody(Bytes body) {
         return moved(storageClass, new Content(content.place, content.blob, body));
     }
@@ -182,7 +183,7 @@ public record ObjectVersion(
         return with(owner, storageClass, other, attributes, content);
     }
 
-    /** Returns this version with another owner, who alone may use it. */
+    /** Returns this version with another owner. Its ACL is reset to private. */
     public ObjectVersion withOwner(String other) {
         return with(other, storageClass, Bytes.EMPTY, attributes, content);
     }
@@ -204,7 +205,7 @@ public record ObjectVersion(
                 content);
     }
 
-    /** Returns this version with other values for all that may change after it was stored. */
+    /** Returns a copy of this version with new values for its mutable fields. */
     private ObjectVersion with(String user, String inClass, Bytes grants, Map<String, String> named, Content data) {
         return new ObjectVersion(
                 order, isNull, deleteMarker, modified, size, etag, user, inClass, grants, headers, named, data);

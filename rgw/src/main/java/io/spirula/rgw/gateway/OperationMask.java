@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The kinds of operations that a user may use. */
+/** The kinds of operations that a user is allowed: Ceph's op_mask. */
 public record OperationMask(boolean read, boolean write, boolean delete) {
     public static final OperationMask ALL = new OperationMask(true, true, true);
 

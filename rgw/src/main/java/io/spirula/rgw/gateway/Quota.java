@@ -9,9 +9,12 @@ import org.jspecify.annotations.Nullable;
  * @param maxObjects the number of objects, versions, delete markers and unfinished uploads; negative for no limit
  */
 public record Quota(boolean enabled, long maxSize, long maxObjects) {
-    /** A user's setting for the sum of all buckets. */
+    /** The name of the user setting that holds the quota for all of the user's buckets together. */
     public static final String OF_USER = "user-quota";
-    /** A user's setting for each bucket, and the document of a bucket that has a quota of its own. */
+    /**
+     * The name of the user setting that holds the default quota of each bucket, and of the bucket document that
+     * overrides it.
+     */
     public static final String OF_BUCKET = "bucket-quota";
 
     public static final Quota NONE = new Quota(false, -1, -1);
@@ -28,7 +31,7 @@ public record Quota(boolean enabled, long maxSize, long maxObjects) {
         return new Quota(words[0].equals("on"), Long.parseLong(words[1]), Long.parseLong(words[2]));
     }
 
-    /** Returns the text to store. */
+    /** Returns the stored form of this quota, which {@link #of} parses. */
     public String text() {
         return (enabled ? "on " : "off ") + maxSize + " " + maxObjects;
     }
@@ -41,7 +44,7 @@ public record Quota(boolean enabled, long maxSize, long maxObjects) {
         return (maxSize < 0 || total.bytes <= maxSize) && (maxObjects < 0 || total.objects <= maxObjects);
     }
 
-    /** Returns the size with which an object counts. */
+    /** Returns an object size as quotas count it: rounded up to a multiple of 4 KiB. */
     static long rounded(long size) {
         return (size + UNIT - 1) / UNIT * UNIT;
     }

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses uploads that would exceed the quota of the bucket or of its owner. Each gateway counts its own uploads at
- * once and learns of those of others within 5 s, or within ten times the time that it takes to add up the user's
+ * Refuses uploads that would exceed the quota of the bucket or of its owner. Each gateway counts its own uploads
+ * immediately and learns of those of others within 5 s, or within ten times the time that it takes to add up the user's
  * buckets. So a quota can be exceeded by what other gateways store in this time, and no further. As on Ceph, an upload
  * that replaces an object counts like a new one.
  */
@@ -42,7 +42,7 @@ public final class QuotaEnforcer {
         return own.enabled() ? own : defaultOfUsers;
     }
 
-    /** Returns the quota that applies to a bucket: its own, else the one of its owner's buckets. */
+    /** Returns the quota that applies to a bucket: its own, else its owner's bucket quota, else the global default. */
     public Quota ofBucket(@Nullable Bucket bucket, @Nullable User owner) {
         Quota own = bucket == null ? Quota.NONE : Quota.of(bucket.document(Quota.OF_BUCKET));
         Quota general = owner == null ? Quota.NONE : Quota.of(owner.settings().get(Quota.OF_BUCKET));
@@ -109,7 +109,8 @@ public final class QuotaEnforcer {
     }
 
     /**
-     * Runs an upload to a bucket. Fails with QuotaExceeded if a quota has no space for it.
+     * Runs an upload with its size reserved against the bucket and user quotas. Fails with QuotaExceeded if it would
+     * exceed one.
      *
      * @param sender a user who was read for this request, and who is often the bucket's owner
      * @param objects the number of new objects

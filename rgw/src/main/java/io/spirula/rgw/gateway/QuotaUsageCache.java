@@ -15,10 +15,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuotaUsageCache {
     private static final long PERIOD_NS = Duration.ofSeconds(5).toNanos();
-    /** A usage is valid for this many times the time that reading it took. This bounds the load of large users. */
+    /**
+     * Cached usage stays valid for this multiple of the time that reading it took. This bounds the load that users with
+     * many buckets cause.
+     */
     private static final int VALIDITY = 10;
 
-    /** The number of reads after which an upload is refused that may or may not fit. */
+    /**
+     * The maximum number of usage reads for one upload. If concurrent uploads still leave it unclear whether it fits,
+     * it is rejected.
+     */
     private static final int MAX_READS = 3;
 
     private final Clock clock;
@@ -32,13 +38,20 @@ final class QuotaUsageCache {
 
     private long dueNs;
 
-    /** The latest read, which may be running. */
+    /** The latest read of the stored usage, which may be in flight. */
     private @Nullable CompletableFuture<Reading> reading;
 
-    /** The read that follows the running one, for the uploads that have begun since its start. */
+    /**
+     * The next read of the stored usage, which starts after the one in flight; shared by the uploads that began since
+     * that one started.
+     */
     private @Nullable CompletableFuture<Reading> following;
 
-    /** @param endedBefore the value of {@link #ended} when the read began */
+    /**
+     * The result of reading the stored usage.
+     *
+     * @param endedBefore the value of {@link #ended} when the read began
+     */
     private record Reading(Amount usage, Amount endedBefore) {}
 
     QuotaUsageCache(Clock clock, Supplier<CompletableFuture<StorageUsage>> reader) {
@@ -46,7 +59,7 @@ final class QuotaUsageCache {
         this.reader = reader;
     }
 
-    /** Adds an upload that begins. Fails with QuotaExceeded if the quota has no space for it. */
+    /** Reserves quota for an upload that is starting. Fails with QuotaExceeded if the upload would exceed the quota. */
     CompletableFuture<Void> begin(Quota quota, Amount upload) {
         long start = clock.nanoTime();
         if (stored != null
@@ -73,7 +86,10 @@ final class QuotaUsageCache {
         });
     }
 
-    /** Returns a read that begins now or later. One runs at a time, however many uploads are refused. */
+    /**
+     * Returns a read of the stored usage that starts now or later. Only one is in flight at a time, however many
+     * uploads wait.
+     */
     private CompletableFuture<Reading> nextRead() {
         if (following != null) {
             return following;
@@ -100,7 +116,7 @@ final class QuotaUsageCache {
         return read;
     }
 
-    /** Ends an upload. */
+    /** Releases an upload's reservation, and adds the upload to the cached usage if it has succeeded. */
     void end(Amount upload, boolean successful) {
         running = running.minus(upload);
         if (successful) {

@@ -9,14 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The points at which the replication between zones takes part in a gateway's work. The defaults are those of a single
+ * The hooks through which multisite replication takes part in a gateway's operations. The defaults implement a single
  * zone.
  */
 public interface ReplicationHooks {
-    /** The cell that records the removal of a key's version "null". */
+    /** The cell that holds the tombstone of a key's deleted null version. */
     Cell REMOVED_NULL = new Cell(TableSection.REMOVED, Bytes.of("null"));
 
-    /** Returns the journal for changes of a bucket's objects, or null if there is no other zone. */
+    /** Returns the sync log writer for a bucket's objects, or null if the zone group has no other zone. */
     default @Nullable Journal journal(Bucket bucket) {
         return null;
     }
@@ -29,24 +29,24 @@ public interface ReplicationHooks {
         return CompletableFuture.allOf();
     }
 
-    /** Returns a time before which all changes of other zones are known to have arrived here. */
+    /** Returns a time such that all changes that other zones made before it have been replicated to this zone. */
     default CompletableFuture<Instant> arrivedUntil() {
         return CompletableFuture.completedFuture(Instant.MAX);
     }
 
-    /** Returns whether this zone refuses the changes of clients. */
+    /** Returns whether this zone is read-only, and so rejects clients' writes. */
     default boolean isReadOnly() {
         return false;
     }
 
-    /** Returns where a bucket's objects are. */
+    /** Returns the zone group that holds a bucket's objects. */
     default Location location(Bucket bucket) {
         return new Location(ObjectGateway.REGION, null);
     }
 
     /**
-     * Returns a new bucket in the zone group with the name {@code region}, or in that of this zone if the name is
-     * empty. Fails for an unknown name if there are several groups.
+     * Assigns a new bucket to the zone group named {@code region}, or to this zone's if the name is empty. Fails for an
+     * unknown name if the realm has several zone groups.
      */
     default Bucket locate(Bucket draft, String region) {
         return draft;
@@ -55,19 +55,22 @@ public interface ReplicationHooks {
     /**
      * The zone group of a bucket.
      *
-     * @param elsewhere its URL, which may be empty; null if it is the group of this zone
+     * @param elsewhere the zone group's URL, which may be empty; null if it is this zone's zone group
      */
     record Location(String region, @Nullable String elsewhere) {}
 
-    /** Adds what other zones need to know to the changes of a bucket's objects. */
+    /** Adds multisite sync log entries, tombstones and edit timestamps to the changes of a bucket's objects. */
     interface Journal {
-        /** Returns the order of the version whose removal the cell {@link #REMOVED_NULL} records. */
+        /** Returns the sort key of the deleted version, given the tombstone in the cell {@link #REMOVED_NULL}. */
         String removedOrder(Bytes removal);
 
         /** Returns an edited version with the times at which its tags, its ACL and its locks have changed. */
         ObjectVersion stamp(ObjectVersion before, ObjectVersion after);
 
-        /** Adds records to a change that is otherwise complete. Returns a task that runs when it is durable. */
+        /**
+         * Adds sync log entries and tombstones to an otherwise complete change. Returns a task to run when the change
+         * is durable.
+         */
         Runnable record(ChangeObserver.Kind kind, ObjectVersion version, RowChange change);
     }
 }

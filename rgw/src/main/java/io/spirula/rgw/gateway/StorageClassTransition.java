@@ -18,7 +18,7 @@ import java.util.stream.LongStream;
 
 /**
  * Moves the data of a version to another storage class. Copies its blobs as they are stored, and then replaces all of
- * them with one change. The row lists the copies as garbage until then.
+ * them with one change. Until then, garbage collection entries cover the copies.
  */
 final class StorageClassTransition {
     private final ObjectDataStore store;

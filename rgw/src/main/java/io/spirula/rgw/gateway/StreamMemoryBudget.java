@@ -6,21 +6,21 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Bounds the memory for the data of objects on its way. The more of it is in use, the smaller are the pieces of new
- * streams, so slow clients in large numbers need little. Uploads and downloads are counted apart, so slow downloads do
- * not prevent uploads.
+ * Bounds the memory for the data of objects in flight. The more of it is in use, the smaller are the pieces of new
+ * streams, so slow clients in large numbers need little. Uploads and downloads are counted separately, so slow
+ * downloads do not prevent uploads.
  *
- * <p>A stream can borrow memory for more pieces, to have several of them on their way to or from the store. Loans are
- * counted apart, too: without one, a stream is only slower.
+ * <p>A stream can borrow memory for more pieces, to have several of them in flight to or from the store. Loans are
+ * counted separately, too: without one, a stream is only slower.
  *
- * <p>Users who hold little get larger pieces and may exceed the limit by a quarter, so one user cannot keep them out.
+ * <p>Users who hold little get larger pieces and may exceed the limit by a quarter, so one user cannot starve them.
  */
 final class StreamMemoryBudget {
     private final Budget uploads;
     private final Budget downloads;
     private final UserThrottle user;
 
-    /** @param limit the memory for incomplete pieces of uploads, and that for downloads */
+    /** @param limit the memory in bytes for upload buffers, and again for download buffers */
     StreamMemoryBudget(long limit) {
         this(new Budget(limit, 6), new Budget(limit, 8), UserThrottle.NONE);
     }
@@ -31,12 +31,12 @@ final class StreamMemoryBudget {
         this.user = user;
     }
 
-    /** Returns the same memory for the streams of a user. */
+    /** Returns a view of this budget that charges streams to a user. */
     StreamMemoryBudget of(UserThrottle other) {
         return new StreamMemoryBudget(uploads, downloads, other);
     }
 
-    /** Returns the share of an upload. Fails with SlowDown if nothing is left. */
+    /** Reserves buffer memory for an upload. Fails with SlowDown if the budget is exhausted. */
     Share upload(int largestPiece, long length) {
         // A slow client leaves one piece incomplete. The one before it is soon written, and not counted.
         long limit = uploads.limit + (uploads.holdsLittle(user) ? uploads.limit / 4 : 0);
@@ -48,9 +48,11 @@ final class StreamMemoryBudget {
         return share;
     }
 
-    /** Returns the share of a download, which gets small pieces even if nothing is left. */
+    /**
+     * Reserves buffer memory for a download. Never fails: if the budget is exhausted, the download gets small pieces.
+     */
     Share download(int largestPiece, long length) {
-        return downloads.share(user, largestPiece, 3, length); // Two pieces are sent, and the next one is there.
+        return downloads.share(user, largestPiece, 3, length); // Two pieces in flight and one buffered.
     }
 
     private static final class Budget {
@@ -58,7 +60,7 @@ final class StreamMemoryBudget {
         private final int mostHalvings;
         private final Map<UserThrottle, Long> usedByUser = new HashMap<>();
         private long used;
-        /** Up to half of the limit, in addition to it. */
+        /** The bytes lent to streams for extra pieces in flight: at most half of the limit, on top of it. */
         private long lent;
 
         Budget(long limit, int mostHalvings) {
@@ -85,7 +87,7 @@ final class StreamMemoryBudget {
         }
     }
 
-    /** The memory of one stream until it is released. */
+    /** One stream's reservation of buffer memory. */
     static final class Share {
         private final Budget budget;
         private final UserThrottle user;
@@ -106,7 +108,10 @@ final class StreamMemoryBudget {
             return pieceBytes;
         }
 
-        /** Changes the number of borrowed pieces. Returns false, and changes nothing, if there are not so many. */
+        /**
+         * Sets the number of extra pieces that this stream may have in flight. Returns false, and changes nothing, if
+         * the budget cannot lend that much.
+         */
         boolean borrow(int pieces) {
             long more = (long) pieces * pieceBytes - borrowed;
             if (more > 0 && (released || budget.lent + more > budget.limit / 2)) {

@@ -8,14 +8,17 @@ public final class UserSettingNames {
     public static final String SYSTEM = "system";
     /** The kinds of operations that the user may use: see {@link OperationMask}. */
     public static final String OPERATIONS = "op-mask";
-    /** The prefix of a subuser's name. The value is the subuser's highest permission, such as read-write. */
+    /**
+     * The prefix of the setting that defines a subuser, whose name follows. The value is the subuser's highest
+     * permission, such as read-write.
+     */
     public static final String SUBUSER = "subuser/";
-    /** The prefix of a subuser's name. The value is the subuser's key for Swift's API. */
+    /** The prefix of the setting that holds a subuser's Swift key. The subuser's name follows. */
     public static final String SWIFT_KEY = "swift-key/";
-    /** The prefix of a type of administrative functions. The value is "read", "write" or "*". */
+    /** The prefix of the setting for an admin capability, whose type follows. The value is "read", "write" or "*". */
     public static final String CAPABILITY = "cap/";
 
-    /** A random ID, which tells a user from a deleted one of the same name. */
+    /** A random ID, which distinguishes a user from a deleted one of the same name. */
     public static final String INCARNATION = "incarnation";
 
     private UserSettingNames() {}

@@ -21,7 +21,10 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Kafka's producer, configured for one endpoint. All its calls can block, so no reactor may make them. */
 final class BlockingProducer {
-    /** Twice the memory for the events of one user, because batches are not full. Kafka allocates it on demand. */
+    /**
+     * The producer's {@code buffer.memory}: twice the event queue's limit for one user, because batches are not full.
+     * Kafka allocates it on demand.
+     */
     private static final long BUFFER_BYTES = 8 << 20;
 
     /** Kafka registers each producer with JMX by its client id, and warns of duplicates. */
@@ -80,14 +83,14 @@ final class BlockingProducer {
                 + '"';
     }
 
-    /** Queues a record behind the earlier ones of its partition. Completes {@code delivered} on any thread. */
+    /** Queues a record after the earlier ones of its partition. Completes {@code delivered} on any thread. */
     void send(String topic, Bytes key, Bytes value, CompletableFuture<Void> delivered) {
         var _ = producer.send(
                 new ProducerRecord<>(topic, key.toArray(), value.toArray()),
                 (_, error) -> Failures.settle(delivered, null, error));
     }
 
-    /** Closes the connections at once. Records in flight fail. */
+    /** Closes the connections immediately. Records in flight fail. */
     void close() {
         producer.close(Duration.ZERO);
     }

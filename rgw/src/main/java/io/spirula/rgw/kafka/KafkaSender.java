@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class KafkaSender {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaSender.class);
 
-    /** Each producer has a thread, connections and buffers. */
+    /** The maximum number of open Kafka producers. Each has a thread, connections and buffers. */
     static final int MAX_PRODUCERS = 64;
 
     /** The number of producers that the topics of one user may have opened. */
@@ -38,11 +38,11 @@ public final class KafkaSender {
     private final Reactor reactor;
     private final Duration timeout;
 
-    /** The threads end when they are idle. */
+    /** Runs the blocking calls of Kafka's client. Idle threads exit. */
     private final Executor threads = Executors.newCachedThreadPool(
             Thread.ofPlatform().name("rgw-kafka").daemon().factory());
 
-    /** The least recently used producer comes first. */
+    /** The open producers by endpoint, least recently used first. */
     private final Map<KafkaEndpoint, OpenProducer> producers = new LinkedHashMap<>(16, 0.75f, true);
 
     private boolean closed;
@@ -74,7 +74,10 @@ public final class KafkaSender {
         return producer.send(topic.name(), key, event);
     }
 
-    /** Closes an idle producer if those that count have reached their limit. Returns false if all of them are busy. */
+    /**
+     * Evicts an idle producer if {@code limit} producers match {@code counts}. Returns false if the limit is reached
+     * and all of them are busy.
+     */
     private boolean makeRoom(Predicate<OpenProducer> counts, int limit) {
         List<OpenProducer> counted = producers.values().stream().filter(counts).toList();
         if (counted.size() < limit) {
@@ -116,8 +119,8 @@ public final class KafkaSender {
         private final CompletableFuture<BlockingProducer> producer;
 
         /**
-         * For each topic, the latest call of the producer, until it has returned. The next call waits for it, which
-         * keeps the order. A topic whose partitions are not known holds up no other topic.
+         * By topic: the latest call of the producer's blocking {@code send}. The next call for the topic waits for it,
+         * which keeps events in order, while a topic that waits for its partition metadata blocks no other.
          */
         private final Map<String, CompletableFuture<?>> lastCalls = new HashMap<>();
 

@@ -28,15 +28,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the rules of one bucket to all its versions and uploads, page by page. Each page starts with the bucket's
- * present rules. The next page is read before the versions of the last one are deleted, because it continues after the
- * last of them, and because an object's last version on a page may not be its only one.
+ * Applies the lifecycle rules of one bucket to all its versions and uploads, page by page. Each page starts with the
+ * bucket's present rules. The next page is read before the versions of the last one are deleted, because it continues
+ * after the last of them, and because an object's last version on a page may not be its only one.
  */
 final class BucketLifecyclePass {
     private static final int PAGE = 1000;
 
     /**
-     * The limit for the number of entries on a page times the characters of the rules, which bounds one reactor task.
+     * The limit on the entries of a page times the length of the lifecycle configuration in characters. It bounds the
+     * duration of one reactor task.
      */
     private static final int STEP_CHARS = 20_000_000;
 
@@ -51,7 +52,10 @@ final class BucketLifecyclePass {
     private Bucket bucket;
     private Instant arrivedUntil = Instant.MIN;
 
-    /** The key of the last version, the time when it was stored, and the number of its versions so far. */
+    /**
+     * The key of the last version visited. The next two fields hold that version's modification time and the number of
+     * the key's versions so far.
+     */
     private Bytes key = Bytes.EMPTY;
 
     private Instant newerSince = Instant.EPOCH;
@@ -75,7 +79,7 @@ final class BucketLifecyclePass {
                 .thenCompose(first -> Loop.follow(first, page -> process(prefix, page)));
     }
 
-    /** Applies the present rules to a page. Returns the next page, or nothing if the pass ends. */
+    /** Applies the current lifecycle rules to a page. Returns the next page, or nothing if the pass ends. */
     private CompletableFuture<Optional<ObjectListing>> process(Bytes prefix, ObjectListing page) {
         return refresh().thenCompose(rules -> {
             if (rules == null) {
@@ -94,7 +98,10 @@ final class BucketLifecyclePass {
                 .listVersions(new ObjectListing.Range(prefix, Bytes.EMPTY, after, afterVersion, pageSize()));
     }
 
-    /** Returns fewer entries for longer rules, because the reactor compares a page with all rules in one step. */
+    /**
+     * Returns the listing page size. It shrinks for long lifecycle configurations, because the reactor matches a page
+     * against all rules in one task.
+     */
     private int pageSize() {
         String rules = bucket.documents().getOrDefault(LifecycleConfiguration.DOCUMENT, "");
         return Math.clamp(STEP_CHARS / (rules.length() + 1), 1, PAGE);
@@ -117,7 +124,7 @@ final class BucketLifecyclePass {
                 });
     }
 
-    /** Returns the last key of a page whose versions are all on this page or before it. */
+    /** Returns the resume marker after a page: the last key whose versions have all been processed. */
     private Bytes finished(ObjectListing page) {
         for (ObjectListing.Entry entry : page.entries().reversed()) {
             if (!entry.key().equals(page.last())) {
@@ -177,7 +184,10 @@ final class BucketLifecyclePass {
         };
     }
 
-    /** Leaves an object to the next day's pass. Damaged data or a full pool must not keep others from expiring. */
+    /**
+     * Reports a failed transition, unless it is an S3 error, and leaves the object to the next day's pass. Damaged data
+     * or a full pool must not keep other objects from expiring.
+     */
     private boolean skip(LifecycleCandidate candidate, Throwable error) {
         if (!(error instanceof S3Exception)) {
             String reason = UriEncoding.encodePath(candidate.key().utf8()) + ": " + error;
@@ -196,7 +206,7 @@ final class BucketLifecyclePass {
             return objects.expire(candidate.key(), unchanged);
         }
         if (candidate.latest() && !version.modified().isBefore(arrivedUntil)) {
-            // The versions that this marker hides may still be on their way from another zone.
+            // The versions that this marker hides may still be in transit from another zone.
             return completedFuture(null);
         }
         // Since the page was read, a client may have restored the version by deleting the newer ones.
@@ -228,12 +238,15 @@ final class BucketLifecyclePass {
                 }));
     }
 
-    /** Runs the changes of several objects at the same time, and those of one object in turn. */
+    /** Runs the changes of several objects at the same time, and those of one object in sequence. */
     private static CompletableFuture<Void> runAll(List<List<Supplier<CompletableFuture<?>>>> changes) {
         return Loop.each(changes, CONCURRENT, ofObject -> Loop.each(ofObject, BucketLifecyclePass::unlessRefused));
     }
 
-    /** Runs a change. Succeeds if the object is locked or has changed: the next day's pass looks at it again. */
+    /**
+     * Runs a lifecycle action and ignores S3 errors, as for an object that is locked or has changed. The next day's
+     * pass retries it.
+     */
     private static CompletableFuture<Void> unlessRefused(Supplier<CompletableFuture<?>> change) {
         return change.get()
                 .thenAccept(x -> {})

@@ -5,7 +5,7 @@ import io.spirula.rgw.gateway.ObjectVersion;
 import java.time.Instant;
 
 /**
- * A version that rules may concern, with its place among the versions of its key.
+ * An object version to match against lifecycle rules, with its position among the versions of its key.
  *
  * @param latest whether this is the current version
  * @param only whether the key has no other version

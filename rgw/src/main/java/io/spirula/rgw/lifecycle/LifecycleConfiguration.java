@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The lifecycle rules of a bucket. */
 public final class LifecycleConfiguration {
-    /** The name of the bucket's document. */
+    /** The name of the bucket document that holds the lifecycle configuration. */
     public static final String DOCUMENT = "lifecycle";
 
     public static final String ROOT = "LifecycleConfiguration";
@@ -70,7 +70,7 @@ public final class LifecycleConfiguration {
                         TransitionMinimumSize.of(bucket.document(TransitionMinimumSize.HEADER)));
     }
 
-    /** Returns the storage classes that objects may get. */
+    /** Returns the storage classes that the rules' transitions name. */
     public Set<String> storageClasses() {
         Set<String> names = new TreeSet<>();
         for (LifecycleRule rule : rules) {
@@ -80,7 +80,7 @@ public final class LifecycleConfiguration {
         return names;
     }
 
-    /** Returns when the current version of an object will expire, or null if no rule says that. */
+    /** Returns when the current version of an object will expire, or null if no lifecycle rule applies. */
     public @Nullable Expiry expiry(Bytes key, ObjectVersion version) {
         Map<String, String> tags = version.tags();
         Expiry first = null;
@@ -92,7 +92,7 @@ public final class LifecycleConfiguration {
         return first;
     }
 
-    /** Returns when an upload in progress will be aborted, or null if no rule says that. */
+    /** Returns when an incomplete multipart upload will be aborted, or null if no lifecycle rule applies. */
     public @Nullable Expiry expiry(Bytes key, MultipartUpload upload) {
         return expiry(key, upload, LifecycleDueDate.DAY);
     }
@@ -114,7 +114,7 @@ public final class LifecycleConfiguration {
         return first == null || date.isBefore(first.date) ? new Expiry(date, rule.id()) : first;
     }
 
-    /** Returns whether a rule aborts uploads. */
+    /** Returns whether an enabled rule aborts incomplete multipart uploads. */
     boolean concernsUploads() {
         return rules.stream().anyMatch(r -> r.enabled() && r.uploadExpiration() != null);
     }
@@ -138,8 +138,8 @@ public final class LifecycleConfiguration {
     }
 
     /**
-     * Returns the action that is due for a version now, or null. An expiration comes before transitions, and of several
-     * transitions the one that was due last counts.
+     * Returns the lifecycle action that is due for a version now, or null. Expiration takes precedence over
+     * transitions, and among due transitions the latest wins.
      */
     @Nullable
     Action action(LifecycleCandidate candidate, Instant now, Duration day) {

@@ -21,7 +21,10 @@ record LifecycleDueDate(int days, @Nullable Instant date) {
     /** The length of a day, unless a test shortens it with rgw_lc_debug_interval. */
     static final Duration DAY = Duration.ofDays(1);
 
-    /** Returns the time of an action for a version. */
+    /**
+     * Returns when the action is due, counting days of length {@code day} from {@code since} unless the rule has a
+     * fixed date.
+     */
     Instant after(Instant since, Duration day) {
         if (date != null) {
             return date;
@@ -42,7 +45,7 @@ record LifecycleDueDate(int days, @Nullable Instant date) {
                 : new LifecycleDueDate(0, midnight(date));
     }
 
-    /** Reads a child with a number. Fails with InvalidArgument if it is below {@code min}. */
+    /** Parses the integer in a child element. Fails with InvalidArgument if it is below {@code min}. */
     static int number(XmlElement element, String child, int min) {
         String text = element.required(child);
         try {

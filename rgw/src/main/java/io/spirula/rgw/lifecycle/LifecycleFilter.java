@@ -11,13 +11,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects that a rule concerns: all conditions must hold.
+ * The filter of a lifecycle rule. An object matches if all conditions hold.
  *
  * @param above objects must be larger than this number of bytes
  * @param below objects must be smaller than this number of bytes
  */
 record LifecycleFilter(Bytes prefix, Map<String, String> tags, long above, long below) {
-    /** Returns whether the filter has conditions beside the prefix. */
+    /** Returns whether the filter has conditions besides the prefix. */
     boolean dependsOnVersion() {
         return !tags.isEmpty() || dependsOnSize();
     }
@@ -34,8 +34,8 @@ record LifecycleFilter(Bytes prefix, Map<String, String> tags, long above, long 
     }
 
     /**
-     * Reads the filter of a rule, which old clients write as a prefix only. Conditions beside And are accepted and hold
-     * too, as on Ceph.
+     * Parses the Filter element of a lifecycle rule, or the legacy Prefix element. Conditions outside the And element
+     * also apply, as in Ceph.
      */
     static LifecycleFilter of(XmlElement rule) {
         XmlElement filter = rule.child("Filter");

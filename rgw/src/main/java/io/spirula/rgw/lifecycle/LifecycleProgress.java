@@ -5,8 +5,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of applying a bucket's rules. The gateway that applies them renews this document with each page of the
- * bucket. If it dies, another one continues after the cursor.
+ * The stored progress of a bucket's lifecycle pass. The gateway that runs the pass renews it after each listing page.
+ * If that gateway dies, another one resumes after the cursor.
  *
  * @param started when the last pass over the bucket began
  * @param renewed the time of this document

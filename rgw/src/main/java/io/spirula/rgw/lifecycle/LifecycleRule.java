@@ -31,7 +31,7 @@ record LifecycleRule(
     private static final int MAX_ID = 255;
     private static final int MAX_KEPT = 100;
 
-    /** A transition to a storage class, which leaves out the {@code kept} newest of the older versions. */
+    /** A lifecycle transition to a storage class. It exempts the {@code kept} newest noncurrent versions. */
     record Move(LifecycleDueDate due, String storageClass, int kept) {}
 
     static LifecycleRule of(XmlElement rule) {

@@ -38,7 +38,7 @@ public record LifecycleWorker(ObjectGateway gateway, Duration day) {
         return gateway.buckets().each(bucket -> attempt(bucket, true));
     }
 
-    /** Processes a bucket. A failure does not keep the worker from the next one. */
+    /** Applies a bucket's lifecycle rules. A failure is logged, and the worker continues with the next bucket. */
     private CompletableFuture<Void> attempt(Bucket bucket, boolean now) {
         return gateway.background().run("apply the lifecycle of bucket " + bucket.name(), () -> process(bucket, now));
     }
@@ -76,7 +76,10 @@ public record LifecycleWorker(ObjectGateway gateway, Duration day) {
                 .thenCompose(x -> pass);
     }
 
-    /** Returns the progress with which to process a bucket now, or null if it is not due or another gateway does it. */
+    /**
+     * Returns the progress with which to start or resume a bucket's lifecycle pass, or null if none is due or another
+     * gateway holds the lease.
+     */
     private @Nullable LifecycleProgress begin(LifecycleProgress last, boolean evenIfDone) {
         Instant now = gateway.clock().now();
         boolean unfinished = last.status() == Status.PROCESSING || last.status() == Status.FAILED;
@@ -92,7 +95,7 @@ public record LifecycleWorker(ObjectGateway gateway, Duration day) {
         return Math.floorDiv(time.toEpochMilli(), day.toMillis());
     }
 
-    /** This gateway's right to process a bucket, which ends when another one changes the stored progress. */
+    /** This gateway's lease on a bucket's lifecycle pass. It ends when another gateway changes the stored progress. */
     final class Lease {
         private final DocumentStore settings;
         private LifecycleProgress progress;

@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The setting that keeps objects of less than 128 KiB from transitions, unless a rule selects objects by size. */
 public enum TransitionMinimumSize {
-    /** Objects of all sizes move, as on Ceph. */
+    /** Objects of any size are transitioned, as in Ceph. */
     NONE,
-    /** Small objects never move. */
+    /** Objects below 128 KiB are never transitioned. */
     ALL_CLASSES,
-    /** Small objects move to the classes for archives only. */
+    /** Objects below 128 KiB are transitioned only to GLACIER and DEEP_ARCHIVE. */
     BY_CLASS;
 
     /** The name of the header, and of the bucket's document that keeps its value. */

@@ -15,7 +15,7 @@ import io.spirula.rgw.xml.XmlWriter;
 import java.time.Instant;
 import java.util.HexFormat;
 
-/** Writes events as S3 does, with the fields that Ceph's gateway adds. */
+/** Formats bucket notification events as S3's JSON document, with the fields that Ceph's gateway adds. */
 final class EventDocument {
     private EventDocument() {}
 
@@ -70,7 +70,7 @@ final class EventDocument {
         return Bytes.of(out.close().close().close().toString());
     }
 
-    /** Adds the text that a topic sends with each event. */
+    /** Returns an event document with the topic's {@code OpaqueData} added. */
     static Bytes withOpaqueData(Bytes document, String data) {
         String text = document.utf8();
         String member = JsonFormatter.compact()

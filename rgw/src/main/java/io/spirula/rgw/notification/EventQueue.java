@@ -32,39 +32,47 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends events to the endpoints of topics, each at least once. An event is stored in the same atomic change as the
- * version that it reports, and removed when the endpoint has accepted it. The gateway that made the change sends it at
- * once. Events that could not be sent, or whose gateway died, are sent by {@link #retry}.
+ * version that it reports, and removed when the endpoint has accepted it. The gateway that made the change sends it
+ * immediately. Events that could not be sent, or whose gateway died, are sent by {@link #retry}.
  */
 public final class EventQueue implements ChangeObserver {
-    /** The number of events that are sent at the same time. */
+    /** The maximum number of events in flight to all endpoints. */
     private static final int MAX_ACTIVE = 512;
 
-    /** The size of the events in memory. More of them stay stored until the next retry. */
+    /**
+     * The maximum total size of the events queued in memory. Further ones stay in the store until the next retry pass.
+     */
     private static final long MAX_HELD_BYTES = 16 << 20;
 
-    /** A topic gets this fraction of both limits, so that a slow endpoint does not hold up the others. */
+    /**
+     * One topic may use 1/SHARES of {@link #MAX_ACTIVE} and {@link #MAX_HELD_BYTES}, so that a slow endpoint does not
+     * delay the others.
+     */
     private static final int SHARES = 16;
 
-    /** All topics of one user get this fraction. */
+    /** All topics of one user together may use 1/OWNER_SHARES of {@link #MAX_ACTIVE} and {@link #MAX_HELD_BYTES}. */
     private static final int OWNER_SHARES = 4;
 
-    /** Once the events of one change have this size, its further events lack metadata and tags. */
+    /**
+     * The size limit for the events of one object change. Beyond it, further events omit the object's metadata and
+     * tags.
+     */
     private static final int MAX_DETAILED_BYTES = 64 << 10;
 
-    /** The time for which a retry sends the events of one bucket, before the next bucket has its turn. */
+    /** The time slice for resending the stored events of one bucket in a retry pass. */
     private static final Duration TURN = Duration.ofMinutes(1);
 
-    /** The time after which a retry sends no events of further buckets of one owner. */
+    /** The total time in a retry pass after which the remaining buckets of one owner get no events resent. */
     private static final Duration OWNERS_TURN = Duration.ofMinutes(5);
 
-    /** The number of stored events of a bucket. Further ones are discarded. */
+    /** The maximum number of undelivered events stored per bucket. Further ones are discarded. */
     private static final int MAX_STORED = 100_000;
 
     private static final int PAGE = 1000;
     private static final int MAX_PAUSED = 10_000;
     /** The time for which an endpoint that failed gets no events. */
     private static final Duration PAUSE = Duration.ofSeconds(30);
-    /** The time that the gateway that made a change has for sending its events. */
+    /** The age below which a retry pass skips an event, because the gateway that created it may still be sending it. */
     private static final Duration GRACE = Duration.ofMinutes(1);
     /** The time after which another gateway may take over the retries of a bucket. */
     private static final Duration LEASE = Duration.ofMinutes(10);
@@ -85,7 +93,7 @@ public final class EventQueue implements ChangeObserver {
         }
     }
 
-    /** The events in memory of one topic. */
+    /** The in-memory queue of one topic's events, with its size in bytes and its number of sends in flight. */
     private static final class Lane {
         final Queue<Held> waiting = new ArrayDeque<>();
         long bytes;
@@ -107,10 +115,13 @@ public final class EventQueue implements ChangeObserver {
     private final Map<String, Load> loads = new HashMap<>();
     private final Set<String> held = new HashSet<>();
     private final Map<String, Instant> paused = new RecentlyUsed<>(MAX_PAUSED);
-    /** The names of the last events that endpoints have not accepted, in this order. */
+    /** The names of the events whose delivery has failed most recently, oldest first. */
     private final LinkedHashSet<String> refused = new LinkedHashSet<>();
 
-    /** For each topic that is being read, completes when its latest event has been started. */
+    /**
+     * By topic ARN: a future that completes when the topic's latest event has been handed to the sender. It keeps
+     * events in order while the topic is read.
+     */
     private final Map<String, CompletableFuture<?>> lastStarts = new HashMap<>();
 
     private long heldBytes;
@@ -177,7 +188,7 @@ public final class EventQueue implements ChangeObserver {
             load.active++;
             lane.active++;
             gateway.background()
-                    .start("work off the events in memory", () -> Loop.whileTrue(() -> sendNext(lane, load)), () -> {
+                    .start("send the queued events", () -> Loop.whileTrue(() -> sendNext(lane, load)), () -> {
                         active--;
                         if (--lane.active == 0) {
                             lanes.remove(to);
@@ -189,7 +200,7 @@ public final class EventQueue implements ChangeObserver {
         }
     }
 
-    /** Sends the event of a topic that has waited longest. Returns false if none waits. */
+    /** Sends the oldest queued event of a topic. Returns false if its queue is empty. */
     private CompletableFuture<Boolean> sendNext(Lane lane, Load load) {
         Held next = lane.waiting.poll();
         if (next == null) {
@@ -238,7 +249,10 @@ public final class EventQueue implements ChangeObserver {
         });
     }
 
-    /** Pauses a topic whose endpoint has not accepted an event. Returns whether it has accepted it. */
+    /**
+     * Records the outcome of a delivery, and pauses the topic after a failure. Returns whether the endpoint has
+     * accepted the event.
+     */
     private boolean noteAnswer(Held event, @Nullable Throwable error) {
         String arn = event.event.topic();
         String task = "send events to " + arn;
@@ -272,7 +286,10 @@ public final class EventQueue implements ChangeObserver {
         return now.isAfter(latest) || paused.getOrDefault(arn, now).isAfter(now);
     }
 
-    /** Reads a topic for a step. The steps of one topic start in order, even if the reads overtake each other. */
+    /**
+     * Reads a topic and passes it to {@code step}. The steps for one topic start in call order, even if the reads
+     * complete out of order.
+     */
     private CompletableFuture<Void> withTopic(String arn, Function<@Nullable Topic, CompletableFuture<Void>> step) {
         CompletableFuture<@Nullable Topic> topic = topics.find(java.util.Objects.requireNonNull(Arn.parse(arn)));
         CompletableFuture<CompletableFuture<Void>> started = lastStarts
@@ -307,7 +324,7 @@ public final class EventQueue implements ChangeObserver {
                         : retry(bucket, spent));
     }
 
-    /** Sends the old events of a bucket, unless another gateway does it. */
+    /** Resends the stored events of a bucket, unless another gateway holds the lease for that. */
     private CompletableFuture<Void> retry(Bucket bucket, Map<String, Duration> spentByOwner) {
         DocumentStore settings = gateway.settings(bucket);
         Instant now = gateway.clock().now();
@@ -335,8 +352,8 @@ public final class EventQueue implements ChangeObserver {
     }
 
     /**
-     * One pass over the stored events of a bucket. Events that were refused before are sent last, because a refusal
-     * pauses the topic: an event that its endpoint never accepts would keep all that follow it from being sent.
+     * One retry pass over the stored events of a bucket. Events whose delivery has failed before are sent last, because
+     * a failure pauses the topic: an event that is always rejected would otherwise block all later ones.
      */
     private final class RetryPass {
         private static final int WIDTH = MAX_ACTIVE / SHARES;

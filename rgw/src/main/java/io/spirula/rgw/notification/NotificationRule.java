@@ -27,12 +27,12 @@ public record NotificationRule(
         String suffix,
         Map<String, String> metadata,
         Map<String, String> tags) {
-    /** The name of the bucket's document. */
+    /** The name of the bucket document that holds the notification configuration. */
     public static final String DOCUMENT = "notification";
 
     /**
-     * The name of the bucket's document with the owners that the topics had when the rules were set, as a query with
-     * their ARNs. Another user who takes the name of a deleted topic gets no events.
+     * The name of the bucket document that maps topic ARNs to their owners at the time when the rules were set, as a
+     * query string. It keeps events from another user who reuses the name of a deleted topic.
      */
     public static final String OWNERS = "notification-owners";
 

@@ -17,6 +17,6 @@ record StoredEvent(String topic, String owner, Instant time, Bytes document) {
                     out.string(event.topic).string(event.owner).time(event.time).bytes(event.document),
             in -> new StoredEvent(in.string(), in.string(), in.time(), in.bytes()));
 
-    /** The beginning of the names of these records. */
+    /** The name prefix of stored events in a bucket's change log. */
     static final String PREFIX = "event/";
 }

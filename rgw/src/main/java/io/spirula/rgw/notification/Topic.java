@@ -40,7 +40,10 @@ public record Topic(String region, String tenant, String name, String owner, Map
         return attributes.getOrDefault(attribute, "");
     }
 
-    /** Fails with InvalidArgument if the topic is too large to be read for each event. */
+    /**
+     * Returns the stored form of this topic. Fails with InvalidArgument if it is too large, because it is read for each
+     * event.
+     */
     String toDocument() {
         StringJoiner text = new StringJoiner("&");
         text.add(OWNER + "=" + UriEncoding.encode(owner));

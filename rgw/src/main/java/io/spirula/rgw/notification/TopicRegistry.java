@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 public record TopicRegistry(ObjectGateway gateway) {
     private static final String KIND = "topic";
 
-    /** The number of topics of a user or an IAM account. */
+    /** The maximum number of topics of a user or an IAM account. */
     static final int MAX_OWNED = 1000;
 
     private static final int ATTEMPTS = 100;
 
-    /** Returns the name of a topic as a resource. */
+    /** Returns the ARN of a topic. */
     public Arn arn(String tenant, String name) {
         return new Arn("aws", "sns", ObjectGateway.REGION, tenant, name);
     }

@@ -25,9 +25,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** This zone's copy of one bucket: the states of its versions, and its log. */
+/** This zone's replica of one bucket in a multisite setup: its object versions, tombstones and sync log. */
 public final class BucketReplica implements ReplicationHooks.Journal {
-    /** The result of a merge after which the zone needs nothing more. */
+    /** The result of {@link #merge} if the version needs no more data. */
     public static final long COMPLETE = -1;
 
     /** The size of a page that another zone can fetch over a slow link before its call times out. */
@@ -41,7 +41,7 @@ public final class BucketReplica implements ReplicationHooks.Journal {
     private final ReplicationTargets audience;
     private final Table table;
 
-    /** Entries of a section in order, and the place of the next ones; that is null at the section's end. */
+    /** One page of a bucket index section, and the position of the next page, which is null at the section's end. */
     public record Page<T>(List<T> entries, @Nullable ScanPosition next) {}
 
     public BucketReplica(ObjectGateway gateway, Bucket bucket, ReplicationTargets audience) {
@@ -71,7 +71,10 @@ public final class BucketReplica implements ReplicationHooks.Journal {
                 change);
     }
 
-    /** Adds the removal's record and the marks to a change. Returns a task that runs when the change is durable. */
+    /**
+     * Adds the sync log entries for a version to a change, and a tombstone if the version is deleted. Returns a task to
+     * run when the change is durable.
+     */
     Runnable record(VersionState item, boolean isEdit, String origin, RowChange change) {
         Cell removal = VersionState.removalCell(item.id());
         if (item.version() == null) {
@@ -101,13 +104,17 @@ public final class BucketReplica implements ReplicationHooks.Journal {
         return () -> marks.forEach(mark -> audience.marked(bucket, mark));
     }
 
-    /** Returns the state of a version, or null if this zone knows nothing of it. */
+    /**
+     * Returns the replication state of an object version, or null if this zone has neither the version nor its
+     * tombstone.
+     */
     public CompletableFuture<@Nullable VersionState> find(Bytes key, String id) {
         return StoredVersionState.read(table, key, id, List.of()).thenApply(StoredVersionState::item);
     }
 
     /**
-     * Returns the state of a version with some of its data, or null if this zone knows nothing of it.
+     * Reads a version's state and some of its data for sending to another zone. Returns null if this zone has neither
+     * the version nor its tombstone.
      *
      * @param first the number of the first piece that is wanted
      * @param maxBytes the most bytes of pieces
@@ -127,8 +134,8 @@ public final class BucketReplica implements ReplicationHooks.Journal {
                         VersionTransfer.Piece piece = pieces.next();
                         bytes += piece.length();
                         if (bytes > maxBytes) {
-                            // A list of parts may be long, and only the first and the last shipment need it.
-                            // Shipments with less room share their request with many others.
+                            // A part list may be long, and only the first and the last transfer need it. Transfers with
+                            // a smaller size limit share their request with many others.
                             boolean withParts = first == 0 && maxBytes >= BlobStore.PIECE_BYTES;
                             return shipment(item, withParts ? stored.body() : Bytes.EMPTY, first, reads);
                         }
@@ -152,7 +159,8 @@ public final class BucketReplica implements ReplicationHooks.Journal {
     }
 
     /**
-     * Joins a state from another zone with this zone's.
+     * Merges a version that another zone has sent into this replica, and resolves conflicts with
+     * {@link VersionState#join}.
      *
      * @param origin the id of that zone
      * @return the number of the next piece that is needed, or {@link #COMPLETE}
@@ -161,7 +169,10 @@ public final class BucketReplica implements ReplicationHooks.Journal {
         return new VersionMerge(gateway, this, table, shipment, origin).run();
     }
 
-    /** Reads the states in the section CURRENT, VERSION or REMOVED. */
+    /**
+     * Reads a page of version states: current versions, noncurrent versions or tombstones, depending on the section of
+     * {@code from}.
+     */
     public CompletableFuture<Page<VersionState>> items(ScanPosition from) {
         return page(
                 from,
@@ -170,7 +181,7 @@ public final class BucketReplica implements ReplicationHooks.Journal {
                         : VersionState.of(entry.row(), ObjectVersion.CODEC.fromBytes(entry.value())));
     }
 
-    /** Reads the log, which is the section PENDING. */
+    /** Reads a page of the bucket's sync log, which is stored in the section PENDING. */
     public CompletableFuture<Page<SyncLogMark>> marks(ScanPosition from) {
         return page(from, SyncLogMark::of);
     }
@@ -189,7 +200,7 @@ public final class BucketReplica implements ReplicationHooks.Journal {
                 .thenApply(page -> !page.entries().isEmpty());
     }
 
-    /** Returns whether the log has a mark of a version for a zone. */
+    /** Returns whether the sync log has an entry that sends this version to a zone. */
     public CompletableFuture<Boolean> isMarked(VersionState item, String zone) {
         Bytes prefix = SyncLogMark.prefix(zone, item.id());
         return table.scanUpTo(TableSection.PENDING, item.key(), prefix, item.key(), 1)
@@ -197,7 +208,7 @@ public final class BucketReplica implements ReplicationHooks.Journal {
                         page.entries().stream().anyMatch(entry -> entry.column().startsWith(prefix)));
     }
 
-    /** Adds a mark for a state that a zone lacks. */
+    /** Adds a sync log entry that sends a version to a zone that lacks it. */
     public CompletableFuture<Void> mark(VersionState item, String zone) {
         SyncLogMark mark = SyncLogMark.of(item, false, zone, gateway);
         RowChange change = new RowChange(item.key());
@@ -205,14 +216,14 @@ public final class BucketReplica implements ReplicationHooks.Journal {
         return table.commit(change).thenRun(() -> audience.marked(bucket, mark));
     }
 
-    /** Removes marks of one key. */
+    /** Removes sync log entries, which must all belong to one object key. */
     public CompletableFuture<Boolean> unmark(List<SyncLogMark> marks) {
         RowChange change = new RowChange(marks.getFirst().key());
         marks.forEach(mark -> change.remove(mark.cell()));
         return table.commit(change);
     }
 
-    /** Forgets the removals that happened before a time, except those of keys that are in the log. */
+    /** Trims the tombstones that are older than {@code before}, except those of keys with entries in the sync log. */
     public CompletableFuture<Void> forgetRemovals(Instant before) {
         return ScanPosition.start(TableSection.REMOVED).eachPage(table, PAGE, page -> {
             List<Table.Entry> old = page.stream()

@@ -7,9 +7,10 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Orders the edits of a version: those of its tags, its ACL, its retention, its event hold and its legal hold. Each has
- * a stamp among the version's attributes, and the greater stamp wins. A stamp is the time of the edit, but always
- * greater than the stamp before it, so a wrong clock decides only between edits that did not know of each other.
+ * Resolves conflicts between zones in the metadata edits of a version: those of its tags, its ACL, its retention, its
+ * event hold and its legal hold. Each has a stamp among the version's attributes, and the greater stamp wins. A stamp
+ * is the time of the edit, but always greater than the stamp before it, so a wrong clock decides only between edits
+ * that did not know of each other.
  *
  * <p>The stamp of a retention begins with the latest end that a COMPLIANCE retention has had. So no edit in another
  * zone can shorten one.
@@ -43,7 +44,10 @@ final class EditTimestamps {
             return !value(one).equals(value(other));
         }
 
-        /** Returns the stamp, followed by the value, which decides between equal stamps. */
+        /**
+         * Returns the sort key that decides a conflict on this field: its edit timestamp, and then its value as a
+         * tie-breaker.
+         */
         String rank(ObjectVersion version) {
             return text(version, stamp) + " " + value(version);
         }
@@ -59,12 +63,17 @@ final class EditTimestamps {
 
     private EditTimestamps() {}
 
-    /** Returns the stamps of the last edits that have set a retention and a legal hold; empty if there was neither. */
+    /**
+     * Returns the timestamps of the last edits that have set a retention and a legal hold; empty if there was neither.
+     */
     static String locked(ObjectVersion version) {
         return text(version, LOCKED);
     }
 
-    /** Returns {@code after} with new stamps for all that differs from {@code before}. */
+    /**
+     * Returns {@code after} with a new edit timestamp for each field (tags, ACL, retention, holds) that differs from
+     * {@code before}.
+     */
     static ObjectVersion stamp(ObjectVersion before, ObjectVersion after, Instant now) {
         ObjectVersion result = after;
         for (Field field : Field.values()) {
@@ -86,7 +95,9 @@ final class EditTimestamps {
         return result;
     }
 
-    /** Returns {@code local} with those edits of {@code remote} that win. */
+    /**
+     * Merges two zones' metadata of a version: takes each field from {@code remote} if its edit timestamp is greater.
+     */
     static ObjectVersion join(ObjectVersion local, ObjectVersion remote) {
         ObjectVersion result = local;
         for (Field field : Field.values()) {
@@ -97,7 +108,10 @@ final class EditTimestamps {
         return locked(remote).isEmpty() ? result : withLocks(result, locked(remote));
     }
 
-    /** Joins two results of {@link #locked}. Each lock counts by itself, so a legal hold cannot conceal a retention. */
+    /**
+     * Merges two results of {@link #locked}. Takes the later timestamp for the retention and for the legal hold
+     * separately, so that one cannot hide the other.
+     */
     static String joinLocks(String one, String other) {
         int hold = 2 * DIGITS;
         return one.isEmpty() || other.isEmpty()

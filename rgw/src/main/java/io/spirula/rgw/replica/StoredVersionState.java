@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cells that make up the state of one version, as they were at one moment.
+ * A snapshot of the bucket index cells that make up one version's replication state.
  *
  * @param cells the values of the cells that were read
  * @param older the cell that the version has, or would have, if it is not the current one
@@ -49,7 +49,7 @@ record StoredVersionState(Bytes key, String id, Map<Cell, Bytes> cells, Cell old
         return ObjectRow.of(cells.get(ObjectRow.CELL));
     }
 
-    /** Returns the state, or null if this zone knows nothing of the version. */
+    /** Returns the version's replication state, or null if this zone has neither the version nor its tombstone. */
     @Nullable
     VersionState item() {
         ObjectRow row = row();
@@ -69,7 +69,7 @@ record StoredVersionState(Bytes key, String id, Map<Cell, Bytes> cells, Cell old
         return cells.getOrDefault(ObjectRow.body(id), Bytes.EMPTY);
     }
 
-    /** Returns a change that holds only if the state is still this one. */
+    /** Returns an empty change with the precondition that the version's cells still match this snapshot. */
     RowChange change() {
         RowChange change = new RowChange(key);
         for (Cell cell : List.of(ObjectRow.CELL, VersionState.removalCell(id), older)) {

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * @param zone the id of the zone that lacks the change
  * @param id the version's id
  * @param nonce makes the mark unique, so that its removal cannot lose a later change
- * @param order the order of the version that has changed
+ * @param order the sort key of the version that has changed
  * @param size the number of bytes that the zone probably needs
  */
 public record SyncLogMark(
@@ -55,7 +55,7 @@ public record SyncLogMark(
         });
     }
 
-    /** Returns the beginning of the columns of a version's marks for a zone. */
+    /** Returns the column prefix of the sync log entries for one version and target zone. */
     static Bytes prefix(String zone, String id) {
         return Bytes.of(zone + "/" + id + "/");
     }

@@ -26,10 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins one {@link VersionTransfer} with this zone's state of the version. Like every change of a key, it reads the
+ * Merges one {@link VersionTransfer} with this zone's state of the version. Like every change of a key, it reads the
  * row, decides, and commits if the row is still the same.
  *
- * <p>The data of a large version arrives in many shipments. Until the last one, its new blobs are listed as garbage,
+ * <p>The data of a large version arrives in many transfers. Until the last one, its new blobs are listed as garbage,
  * together with the number of pieces that have arrived. So any gateway can continue the transfer, and the blobs of a
  * transfer that nobody continues are collected.
  */
@@ -61,7 +61,8 @@ final class VersionMerge {
     CompletableFuture<Long> run() {
         List<Cell> cells = List.of(ObjectRow.body(offered.id()), transfer);
         return Loop.retry(number -> number == MAX_ATTEMPTS
-                ? failedFuture(new StoreException("the key changes too often"))
+                ? failedFuture(
+                        new StoreException("cannot merge a replicated version: too many concurrent writes of its key"))
                 : StoredVersionState.read(table, offered.key(), offered.id(), cells)
                         .thenCompose(this::attempt));
     }
@@ -94,11 +95,11 @@ final class VersionMerge {
         } else {
             change.put(stored.older(), ObjectVersion.CODEC.toBytes(version));
         }
-        // A mixture of both states is news to all zones.
+        // The merged state differs from both inputs, so the origin zone needs it too.
         return commit(change, replica.record(joined, true, joined.isSameAs(offered) ? origin : "", change));
     }
 
-    /** Stores the shipment's pieces, and the version if they were the last ones. */
+    /** Writes the received data pieces, and commits the version if they were the last ones. */
     private CompletableFuture<Attempt<Long>> receive(StoredVersionState stored, ObjectVersion version) {
         Bytes listed = stored.cells().get(transfer);
         GarbageEntry begun = listed == null ? null : GarbageEntry.CODEC.fromBytes(listed);
@@ -159,7 +160,7 @@ final class VersionMerge {
         });
     }
 
-    /** Stores the version with this zone's blobs. */
+    /** Commits a fully received version, with its blob references replaced by the local blobs. */
     private CompletableFuture<Attempt<Long>> adopt(
             StoredVersionState stored, ObjectVersion version, List<BlobRef> blobs, RowChange change) {
         if (version.content().place() == ObjectVersion.Place.BLOB) {
@@ -173,7 +174,7 @@ final class VersionMerge {
         return replace(stored, VersionState.of(offered.key(), version), Part.toBytes(parts), change);
     }
 
-    /** Takes the stored version out of the key's versions, if there is one, and puts the new state in. */
+    /** Replaces the local state of the version with {@code next} in the bucket index, and commits the change. */
     private CompletableFuture<Attempt<Long>> replace(
             StoredVersionState stored, VersionState next, Bytes body, RowChange change) {
         return remove(stored, change).thenCompose(rest -> {
@@ -187,7 +188,10 @@ final class VersionMerge {
         });
     }
 
-    /** Returns the row without the stored version; null if no version is left. */
+    /**
+     * Adds the removal of the local version to a change. Returns the key's remaining index entry, or null if no version
+     * is left.
+     */
     private CompletableFuture<@Nullable ObjectRow> remove(StoredVersionState stored, RowChange change) {
         ObjectRow row = stored.row();
         VersionState local = stored.item();
@@ -206,7 +210,7 @@ final class VersionMerge {
                 .thenApply(page -> row.withoutCurrent(page, change));
     }
 
-    /** Returns the row with a version at its place in the order. */
+    /** Inserts a version among the key's versions by its sort key, and returns the key's new index entry. */
     private static ObjectRow insert(@Nullable ObjectRow row, ObjectVersion version, RowChange change) {
         ObjectRow.count(change, version, 1);
         if (row == null) {

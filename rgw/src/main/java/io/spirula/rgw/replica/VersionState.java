@@ -11,11 +11,11 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one version in a zone: the version itself, or the fact that it was removed.
+ * The replication state of one object version in a zone: the version itself, or its tombstone.
  *
  * @param id the version's id. All versions "null" of a key are one item.
- * @param order the order of the version
- * @param locked the stamps of the edits that have locked the version: see {@link EditTimestamps#locked}
+ * @param order the version's sort key
+ * @param locked the timestamps of the edits that have set an Object Lock: see {@link EditTimestamps#locked}
  * @param version the version; null if it was removed
  */
 public record VersionState(
@@ -32,19 +32,20 @@ public record VersionState(
         return new VersionState(key, version.id(), version.order(), EditTimestamps.locked(version), version);
     }
 
-    /** Returns the state after this version's removal. */
+    /** Returns the tombstone of this version. */
     public VersionState removed() {
         return new VersionState(key, id, order, locked, null);
     }
 
     /**
-     * Returns the state that results when this one arrives in a zone. This is the rule for all conflicts:
+     * Merges this version state into a zone's local one and returns the result. This is the rule for all multisite
+     * conflicts:
      *
      * <ol>
-     *   <li>Of two versions "null", the newer one wins, whether it was removed or not. But one with a lock is never
+     *   <li>Of two null versions, the newer one wins, even if it was deleted. But one with an Object Lock is never
      *       replaced, as within a zone.
-     *   <li>A removal wins, unless the version was locked in a way that the removing zone had not seen.
-     *   <li>Tags, ACL, retention and legal hold are joined one by one: see {@link EditTimestamps}.
+     *   <li>A deletion wins, unless the version has a lock that the deleting zone had not seen.
+     *   <li>Tags, ACL, retention and legal hold are merged one by one: see {@link EditTimestamps}.
      * </ol>
      *
      * @param local the zone's state; null if it has none. If the result is the same version, it has the same data.
@@ -72,7 +73,10 @@ public record VersionState(
         return version != null && version.hasLock();
     }
 
-    /** Returns whether a zone with the state {@code local} lacks something that its clients would notice. */
+    /**
+     * Returns whether merging this state into a zone with the state {@code local} would make a change that its clients
+     * can see.
+     */
     public boolean isNewsTo(@Nullable VersionState local) {
         VersionState joined = join(local);
         return joined.version == null ? local != null && local.version != null : !joined.isSameAs(local);
@@ -82,12 +86,14 @@ public record VersionState(
         return other != null && shared().equals(other.shared());
     }
 
-    /** Returns the encoding of all that is the same in each zone. The storage class and the blobs are not. */
+    /**
+     * Returns the encoding of this state without its zone-local fields (storage class and blobs), for comparing zones.
+     */
     public Bytes shared() {
         return CODEC.toBytes(version == null ? this : of(key, version.moved("", ObjectVersion.Content.NONE)));
     }
 
-    /** Returns the value of a removed version's cell. */
+    /** Encodes the tombstone of this version, with {@code now} as the time of the deletion. */
     Bytes toRemoval(Instant now) {
         return new Encoder()
                 .struct(1, 1, out -> out.time(now).string(order).string(locked))
@@ -101,7 +107,7 @@ public record VersionState(
         });
     }
 
-    /** Returns the time at which this zone learned of a removal. */
+    /** Returns the time in a stored tombstone: when this zone learned of the deletion. */
     static Instant timeOfRemoval(Bytes removal) {
         return new Decoder(removal).struct(1, (in, v) -> in.time());
     }

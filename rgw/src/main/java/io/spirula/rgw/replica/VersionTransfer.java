@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The state of a version on its way to another zone, with some of its data. The data travels as it is stored, so
+ * The state of a version in transit to another zone, with some of its data. The data travels as it is stored, so
  * encrypted objects stay encrypted.
  *
  * @param body the version's inline data or its list of parts; empty if there is none, or if the zone has no need of it

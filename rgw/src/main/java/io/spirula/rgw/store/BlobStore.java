@@ -4,8 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Large pieces of data that are written once and never changed. A blob consists of pieces, which may be written in any
- * order and several at a time.
+ * Stores object data as immutable blobs. A blob consists of pieces (stripes), which may be written in any order and
+ * concurrently.
  */
 public interface BlobStore {
     /** The largest size of a piece: Ceph's rgw_obj_stripe_size. */

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CachedTable implements Table {
     private static final long MAX_BYTES = 32 << 20;
-    /** Values are read again after this time, in case a change took effect after its failure had been reported. */
+    /**
+     * The time to live of a cached value. It bounds staleness if a commit took effect after it had reported a failure.
+     */
     private static final Duration LIFE = Duration.ofMinutes(1);
 
     private record Place(Bytes row, Cell cell) {
@@ -37,7 +39,7 @@ public final class CachedTable implements Table {
     private final GatewayNotifier notices;
     private final Clock clock;
     private final BiPredicate<Bytes, Cell> isOnlyListed;
-    /** The least recently used comes first. */
+    /** The cached cells, least recently used first. */
     private final LinkedHashMap<Place, Known> known = new LinkedHashMap<>(16, 0.75f, true);
 
     private long bytes;
@@ -47,8 +49,8 @@ public final class CachedTable implements Table {
     private volatile GatewayNotifier.@Nullable Subscription subscription;
 
     /**
-     * @param isOnlyListed whether a cell of a row is found by scans only, which always read the store. Its changes need
-     *     no invalidation.
+     * @param isOnlyListed tests whether a cell is read only by scans, which bypass the cache. Changes of such a cell
+     *     need no invalidation.
      */
     public CachedTable(Table table, GatewayNotifier notices, Clock clock, BiPredicate<Bytes, Cell> isOnlyListed) {
         this.isOnlyListed = isOnlyListed;
@@ -126,7 +128,7 @@ public final class CachedTable implements Table {
     public CompletableFuture<Boolean> commit(RowChange change) {
         CompletableFuture<Boolean> result = table.commit(change);
         return result.handle((held, error) -> error != null || held).thenCompose(mayBeApplied -> {
-            // If it was refused, the cached values of the cells that it expected may be wrong.
+            // If the commit was rejected, the cached values of the cells that it expected may be stale.
             learn(change.row(), change.expected().keySet());
             learn(change.row(), change.values().keySet());
             List<Cell> old = change.values().keySet().stream()

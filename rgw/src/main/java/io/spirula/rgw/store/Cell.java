@@ -2,7 +2,7 @@ package io.spirula.rgw.store;
 
 import io.spirula.common.encoding.Bytes;
 
-/** The place of a value within a row: its section and its column, which may be empty. */
+/** The address of a value within a table row: its section and its column, which may be empty. */
 public record Cell(TableSection section, Bytes column) {
     public Cell(TableSection section) {
         this(section, Bytes.EMPTY);

@@ -4,20 +4,23 @@ import io.spirula.common.encoding.Bytes;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Messages to all gateways that share a store. They invalidate the gateways' caches. */
+/** Broadcasts cache invalidation notices to all gateways that share a store. */
 public interface GatewayNotifier {
     /** A gateway's subscription. It ends when the store is closed. */
     interface Subscription {
-        /** Returns whether every notice whose sending has completed has surely been received here. */
+        /**
+         * Returns whether this gateway is certain to have received every notice sent so far, so that it may trust its
+         * cache.
+         */
         boolean isCurrent();
     }
 
     /**
-     * Registers a receiver of all notices, also of those that are sent from here. An empty notice comes first, when the
-     * subscription works, and again whenever notices may have been missed.
+     * Registers a receiver of all cache invalidation notices, including this gateway's own. An empty notice, which
+     * invalidates everything, is delivered when the subscription starts and whenever notices may have been missed.
      */
     Subscription subscribe(Consumer<Bytes> receiver);
 
-    /** Sends a notice. Completes when all subscriptions that are current have received it. */
+    /** Broadcasts a notice. Completes when every gateway that still trusts its cache has received it. */
     CompletableFuture<Void> send(Bytes notice);
 }

@@ -22,21 +22,22 @@ public interface GatewayStore extends AutoCloseable {
     /** Returns a table that exists. Access to a missing table fails with {@link StoreException.Missing}. */
     Table table(String name);
 
-    /** Returns the data of objects in one place of a {@link StorageClassPlacement}, such as STANDARD. */
+    /** Returns the blob store of a placement target, such as STANDARD; see {@link StorageClassPlacement}. */
     BlobStore blobs(String place);
 
     /**
-     * Refuses a new object if a table or a place is known to be full. A full store still accepts small changes of its
-     * tables, which deletions need, and a small object is nothing else.
+     * Rejects a new object if the pool of its index table or of its placement target is known to be full. The check is
+     * needed because a full store still accepts small table writes, for deletions, and a small object is only such a
+     * write.
      *
      * @throws StoreException.Full if there is no space
      */
     default void requireSpace(String table, String place) {}
 
-    /** Returns the messages between the gateways that share this store. */
+    /** Returns the channel for cache invalidation notices between the gateways that share this store. */
     GatewayNotifier notices();
 
-    /** Returns the fsid of the cluster that holds this store. A store in a folder or in memory has none. */
+    /** Returns the fsid of the cluster that holds this store. A store in a directory or in memory has none. */
     default Optional<Uuid> cluster() {
         return Optional.empty();
     }

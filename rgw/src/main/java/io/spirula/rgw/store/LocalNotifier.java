@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** The notices of a store that only this process uses. */
+/** Delivers cache invalidation notices within this process, for a store that no other gateway shares. */
 public final class LocalNotifier implements GatewayNotifier {
     private final List<Consumer<Bytes>> receivers = new CopyOnWriteArrayList<>();
 

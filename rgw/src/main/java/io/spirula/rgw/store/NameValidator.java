@@ -1,14 +1,16 @@
 package io.spirula.rgw.store;
 
-/** The names that drivers accept for tables, blobs and storage classes. They are safe as parts of file names. */
+/** Validates the names of tables, blobs and storage classes, so that storage drivers can use them in file names. */
 public final class NameValidator {
     private static final int MAX_LENGTH = 128;
 
     private NameValidator() {}
 
     /**
-     * Returns {@code name}. Throws IllegalArgumentException unless it consists of up to 128 letters, digits, dots,
-     * hyphens and underscores, and not only of dots.
+     * Returns {@code name} if it is valid.
+     *
+     * @throws IllegalArgumentException unless it consists of up to 128 letters, digits, dots, hyphens and underscores,
+     *     and not only of dots
      */
     public static String check(String name) {
         boolean onlyDots = true;
@@ -19,7 +21,7 @@ public final class NameValidator {
             valid = c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || "._-".indexOf(c) >= 0;
         }
         if (!valid || onlyDots) {
-            throw new IllegalArgumentException("not a name that a store accepts: '" + name + "'");
+            throw new IllegalArgumentException("invalid name of a table, blob or storage class: '" + name + "'");
         }
         return name;
     }

@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** An atomic change of one row: what must hold before, the new values, and amounts that are added to counters. */
+/**
+ * An atomic compare-and-set on one table row: the expected values, the new values, and increments of the table's
+ * counters.
+ */
 public final class RowChange {
     private final Bytes row;
     private final Map<Cell, Optional<Bytes>> expected = new LinkedHashMap<>();
@@ -18,7 +21,7 @@ public final class RowChange {
         this.row = row;
     }
 
-    /** Expects that a cell has this value, or none if {@code value} is null. */
+    /** Adds the precondition that a cell has this value, or has none if {@code value} is null. */
     public RowChange expect(Cell cell, @Nullable Bytes value) {
         expected.put(cell, Optional.ofNullable(value));
         return this;
@@ -50,7 +53,7 @@ public final class RowChange {
         return replace(cell, value, null);
     }
 
-    /** Adds all that another change of the same row expects and does. */
+    /** Adds the preconditions, writes and counter increments of another change of the same row. */
     public void addAll(RowChange other) {
         expected.putAll(other.expected);
         values.putAll(other.values);

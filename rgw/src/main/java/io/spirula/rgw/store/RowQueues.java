@@ -12,14 +12,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs this gateway's changes of a contended row one after the other. Of the changes that read a row and commit at the
- * same time only one succeeds, so without a queue their work grows with the square of their number.
+ * Serializes this gateway's updates of a contended table row. Among concurrent read-modify-write updates only one
+ * commit succeeds, so without a queue the retries grow quadratically.
  */
 public final class RowQueues {
     private record Row(String table, Bytes row) {}
 
     private record Turn<T>(Supplier<CompletableFuture<T>> change, CompletableFuture<T> result) {
-        /** Runs the change. Returns true, or fails if the store has failed. */
+        /**
+         * Runs the queued update and completes its result. Returns true to continue with the queue; fails on a
+         * {@link StoreException}.
+         */
         CompletableFuture<Boolean> take() {
             return Failures.attempt(change).handle((value, error) -> {
                 Failures.settle(result, value, error);
@@ -50,7 +53,7 @@ public final class RowQueues {
         return new RowQueues(queues, name);
     }
 
-    /** Returns whether the changes of a row take turns at the moment. */
+    /** Returns whether updates of a row are currently being serialized through a queue. */
     public boolean hasQueue(Bytes row) {
         synchronized (queues) {
             return !queues.isEmpty() && queues.containsKey(new Row(table, row));
@@ -58,8 +61,8 @@ public final class RowQueues {
     }
 
     /**
-     * Runs a change after those that were added before. If the store fails for one of them, this one fails as well, so
-     * that their deadlines do not add up.
+     * Runs an update of a row after the updates already queued for it. If one of them fails with a
+     * {@link StoreException}, this one fails too, so that their timeouts do not add up.
      */
     public <T> CompletableFuture<T> add(Bytes row, Supplier<CompletableFuture<T>> change) {
         Row place = new Row(table, row);
@@ -76,7 +79,7 @@ public final class RowQueues {
         return turn.result;
     }
 
-    /** Runs the change that has waited longest. Returns false if the queue has ended. */
+    /** Runs the oldest queued update of a row. Returns false, and removes the queue, if it is empty. */
     private CompletableFuture<Boolean> next(Row place, Queue<Turn<?>> queue) {
         Turn<?> turn;
         synchronized (queues) {

@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A place in a section of a table, at which a scan begins. */
+/** A position in a section of a table at which a scan starts; the marker for paging. */
 public record ScanPosition(TableSection section, Bytes row, Bytes column) {
     public static ScanPosition start(TableSection section) {
         return new ScanPosition(section, Bytes.EMPTY, Bytes.EMPTY);
@@ -19,7 +19,9 @@ public record ScanPosition(TableSection section, Bytes row, Bytes column) {
         return table.scan(section, row, column, max);
     }
 
-    /** Returns the place behind a page that was read from here, or null if the section ends with the page. */
+    /**
+     * Returns the position after a page that was read from this position, or null if that was the section's last page.
+     */
     public @Nullable ScanPosition behind(Table.Page page) {
         if (!page.more()) {
             return null;
@@ -48,7 +50,7 @@ public record ScanPosition(TableSection section, Bytes row, Bytes column) {
                                 visitor.apply(page.entries()).thenApply(x -> Optional.ofNullable(from.behind(page)))));
     }
 
-    /** Returns whether an entry lies before this place. */
+    /** Returns whether this position sorts after a table entry. */
     public boolean isAfter(Table.Entry entry) {
         int byRow = row.compareTo(entry.row());
         return byRow > 0 || byRow == 0 && column.compareTo(entry.column()) > 0;

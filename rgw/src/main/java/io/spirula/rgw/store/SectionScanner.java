@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads one section of a table in order, page by page. */
 public final class SectionScanner {
     private static final Bytes AFTER = Bytes.wrap(new byte[1]);
-    /** The first page after a jump is short, because often only its first entry is wanted. */
+    /** The size of the first page after a seek, in entries. It is small because often only one entry is needed. */
     private static final int AFTER_SEEK = 8;
 
     private final Table table;
@@ -40,14 +40,14 @@ public final class SectionScanner {
         this.page = new Table.Page(List.of(), true);
     }
 
-    /** Returns the next entry, or null at the section's end. Returns the same entry until {@link #advance}. */
+    /** Returns the next entry without consuming it, or null at the end of the section. {@link #advance} consumes it. */
     public CompletableFuture<@Nullable Entry> peek() {
         return peekUpTo(null);
     }
 
     /**
-     * Returns the next entry like {@link #peek}, but looks no further than another scan of the table has read. Returns
-     * null if there is no entry up to there.
+     * Returns the next entry like {@link #peek}, but reads only up to the last row that {@code leader}, another scanner
+     * of the table, has fetched. Returns null if there is no entry up to that row.
      */
     public CompletableFuture<@Nullable Entry> peekBehind(SectionScanner leader) {
         List<Entry> read = leader.page.entries();
@@ -83,7 +83,10 @@ public final class SectionScanner {
         });
     }
 
-    /** Copies the entries of a long scan. Otherwise each entry that the caller keeps could keep a whole page. */
+    /**
+     * Copies a page's entries out of their shared buffer once the scan is long. Otherwise each entry that the caller
+     * keeps could pin a whole page in memory.
+     */
     private Table.Page detach(Table.Page read) {
         for (Entry entry : read.entries()) {
             readBytes += entry.size();
@@ -103,7 +106,7 @@ public final class SectionScanner {
         return next < page.entries().size() ? page.entries().get(next) : null;
     }
 
-    /** Returns the revisions of all pages so far. */
+    /** Returns the table revisions of all pages read so far, with which a cached listing can be revalidated. */
     public Set<TableRevision> revisions() {
         return revisions;
     }

@@ -6,16 +6,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The pools of the storage classes that an administrator has defined. The place of a blob names its pool and not its
- * class, so objects stay readable when a class gets another pool or is removed.
+ * Maps the storage classes that an administrator has defined to pools. A blob records its placement target ("place"),
+ * which names the pool and not the class, so objects stay readable when a class gets another pool or is removed.
  *
  * @param pools the names of pools by storage class
  */
 public record StorageClassPlacement(SortedMap<String, String> pools) {
-    /** The beginning of the names of the gateway's global settings that define storage classes. */
+    /** The name prefix of the gateway's global settings that define storage classes. */
     public static final String SETTING = "storage-class-";
 
-    /** Without defined classes, all data is in the driver's usual place. */
+    /** The placement without defined storage classes: all data goes to the driver's default pool. */
     public static final StorageClassPlacement NONE = new StorageClassPlacement(Collections.emptySortedMap());
 
     private static final String POOL = "pool.";
@@ -31,18 +31,22 @@ public record StorageClassPlacement(SortedMap<String, String> pools) {
         return new StorageClassPlacement(pools);
     }
 
-    /** Returns the place for new blobs of a storage class. A class without a pool is a place itself. */
+    /** Returns the placement target for new blobs of a storage class: its pool, or the class name if it has no pool. */
     public String place(String storageClass) {
         String pool = pools.get(storageClass);
         return pool == null ? storageClass : placeOfPool(pool);
     }
 
-    /** Returns the place that stands for a pool. Throws IllegalArgumentException if stores do not accept its name. */
+    /**
+     * Returns the name of the placement target that stands for a pool.
+     *
+     * @throws IllegalArgumentException if the pool's name is not valid in a store
+     */
     public static String placeOfPool(String pool) {
         return NameValidator.check(POOL + pool);
     }
 
-    /** Returns the pool that a place names, or {@code usual} if it names none. */
+    /** Returns the pool of a placement target, or {@code usual} if the target names no pool. */
     public static String poolOfPlace(String place, String usual) {
         return place.startsWith(POOL) ? place.substring(POOL.length()) : usual;
     }

@@ -17,7 +17,7 @@ public class StoreException extends RuntimeException {
         }
     }
 
-    /** A table is sealed, because it is about to be removed. */
+    /** A write was rejected because its table is sealed (closed to new values) before its removal. */
     public static final class Sealed extends StoreException {
         public Sealed(String message) {
             super(message);

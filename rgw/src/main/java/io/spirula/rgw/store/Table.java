@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * rows and never within one.
  */
 public interface Table {
-    /** A page ends with the entry with which its rows, columns and values reach this size, if not before. */
+    /** The size limit of a scan page in bytes. The entry that reaches the limit is the page's last. */
     int PAGE_BYTES = 4 << 20;
 
-    /** One value in a scan. */
+    /** One cell in the result of a scan, with its row, column and value. */
     record Entry(Bytes row, Bytes column, Bytes value) {
         int size() {
             return row.size() + column.size() + value.size();
@@ -28,10 +28,10 @@ public interface Table {
     }
 
     /**
-     * A part of a section in order.
+     * One page of a scan: consecutive entries of a table section.
      *
      * @param more whether entries may follow after the last one; a page with {@code more} has at least one entry
-     * @param revisions as long as all of them are current, the same scan has the same result
+     * @param revisions the table revisions that were read; while all are current, the same scan returns the same page
      */
     record Page(List<Entry> entries, boolean more, Set<TableRevision> revisions) {
         /** Creates a page of an unknown revision. */
@@ -39,7 +39,7 @@ public interface Table {
             this(entries, more, Set.of(TableRevision.UNKNOWN));
         }
 
-        /** Returns this page up to the entry with which its rows, columns and values reach a size. */
+        /** Returns this page truncated after the entry at which its total size reaches {@code maxBytes}. */
         public Page limitedTo(int maxBytes) {
             int count = 0;
             for (long bytes = 0; bytes < maxBytes && count < entries.size(); count++) {
@@ -48,7 +48,7 @@ public interface Table {
             return count == entries.size() ? this : new Page(entries.subList(0, count), true, revisions);
         }
 
-        /** Returns this page without the rows behind {@code lastRow}. */
+        /** Returns this page without the rows after {@code lastRow}. */
         public Page upTo(Bytes lastRow) {
             return takeWhile(entry -> entry.row().compareTo(lastRow) <= 0);
         }
@@ -65,10 +65,7 @@ public interface Table {
         }
     }
 
-    /**
-     * Returns the values of cells of one row, all as they are at one moment. Cells without a value are missing in the
-     * result.
-     */
+    /** Reads several cells of one row atomically. Cells without a value are absent from the result. */
     CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells);
 
     /** Returns the decoded value of a cell, or null if it has none. */
@@ -91,7 +88,7 @@ public interface Table {
 
     /**
      * Returns up to {@code max} entries of a section from a row and column on, including an entry at exactly this
-     * place. May return fewer, to bound the size of a page: see {@link #PAGE_BYTES}.
+     * position. May return fewer, to bound the size of a page: see {@link #PAGE_BYTES}.
      */
     CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max);
 
@@ -105,8 +102,8 @@ public interface Table {
     }
 
     /**
-     * Applies a change of one row if all its expectations hold, and returns whether they held. Nothing has changed if
-     * they did not. If the future fails, the change may have been applied.
+     * Atomically applies a change of one row if all its preconditions hold. Returns false, and changes nothing, if one
+     * does not. If the future fails, the change may have been applied.
      */
     CompletableFuture<Boolean> commit(RowChange change);
 

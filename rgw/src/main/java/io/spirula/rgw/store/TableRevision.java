@@ -3,8 +3,8 @@ package io.spirula.rgw.store;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The state of a part of a table from which entries were read. Asking whether it is still current costs less than
- * reading the entries again. Two revisions are equal if they are the same state of the same part.
+ * A version of the part of a table that a scan has read, like an ETag: checking that it is still current is cheaper
+ * than scanning again. Revisions are equal if they are the same version of the same part.
  */
 public interface TableRevision {
     /** The revision of a driver that cannot tell whether a table has changed. */

@@ -9,29 +9,34 @@ public enum TableSection {
     CURRENT('c'),
     /** The older versions of an object, newest first. */
     VERSION('v'),
-    /** Data that belongs to a version and is too long for lists: small bodies, and the segments of large objects. */
+    /**
+     * Per-version data that is too large for bucket listings: the inline data of small objects, and the part lists of
+     * multipart objects.
+     */
     BODY('b'),
     /** Multipart uploads in progress. */
     UPLOAD('u'),
     /** The parts of multipart uploads. */
     PART('p'),
-    /** Blobs that no object refers to (yet), with the time from which they may be removed. */
+    /**
+     * Garbage collection entries: blobs that no object refers to (yet), with the time from which they may be removed.
+     */
     GARBAGE('g'),
-    /** The removals of versions, by their id, which other zones must not undo. */
+    /** Multisite tombstones of deleted versions, by version id. They keep other zones from bringing a version back. */
     REMOVED('r'),
-    /** The changes of versions that have not arrived in other zones yet. */
+    /** The multisite sync log: changes of versions that other zones have not acknowledged yet. */
     PENDING('q'),
     /** Users, by their id. */
     USER('U'),
-    /** Other names of users: access keys and e-mail addresses. */
+    /** The secondary index of users, for example by access key and e-mail address. */
     USER_ALIAS('A'),
     /** Buckets, by their name. */
     BUCKET('B'),
     /** The buckets of each user. */
     OWNED_BUCKET('O'),
-    /** Settings of the whole gateway, such as roles, groups and topics, by kind and name. */
+    /** Settings of the whole gateway, such as roles, IAM groups and topics, by kind and name. */
     SETTING('S'),
-    /** The log of changes, and records of usage. */
+    /** The bucket's {@code ChangeLog} records, such as undelivered events, and the usage log. */
     LOG('L');
 
     private final byte code;

@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** A table whose calls count against a user. */
+/** A table whose calls pass through a user's {@link UserThrottle}, so that users share the store fairly. */
 public record ThrottledTable(Table table, UserThrottle pace) implements Table {
     private static final int ENTRY_BYTES = 4 << 10;
 

@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** A table that is read as it is, and whose changes a function carries out. */
+/**
+ * A table that reads from another table and passes each commit to a function, for example to forward metadata writes to
+ * the master zone.
+ */
 public record WriteForwardingTable(Table table, Function<RowChange, CompletableFuture<Boolean>> committer)
         implements Table {
     @Override

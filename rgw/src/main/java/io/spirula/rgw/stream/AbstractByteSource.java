@@ -4,11 +4,13 @@ import io.spirula.common.encoding.Bytes;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
-/** A stream that remembers how it ended: it ends, or fails, in the same way at each later call. */
+/** A base class for byte streams that repeats the end of the stream, or its failure, at each later call. */
 public abstract class AbstractByteSource implements ByteSource {
     private CompletableFuture<Bytes> last = new CompletableFuture<>();
 
-    /** Returns the next piece, or an empty one at the end. Is not called again after the end or a failure. */
+    /**
+     * Reads the next piece of the stream, or an empty one at its end. Is not called again after the end or a failure.
+     */
     protected abstract CompletableFuture<Bytes> read();
 
     /** Returns the next piece like {@link #read}, and may put it into {@code space}. */

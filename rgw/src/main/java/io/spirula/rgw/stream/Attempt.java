@@ -27,7 +27,9 @@ public sealed interface Attempt<T> {
         return held ? done(value) : again();
     }
 
-    /** Continues the attempt with the result of this part of it. If this part must be repeated, so must the whole. */
+    /**
+     * Chains the next step of an attempt to this step's result. If this step needs a retry, so does the whole attempt.
+     */
     default <R> CompletableFuture<Attempt<R>> andThen(Function<T, CompletableFuture<Attempt<R>>> rest) {
         return this instanceof Done<T>(T value) ? rest.apply(value) : CompletableFuture.completedFuture(again());
     }

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs work whose failure no client sees, and logs and counts its failures. The count is the performance counter
+ * Runs background tasks, and logs and counts its failures. The count is the performance counter
  * {@code rgw.background_failures}. Thread-safe.
  *
  * <p>A task is named by the words that follow "cannot" in the log, such as "collect garbage". A task that keeps failing
@@ -20,7 +20,10 @@ import org.slf4j.LoggerFactory;
 public final class BackgroundTasks {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundTasks.class);
 
-    /** The number of failing tasks that are remembered. The names of many tasks contain a bucket's name. */
+    /**
+     * The maximum number of failing tasks that are tracked. A limit is needed because many task names contain a bucket
+     * name.
+     */
     private static final int MAX_FAILING = 10_000;
 
     private static final int LINES_PER_TASK_AND_MINUTE = 5;

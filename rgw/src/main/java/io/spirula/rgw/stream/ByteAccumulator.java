@@ -6,7 +6,10 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 
-/** Joins pieces in one array as they arrive. Its memory depends on the number of bytes, and not on that of pieces. */
+/**
+ * Concatenates the chunks of a stream in one array. Its memory use depends on the number of bytes, not on the number of
+ * chunks.
+ */
 public final class ByteAccumulator {
     private byte[] array;
     private int size;

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * A stream of bytes that its reader pulls. A reader asks for the next piece when the previous one has arrived, so a
- * slow reader holds back the sender. Decorators of this interface decode, check and encrypt the bytes on their way.
+ * An asynchronous, pull-based stream of bytes. The reader requests the next piece after the previous one has arrived,
+ * which gives backpressure. Decorators decode, verify and encrypt the bytes.
  */
 public interface ByteSource {
     /** A stream without bytes. */
@@ -27,7 +27,7 @@ public interface ByteSource {
         return next();
     }
 
-    /** Returns this stream with a step that each piece passes, which may look at the piece, delay it or fail. */
+    /** Returns this stream with a step that each piece passes, which may inspect the piece, delay it or fail. */
     default ByteSource through(UnaryOperator<CompletableFuture<Bytes>> step) {
         ByteSource source = this;
         return new ByteSource() {

@@ -7,7 +7,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Handles the failures of futures. */
+/** Helpers for unwrapping and handling the exceptions of {@link CompletableFuture}s. */
 public final class Failures {
     private Failures() {}
 
@@ -43,7 +43,7 @@ public final class Failures {
         return error -> kind.isInstance(cause(error)) ? next.get() : CompletableFuture.failedFuture(error);
     }
 
-    /** Ends a future with the error, or with the value if there is no error. */
+    /** Completes a future: exceptionally if {@code error} is set, and otherwise with {@code value}. */
     public static <T> void settle(CompletableFuture<T> future, @Nullable T value, @Nullable Throwable error) {
         if (error == null) {
             future.complete(value);

@@ -71,7 +71,7 @@ public final class Loop {
                         : CompletableFuture.completedFuture(Step.last(true)));
     }
 
-    /** Visits pages until one is empty. {@code next} reads the page behind an element, or the first one for null. */
+    /** Visits pages until one is empty. {@code next} reads the page after an element, or the first one for null. */
     public static <T> CompletableFuture<Void> pages(
             Function<@Nullable T, CompletableFuture<List<T>>> next, Function<List<T>, CompletableFuture<?>> visitor) {
         Function<List<T>, CompletableFuture<Optional<T>>> visit = page ->
@@ -83,7 +83,10 @@ public final class Loop {
                         : follow(last.get(), after -> next.apply(after).thenCompose(visit)));
     }
 
-    /** Completes with true after a time. A step returns this to be repeated later. */
+    /**
+     * Returns a future that completes with true after a delay. A step of {@link #whileTrue} returns it to run again
+     * later.
+     */
     public static CompletableFuture<Boolean> pause(Reactor reactor, Duration delay) {
         CompletableFuture<Boolean> over = new CompletableFuture<>();
         reactor.schedule(delay, () -> over.complete(true));

@@ -3,7 +3,7 @@ package io.spirula.rgw.stream;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A map that forgets its least recently used entry when it has too many. Not thread-safe. */
+/** A bounded map that evicts its least recently used entry. Not thread-safe. */
 public final class RecentlyUsed<K, V> extends LinkedHashMap<K, V> {
     private final int max;
 

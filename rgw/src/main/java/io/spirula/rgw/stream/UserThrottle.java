@@ -7,7 +7,7 @@ import java.util.function.Supplier;
  * Throttles one user's use of the store and the reactor, so that users share them fairly. Each user has one instance.
  */
 public interface UserThrottle {
-    /** Delays nothing. */
+    /** A throttle that never delays a call. */
     UserThrottle NONE = new UserThrottle() {};
 
     /** Returns whether other users compete, so that work should be done in short steps. */
@@ -16,7 +16,7 @@ public interface UserThrottle {
     }
 
     /**
-     * Calls the store when the user may, and completes in a turn of the user.
+     * Runs a store call when the user's fair share allows it. The completion is scheduled fairly among users, too.
      *
      * @param bytes the estimated size of the transfer
      */

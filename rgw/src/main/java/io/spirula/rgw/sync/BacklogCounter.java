@@ -19,15 +19,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One pass over the sync logs of all buckets that computes the backlog of each zone. Removes the marks that the sync
- * policy no longer selects.
+ * One pass over the sync logs of all buckets that computes the backlog of each zone. Removes the entries (marks) that
+ * the sync policy no longer selects.
  */
 final class BacklogCounter {
     private static final int MAX_LISTED = 1000;
     private static final int MAX_BUCKETS = 20;
     private static final int PARALLEL = 32;
 
-    /** The counts for one zone. */
+    /** Accumulates the sync backlog of one peer zone. */
     private static final class Count {
         final PeerZone peer;
         final List<Bucket> behind = new ArrayList<>();
@@ -36,7 +36,7 @@ final class BacklogCounter {
         long bytes;
         long uncompared;
 
-        /** The number of marks of the bucket that is being counted. */
+        /** The number of sync log entries of the bucket that is being counted. */
         long changes;
 
         long oldestMs;
@@ -108,7 +108,10 @@ final class BacklogCounter {
                 .exceptionallyCompose(Failures.on(StoreException.Missing.class, () -> restoreTable(bucket)));
     }
 
-    /** Counts a page of marks. Reads the bucket's sync policy again first, because a new full sync may rely on them. */
+    /**
+     * Counts a page of sync log entries, and removes those that the sync policy no longer selects. Reads the policy
+     * again first, because a new full sync may rely on them.
+     */
     private CompletableFuture<Void> count(Bucket listed, List<SyncLogMark> marks) {
         if (marks.isEmpty()) {
             return CompletableFuture.allOf();
@@ -130,7 +133,10 @@ final class BacklogCounter {
         });
     }
 
-    /** A new master may bring back a bucket whose table is being dropped here. The other zones fill a new one. */
+    /**
+     * Creates a bucket's missing index table again. A new master zone may bring back a bucket whose table is being
+     * dropped here; the other zones then refill it.
+     */
     private CompletableFuture<Void> restoreTable(Bucket bucket) {
         return zones.buckets()
                 .findAgain(bucket)

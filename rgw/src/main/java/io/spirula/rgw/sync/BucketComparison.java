@@ -24,21 +24,21 @@ import org.jspecify.annotations.Nullable;
  * only its digest is sent.
  */
 record BucketComparison(BucketReplica replica, ZoneRpc.BucketName bucket, ZoneLink link, List<String> prefixes) {
-    /** The place at which a comparison begins. */
+    /** The scan position at which the comparison of a bucket starts. */
     static final ScanPosition START = ScanPosition.start(TableSection.CURRENT);
 
     private static final int PARALLEL = 16;
 
-    /** The most bytes of states in one request. */
+    /** The maximum size of the encoded version states in one request. */
     private static final int MAX_BYTES = 1 << 20;
 
     /**
-     * The result for one page.
+     * The result of comparing one page of a bucket between two zones.
      *
      * @param versions the number of versions that were compared
      * @param same whether both zones have the same page
-     * @param lacking the states that one zone has and the other one lacks
-     * @param next the place of the next page; null at the end
+     * @param lacking the version states that one zone has and the other lacks
+     * @param next the position of the next page; null at the end
      */
     record Step(
             long versions,
@@ -46,12 +46,12 @@ record BucketComparison(BucketReplica replica, ZoneRpc.BucketName bucket, ZoneLi
             List<VersionState> lacking,
             @Nullable ScanPosition next) {}
 
-    /** @param prefixes the prefixes of the keys that matter */
+    /** @param prefixes the prefixes of the object keys to compare */
     BucketComparison(RealmView zones, Bucket bucket, String zone, List<String> prefixes) {
         this(zones.replica(bucket), ZoneRpc.BucketName.of(bucket), zones.link(zone), prefixes);
     }
 
-    /** Finds the states in a page of this zone that the other one lacks. */
+    /** Compares one page of the local bucket with the peer zone, and finds the version states that the peer lacks. */
     CompletableFuture<Step> lackingThere(ScanPosition from) {
         return replica.items(from).thenCompose(page -> {
             List<VersionState> items = wanted(page.entries());
@@ -62,7 +62,7 @@ record BucketComparison(BucketReplica replica, ZoneRpc.BucketName bucket, ZoneLi
         });
     }
 
-    /** Returns those of some states in a page that the other zone lacks. */
+    /** Asks the peer zone which of these version states it lacks, and returns them. */
     CompletableFuture<List<VersionState>> lackingThere(ScanPosition from, List<VersionState> items) {
         List<VersionState> lacking = new ArrayList<>();
         return Loop.each(
@@ -80,7 +80,7 @@ record BucketComparison(BucketReplica replica, ZoneRpc.BucketName bucket, ZoneLi
                 items.stream().map(VersionState::shared).toList());
     }
 
-    /** Finds the states in a page of the other zone that this one lacks. */
+    /** Fetches one page of the bucket from the peer zone, and finds the version states that this zone lacks. */
     CompletableFuture<Step> lackingHere(ScanPosition from) {
         return link.call(ZoneRpc.ITEMS, probe(from, List.of())).thenCompose(page -> {
             List<VersionState> items = wanted(
@@ -93,7 +93,10 @@ record BucketComparison(BucketReplica replica, ZoneRpc.BucketName bucket, ZoneLi
         });
     }
 
-    /** Answers another zone's probe. */
+    /**
+     * Answers a peer zone's comparison request: whether the page's digest matches, and which of the listed version
+     * states this zone lacks.
+     */
     static CompletableFuture<ZoneRpc.Verdict> judge(BucketReplica replica, ZoneRpc.Probe probe) {
         return replica.items(probe.from()).thenCompose(page -> {
             Set<Bytes> known = page.entries().stream().map(VersionState::shared).collect(Collectors.toSet());

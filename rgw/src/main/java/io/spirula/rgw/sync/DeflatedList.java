@@ -15,8 +15,9 @@ import java.util.zip.Deflater;
 import java.util.zip.InflaterInputStream;
 
 /**
- * Compresses the lists in calls, whose elements are much alike. Encryption does not hide a length. So the elements of
- * different owners share no dictionary, or one owner could test guesses of another one's names by writing them (CRIME).
+ * Compresses the lists in inter-zone RPCs with DEFLATE. Encryption does not hide lengths, so elements of different
+ * owners share no dictionary; otherwise one owner could test guesses of another's object names by writing them (the
+ * CRIME attack).
  */
 final class DeflatedList {
     private static final int BUFFER_BYTES = 4096;

@@ -30,21 +30,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares all buckets with one other zone again and again, and adds a mark for each state that the zone lacks. The
- * first comparison of a bucket is its full sync. The pause between two comparisons doubles as long as they find
- * nothing. The progress is stored with the bucket after each page, so another gateway can continue.
+ * Compares all buckets with one other zone periodically, and adds a sync log entry for each version state that the zone
+ * lacks. The first comparison of a bucket is its full sync. The pause between two comparisons doubles as long as they
+ * find nothing. The progress is stored with the bucket after each page, so another gateway can continue.
  */
 final class FullSyncScanner {
     private static final Logger LOG = LoggerFactory.getLogger(FullSyncScanner.class);
 
-    /** The time between two searches for buckets that are due. It lets all gateways learn of a new zone, too. */
+    /**
+     * The interval between searches for buckets whose comparison is due. It also gives all gateways time to learn of a
+     * new zone.
+     */
     static final Duration PAUSE = Duration.ofSeconds(5);
 
     private static final String KIND = "sync";
     private static final Duration SHORTEST_INTERVAL = Duration.ofMinutes(1);
     private static final Duration LONGEST_INTERVAL = Duration.ofDays(1);
 
-    /** The time for which a removal is remembered after all zones have got it. */
+    /** The time for which the tombstone of a deleted version is kept after all zones have received it. */
     private static final Duration REMOVAL_MEMORY = Duration.ofDays(30);
 
     /** The pause after each page of a comparison that is not a full sync. */
@@ -54,9 +57,10 @@ final class FullSyncScanner {
     private static final int PARALLEL = 32;
 
     /**
-     * The progress of one bucket. Times are milliseconds since 1970.
+     * The stored progress of comparing one bucket with the peer zone. Times are milliseconds since 1970.
      *
-     * @param scope changes whenever objects may have been written without marks. Then a new full sync begins.
+     * @param scope changes whenever objects may have been written without sync log entries, which starts a new full
+     *     sync
      * @param at the next page of the running comparison; null if none is running
      * @param beganMs the beginning of the running comparison, or of the last one
      * @param completeMs the beginning of the last comparison that has ended; 0 during the full sync
@@ -106,21 +110,30 @@ final class FullSyncScanner {
                 });
     }
 
-    /** Completes an interrupted deletion, which has left a bucket that takes no change. */
+    /**
+     * Finishes an interrupted bucket deletion if {@code error} says that the bucket's index is sealed. Otherwise fails
+     * with the error.
+     */
     private CompletableFuture<Void> endDeletion(Bucket bucket, Throwable error) {
         return Failures.cause(error) instanceof StoreException.Sealed
                 ? zones.buckets().removeSealed(bucket)
                 : failedFuture(error);
     }
 
-    /** The name counts because the policy of a zone group may select buckets by it. */
+    /**
+     * Returns a string whose change restarts the bucket's full sync: the period, the sync policy revision, and the
+     * bucket's name, by which a zone group's policy may select it.
+     */
     private String scope(Bucket bucket) {
         Period period = zones.membership().period();
         return period.id() + " " + period.epoch() + " " + bucket.document(SyncPolicy.REVISION) + " "
                 + ZoneRpc.BucketName.of(bucket);
     }
 
-    /** Returns the progress with which to go on. It has no position if the bucket is not due. */
+    /**
+     * Returns the progress from which to continue or restart a bucket's comparison. Its position is null if no
+     * comparison is due.
+     */
     private Progress begin(Bucket bucket, @Nullable Progress last) {
         long now = zones.nowMs();
         if (last == null || !last.scope.equals(scope(bucket))) {
@@ -184,7 +197,7 @@ final class FullSyncScanner {
                                 step.lacking(),
                                 PARALLEL,
                                 item -> replica.isMarked(item, zone).thenApply(marked -> marked || unmarked.add(item)))
-                        // A state may have arrived since the comparison, and lost its mark by that.
+                        // A version may have been replicated since the comparison, which removed its sync log entry.
                         .thenCompose(
                                 x -> isFullSync ? completedFuture(unmarked) : comparison.lackingThere(from, unmarked))
                         .thenCompose(missed -> {

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps users, buckets and settings the same in all zones. Only the master zone commits changes of them. Another zone
  * forwards each conditional change to it as it is, so every operation works in every zone: those of S3, IAM and SNS,
- * and those of administrators. It then copies the master's values of the cells, so its clients see their own changes at
- * once. All other changes arrive by comparing pages, whenever the master's count of changes has moved.
+ * and those of administrators. It then copies the master's values of the cells, so its clients see their own changes
+ * immediately. All other changes arrive by comparing pages, whenever the master's count of changes has changed.
  *
  * <p>A copy always expects the values that this zone had before it asked the master. So a late answer cannot replace a
  * newer one.
@@ -58,7 +58,10 @@ final class MetadataSync {
     private final Table root;
     private final Table uncached;
 
-    /** The term and the master's count of changes before the last complete copy. */
+    /**
+     * The {@link RealmMembership#term} and the master zone's change count at the start of the last complete metadata
+     * sync.
+     */
     private String copied = "";
 
     private long trustedUntilNanos;
@@ -69,7 +72,10 @@ final class MetadataSync {
         this.uncached = zones.gateway().store().table(ObjectGateway.ROOT);
     }
 
-    /** Returns whether all zones have a cell. The pools of storage classes, for example, are each zone's own. */
+    /**
+     * Returns whether a metadata cell is replicated to all zones. The pools of storage classes, for example, are local
+     * to each zone.
+     */
     private static boolean isShared(Bytes row, Cell cell) {
         return cell.section() == TableSection.SETTING
                 ? row.startsWith(SETTINGS)
@@ -77,7 +83,10 @@ final class MetadataSync {
                 : SECTIONS.stream().anyMatch(start -> start.section() == cell.section());
     }
 
-    /** Commits a change that was made in this zone. */
+    /**
+     * Commits a metadata change that originates in this zone: locally if this is the master zone, and otherwise by
+     * forwarding it to the master.
+     */
     CompletableFuture<Boolean> commit(RowChange change) {
         List<ZoneRpc.Value> values = shared(change.row(), change.values());
         if (values.isEmpty() || !zones.membership().isInRealm()) {
@@ -110,7 +119,7 @@ final class MetadataSync {
                 .toList();
     }
 
-    /** Copies the master's record of a bucket now. */
+    /** Fetches a bucket's metadata from the master zone now, without waiting for the next metadata sync. */
     CompletableFuture<Boolean> refresh(ZoneRpc.BucketName bucket) {
         Cell cell = BucketRegistry.cell(bucket.tenant(), bucket.name());
         ZoneRpc.Change read = new ZoneRpc.Change(BucketRegistry.row(), List.of(), List.of(), List.of(cell));
@@ -140,7 +149,10 @@ final class MetadataSync {
         return zones.buckets().prepare(change).thenCompose(x -> root.commit(change));
     }
 
-    /** Handles another zone's change in the master zone. */
+    /**
+     * Commits, in the master zone, a metadata change that another zone has forwarded. Returns whether it was applied,
+     * and the current values of the requested cells.
+     */
     CompletableFuture<ZoneRpc.Outcome> decide(ZoneRpc.Change asked) {
         RowChange change = new RowChange(asked.row()).add(CHANGES, 1);
         asked.expected().forEach(value -> change.expect(value.cell(), value.value()));
@@ -158,7 +170,7 @@ final class MetadataSync {
         return uncached.counters().thenApply(counters -> counters.getOrDefault(CHANGES, 0L));
     }
 
-    /** Returns a page, without its entries if the caller has the same. */
+    /** Returns a page of this zone's metadata. Omits the entries if the caller's digest matches. */
     CompletableFuture<ZoneRpc.Entries> page(ZoneRpc.Range range) {
         return page(range.from())
                 .thenApply(page ->
@@ -180,7 +192,9 @@ final class MetadataSync {
         return ChecksumAlgorithm.SHA256.of(ZoneJson.write(page));
     }
 
-    /** Copies all that differs from the master zone. Returns false if some cells have to be copied again. */
+    /**
+     * Copies all metadata that differs from the master zone. Returns false if concurrent changes require another pass.
+     */
     CompletableFuture<Boolean> copy() {
         long start = zones.nanoTime();
         String term = zones.membership().term();
@@ -198,10 +212,12 @@ final class MetadataSync {
         });
     }
 
-    /** The next page to copy, and whether all cells before it were copied. */
+    /** The position of the next metadata page to sync, and whether all cells before it were copied. */
     private record Cursor(ScanPosition from, boolean complete) {}
 
-    /** Copies the cells of one section that differ. Returns false if some of them have to be copied again. */
+    /**
+     * Syncs one section of the metadata from the master zone. Returns false if concurrent changes require another pass.
+     */
     private CompletableFuture<Boolean> copySection(ScanPosition start) {
         return Loop.iterate(new Cursor(start, true), this::copyPage);
     }
@@ -224,14 +240,17 @@ final class MetadataSync {
         });
     }
 
-    /** Returns the earlier one of two places. Null is the section's end. */
+    /** Returns the earlier of two scan positions. Null stands for the end of the section. */
     private static @Nullable ScanPosition first(@Nullable ScanPosition one, @Nullable ScanPosition other) {
         return one == null || other != null && one.isAfter(new Table.Entry(other.row(), other.column(), Bytes.EMPTY))
                 ? other
                 : one;
     }
 
-    /** Returns a change for each cell before {@code end} that differs. */
+    /**
+     * Returns the changes that make the local metadata before {@code end} equal to the master zone's, one per differing
+     * cell.
+     */
     private static List<RowChange> differences(
             TableSection section, ZoneRpc.Entries own, ZoneRpc.Entries master, @Nullable ScanPosition end) {
         Map<ScanPosition, Bytes> before = values(section, own, end);

@@ -64,7 +64,7 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
     private boolean isRescuing;
     private long metadataMs;
 
-    /** The {@link RealmMembership#term} of {@link #metadataMs}; empty until this gateway has copied the metadata. */
+    /** The {@link RealmMembership#term} in which this gateway last completed a metadata sync; empty if it never has. */
     private String copiedTerm = "";
 
     private volatile @Nullable SyncStatus status;
@@ -91,7 +91,10 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
         return site.zones.refresh().thenApply(x -> site);
     }
 
-    /** Starts to send changes, and to follow the period. A command of an administrator leaves that to the gateways. */
+    /**
+     * Starts the background tasks that replicate changes and track the period. Admin commands do not call this; they
+     * leave that work to the gateways.
+     */
     public void start() {
         name = zones.gateway().uniqueName();
         CompletableFuture<Duration> idle = completedFuture(SyncTasks.PAUSE);
@@ -129,13 +132,13 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
         return new SyncVerifier(zones);
     }
 
-    /** Returns whether a request is a call of another zone. */
+    /** Returns whether an HTTP request is a multisite RPC from another zone. */
     public static boolean serves(Request request) {
         return request.path().equals(Transport.PATH)
                 && request.headers().get("authorization", "").startsWith(RpcEnvelope.SCHEME);
     }
 
-    /** Answers a call of another zone. */
+    /** Handles a multisite RPC from another zone. */
     public CompletableFuture<Response> handle(Request request) {
         return service.handle(request);
     }

@@ -25,15 +25,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes orphans: buckets of this zone that the master zone no longer has. Such a bucket may have objects here: a
- * client has stored one just after all zones had agreed that it was empty, or a lost master had created the bucket and
- * its successor never heard of it. Those objects were acknowledged, so they move to a new bucket with the same
- * settings, and with the same name if that is free.
+ * Removes orphan buckets, which this zone has and the master zone no longer has. An orphan may hold objects: a client
+ * stored one just after all zones had agreed that the bucket was empty, or a lost master zone created the bucket and
+ * its successor never learned of it. These writes were acknowledged, so the objects move to a new bucket with the same
+ * settings, and the same name if that is free.
  */
 record OrphanBucketRescue(RealmView zones) {
     private static final Logger LOG = LoggerFactory.getLogger(OrphanBucketRescue.class);
 
-    /** The document of a bucket that names the id of the bucket whose objects it has got. */
+    /**
+     * The name of the bucket document that holds the id of the orphan bucket whose objects were moved into this bucket.
+     */
     private static final String RESCUED = "rescued-from";
 
     private static final int PARALLEL = 8;
@@ -48,7 +50,10 @@ record OrphanBucketRescue(RealmView zones) {
         public void marked(Bucket bucket, SyncLogMark mark) {}
     };
 
-    /** Handles orphans. The metadata must have been copied since they were listed: some may have new names. */
+    /**
+     * Removes orphan buckets and rescues their objects. A metadata sync must have completed since they were listed,
+     * because some may only have been renamed.
+     */
     CompletableFuture<Void> run(List<Bucket> orphans) {
         Set<String> renamed = new HashSet<>();
         Set<String> ids = orphans.stream().map(Bucket::id).collect(Collectors.toSet());
@@ -98,7 +103,10 @@ record OrphanBucketRescue(RealmView zones) {
         });
     }
 
-    /** Moves the current versions. Older ones take their places, and are moved by the next rounds. */
+    /**
+     * Moves all versions of an orphan bucket to its successor. Each round moves current versions, which makes the next
+     * older ones current.
+     */
     private CompletableFuture<Void> move(Bucket orphan, Bucket successor) {
         BucketReplica from = new BucketReplica(zones.gateway(), orphan, NOBODY);
         BucketReplica to = zones.replica(successor);

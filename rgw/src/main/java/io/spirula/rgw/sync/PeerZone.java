@@ -20,7 +20,7 @@ final class PeerZone {
     /** The time between two probes of a link that is down. */
     private static final Duration PROBING = Duration.ofMillis(250);
 
-    /** The duration of a greeting from which the status calls the zone slow. */
+    /** The round-trip time of a HELLO call from which the sync status reports the peer zone as slow. */
     private static final Duration SLOW = Duration.ofSeconds(3);
 
     private final RealmView zones;
@@ -85,7 +85,8 @@ final class PeerZone {
     }
 
     /**
-     * Handles the result of a {@link BacklogCounter}.
+     * Takes the result of a {@link BacklogCounter} pass: the buckets with pending changes for this peer zone, and its
+     * backlog.
      *
      * @param counted null if some buckets could not be counted
      */
@@ -93,7 +94,7 @@ final class PeerZone {
         behind = buckets;
         backlog = counted == null ? backlog : counted;
         outbox.problems().keySet().retainAll(buckets.stream().map(Bucket::id).collect(Collectors.toSet()));
-        // The key is left out, because it would make each line a new one.
+        // The object key is omitted, so that repeated failures give the same log line.
         tasks.report(
                 sending(),
                 backlog.buckets().stream()
@@ -108,7 +109,10 @@ final class PeerZone {
         return "send everything to zone " + zones.nameOf(zone);
     }
 
-    /** Exchanges periods with the zone. The worker also sends it the backlog, if that was counted again. */
+    /**
+     * Sends HELLO to the peer zone to exchange periods. The zone's worker gateway also sends the sync backlog, if it
+     * has been recounted.
+     */
     private CompletableFuture<Duration> greet(boolean isWorker) {
         SyncBacklog told = backlog;
         long start = zones.nanoTime();
@@ -147,7 +151,9 @@ final class PeerZone {
                 + " 'radosgw-admin period pull --url=URL --yes-i-really-mean-it'";
     }
 
-    /** Returns the status, and adds the problems that are not a part of it to {@code problems}. */
+    /**
+     * Returns the sync status of this peer zone, and adds the task failures that it does not cover to {@code problems}.
+     */
     SyncStatus.Peer status(Map<String, String> problems) {
         tasks.problems().forEach((task, problem) -> {
             if (!List.of(greeting(), sending(), agreeing()).contains(task)) {

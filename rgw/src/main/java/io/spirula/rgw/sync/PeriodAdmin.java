@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Commits and fetches periods. Its refusals are {@link SyncException}s. */
+/** Commits and pulls periods for {@code radosgw-admin}. Rejections are {@link SyncException}s. */
 public final class PeriodAdmin {
     private static final String HAS_BUCKETS = "this cluster has buckets, and only one without buckets can join a realm";
 
-    /** The time for which a promotion waits for zones that may be lost. */
+    /** The time for which a promotion to master zone waits for replies from zones that may be down. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-    /** The time that a promotion has for copying the master's metadata. */
+    /** The timeout for copying the old master's metadata during a promotion to master zone. */
     private static final Duration LONGEST_COPY = Duration.ofMinutes(5);
 
     private final RealmView zones;
@@ -33,8 +33,8 @@ public final class PeriodAdmin {
     }
 
     /**
-     * Makes the draft the current period. The master zone does that, unless the draft makes this zone the master. The
-     * draft is discarded if the period has changed since it was begun.
+     * Commits the staging period (the draft) as the current period. The master zone performs the commit, unless the
+     * draft makes this zone the master. The draft is discarded if the period has changed since it was created.
      *
      * @param force whether this zone may become the master although it has not had all of the present master's metadata
      */
@@ -42,7 +42,10 @@ public final class PeriodAdmin {
         return commit(List.of(), force);
     }
 
-    /** Commits the draft, and calls the master zone at these endpoints, or at those of the period if there are none. */
+    /**
+     * Commits the staging period like {@link #commit(boolean)}, but reaches the master zone at {@code endpoints} unless
+     * the list is empty.
+     */
     public CompletableFuture<Period> commit(List<String> endpoints, boolean force) {
         return zones.refresh()
                 .thenCompose(membership -> store.draft().thenCompose(draft -> {
@@ -73,8 +76,8 @@ public final class PeriodAdmin {
     }
 
     /**
-     * Gets the latest period from the zones that answer, and the latest metadata if the master is one of them. This
-     * zone's gateways may be behind, and the realm loses all metadata that its new master lacks.
+     * Prepares this zone's promotion to master: fetches the latest period from the zones that answer, and the latest
+     * metadata if the master is among them. The realm loses any metadata that its new master lacks.
      */
     public CompletableFuture<Void> preparePromotion() {
         Set<String> answered = new HashSet<>();
@@ -97,7 +100,10 @@ public final class PeriodAdmin {
                 });
     }
 
-    /** Fails at a deadline: each call has a timeout, but the numbers of pages and of repeated copies have no limit. */
+    /**
+     * Copies the master zone's metadata until it is complete. Fails after {@link #LONGEST_COPY}, because the number of
+     * pages and of retries is unbounded.
+     */
     private CompletableFuture<Void> copyMetadata() {
         MetadataSync metadata = new MetadataSync(zones);
         CompletableFuture<Void> copied = new CompletableFuture<>();
@@ -130,7 +136,7 @@ public final class PeriodAdmin {
             }
             if (!membership.isMaster() && !membership.period().id().equals(copied) && !force) {
                 throw new SyncException(
-                        "this zone has not caught up with the present master, whose changes of users and buckets would be lost; --yes-i-really-mean-it makes it the master all the same");
+                        "this zone has not caught up with the present master, whose changes of users and buckets would be lost; --yes-i-really-mean-it makes it the master anyway");
             }
             // All zones must get the key for SSE-S3 before they use it, or a new master could make another one.
             return advance(draft)
@@ -141,8 +147,8 @@ public final class PeriodAdmin {
     }
 
     /**
-     * Prepares a cluster that has pulled a realm for becoming a zone of it. It may have got buckets since then. Its own
-     * key for SSE-S3 must not encrypt anything more, because the master's key will replace it.
+     * Prepares a cluster that has pulled a realm to join it as a zone. Fails if buckets were created since the pull.
+     * Removes the cluster's own SSE-S3 key, because the master's key will replace it.
      */
     public CompletableFuture<Void> prepareJoin() {
         return zones.refresh().thenCompose(membership -> {
@@ -160,7 +166,7 @@ public final class PeriodAdmin {
         return zones.buckets().list("", "", 1).thenApply(buckets -> !buckets.isEmpty());
     }
 
-    /** Handles another zone's draft. */
+    /** Commits, as the master zone, a staging period that another zone has sent. */
     CompletableFuture<Period> commitAsMaster(Period draft) {
         RealmMembership membership = zones.membership();
         String self = membership.self().id();
@@ -201,14 +207,17 @@ public final class PeriodAdmin {
     /**
      * Fetches the period from a gateway of another zone, and discards the draft.
      *
-     * @param key the key with which to ask
-     * @param force whether to take a period that does not follow this zone's
+     * @param key the system user's key that authenticates the call
+     * @param force whether to accept a period that does not descend from this zone's
      */
     public CompletableFuture<Period> pull(String endpoint, RealmMembership.Self key, boolean force) {
         return pull(List.of(endpoint), "", key, force);
     }
 
-    /** Fetches the period if its realm has this name or id. An empty text stands for any realm. */
+    /**
+     * Pulls the period from another zone if its realm has the name or id {@code realm}. An empty string matches any
+     * realm.
+     */
     public CompletableFuture<Period> pull(
             List<String> endpoints, String realm, RealmMembership.Self key, boolean force) {
         return linkTo(endpoints)
@@ -235,7 +244,7 @@ public final class PeriodAdmin {
                                     + own.realmId()
                                     + "; a cluster that joins creates no realm, and 'realm delete' takes it out of this one");
         }
-        // A master that the other zones have removed can only come back by giving up its period.
+        // A master that the other zones have removed can only come back by discarding its period.
         if (own.follows(other) && other.zone(own.master()) != null) {
             return own;
         }

@@ -35,7 +35,7 @@ final class RealmView implements ReplicationTargets {
     private volatile List<String> peers = List.of();
     private volatile List<String> neighbours = List.of();
 
-    /** @param marked gets each new mark when it is durable */
+    /** @param marked is called with each new sync log entry once it is durable */
     RealmView(ObjectGateway gateway, Reactor reactor, Transport transport, BiConsumer<Bucket, SyncLogMark> marked) {
         this.gateway = gateway;
         this.reactor = reactor;
@@ -73,7 +73,7 @@ final class RealmView implements ReplicationTargets {
         return peers;
     }
 
-    /** Returns the ids of the other zones of this zone's group. */
+    /** Returns the ids of the other zones of this zone's zone group. */
     List<String> neighbours() {
         return neighbours;
     }
@@ -99,7 +99,7 @@ final class RealmView implements ReplicationTargets {
         return gateway().background();
     }
 
-    /** Reads the period again. */
+    /** Reloads the current period and this zone's identity from the store. */
     CompletableFuture<RealmMembership> refresh() {
         return store.membership().thenApply(read -> {
             membership = read;
@@ -110,8 +110,8 @@ final class RealmView implements ReplicationTargets {
     }
 
     /**
-     * Makes another zone's period the current one if it follows this zone's. A removed zone that has made itself the
-     * master is not followed: it would bring back its old users, and send its deletions.
+     * Adopts another zone's period if it descends from the local one. Ignores the period of a removed zone that has
+     * made itself the master: it would bring back its old users and send its deletions.
      */
     CompletableFuture<RealmMembership> adopt(Period other) {
         return other.follows(membership.period())
@@ -163,7 +163,10 @@ final class RealmView implements ReplicationTargets {
         return prefixes.stream().anyMatch(prefix -> key.startsWith(Bytes.of(prefix)));
     }
 
-    /** Passes a change from another zone on only to the zones to which that zone does not send it itself. */
+    /**
+     * Returns the ids of the zones to which a change of a key must be replicated. A change from zone {@code origin} is
+     * forwarded only to zones that the origin does not reach itself.
+     */
     @Override
     public List<String> zones(Bucket bucket, Bytes key, String origin) {
         return peers.stream()
@@ -177,7 +180,7 @@ final class RealmView implements ReplicationTargets {
         marked.accept(bucket, mark);
     }
 
-    /** Returns a bucket with only the documents that {@link #prefixes} reads, so that many copies of it can wait. */
+    /** Returns a small copy of a bucket for queues, with only the documents that {@link #prefixes} reads. */
     static Bucket brief(Bucket bucket) {
         return bucket.withOnly(Period.BUCKET_GROUP, SyncPolicy.DOCUMENT, SyncPolicy.DISABLED);
     }

@@ -14,9 +14,9 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protects one request and its response with the key of a system user. Both are encrypted with AES-GCM, because they
- * contain the secret keys of all users, and endpoints need not have TLS. The header is signed on its own, so that the
- * body of a stranger's request is never read.
+ * Protects one inter-zone request and its response with the key of a system user. Both are encrypted with AES-GCM,
+ * because they contain the secret keys of all users, and endpoints need not have TLS. The header is signed on its own,
+ * so that the body of an unauthenticated request is never read.
  *
  * @param timeMs the time of the request by the receiver's clock, as far as the sender knows that clock
  * @param length the length of the request's body in bytes
@@ -26,7 +26,7 @@ record RpcEnvelope(String accessKey, long timeMs, int length, String salt) {
     /** The number of bytes by which the encryption lengthens a request. */
     static final int TAG_BYTES = 16;
 
-    /** The beginning of the header Authorization. */
+    /** The prefix of the Authorization header in inter-zone requests. */
     static final String SCHEME = "SPIRULA-SYNC ";
 
     private static final int SALT_BYTES = 16;
@@ -63,7 +63,11 @@ record RpcEnvelope(String accessKey, long timeMs, int length, String salt) {
         return crypt(Cipher.DECRYPT_MODE, secret, "request " + salt, sealed);
     }
 
-    /** @param ownSalt another salt, because a request that is replayed gets another response */
+    /**
+     * Encrypts a response.
+     *
+     * @param ownSalt a fresh salt, so that the response to a replayed request is encrypted with another key
+     */
     Bytes sealResponse(String secret, String ownSalt, Bytes plain) {
         return Bytes.concat(
                 List.of(Bytes.ofHex(ownSalt), crypt(Cipher.ENCRYPT_MODE, secret, "response " + salt + ownSalt, plain)));
@@ -80,7 +84,7 @@ record RpcEnvelope(String accessKey, long timeMs, int length, String salt) {
 
     private static Bytes crypt(int mode, String secret, String purpose, Bytes data) {
         if (mode == Cipher.DECRYPT_MODE && data.size() < TAG_BYTES) {
-            throw new MalformedInput("a message is too short");
+            throw new MalformedInput("an inter-zone message is too short");
         }
         try {
             Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
@@ -90,7 +94,7 @@ record RpcEnvelope(String accessKey, long timeMs, int length, String salt) {
                     new GCMParameterSpec(TAG_BYTES * Byte.SIZE, new byte[NONCE_BYTES]));
             return Bytes.wrap(cipher.doFinal(data.backingArray(), data.backingOffset(), data.size()));
         } catch (GeneralSecurityException e) {
-            throw new MalformedInput("a message was damaged on its way", e);
+            throw new MalformedInput("an inter-zone message is corrupt or has the wrong key", e);
         }
     }
 

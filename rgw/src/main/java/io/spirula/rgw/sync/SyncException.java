@@ -6,7 +6,7 @@ import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.Failures;
 import java.io.IOException;
 
-/** The failure of a call of another zone, or its refusal. The message is one line for the operator. */
+/** A multisite call or admin operation has failed or was rejected. The message is one line for the operator. */
 public final class SyncException extends StoreException {
     private static final int MAX_CHARS = 400;
 

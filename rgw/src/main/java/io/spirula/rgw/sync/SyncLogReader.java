@@ -19,12 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Reads the buckets' sync logs and passes their marks to an {@link SyncOutbox}. This retries changes that were made
- * while the link was down, whose gateway has died, or whose transfer has failed. It takes a page from each bucket in
- * turn, so no bucket waits for another one.
+ * Reads the buckets' sync logs and passes their entries (marks) to a {@link SyncOutbox}. This retries changes that were
+ * made while the link was down, whose gateway has died, or whose transfer has failed. It takes a page from each bucket
+ * in turn, so no bucket waits for another one.
  */
 final class SyncLogReader {
-    /** Younger marks are left to the gateway that has made them. */
+    /** Sync log entries younger than this are skipped, because the gateway that wrote them is still sending them. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
     private static final int MAX_MARKS_OF_A_VERSION = 100;
@@ -33,10 +33,10 @@ final class SyncLogReader {
     private final String zone;
     private final SyncOutbox outbox;
 
-    /** The places of the logs that have been read in part, by the ids of their buckets. */
+    /** The scan positions in partly read sync logs, by bucket id. */
     private final Map<String, ScanPosition> positions = new HashMap<>();
 
-    /** The times since which logs have been left unread because of failures, by the ids of their buckets. */
+    /** The times since which sync logs have been skipped in backoff after failures, by bucket id. */
     private final Map<String, Long> restingSinceNanos = new HashMap<>();
 
     private final Deque<Bucket> round = new ArrayDeque<>();
@@ -48,9 +48,9 @@ final class SyncLogReader {
     }
 
     /**
-     * Reads pages as long as the outbox has room. Returns the pause before the next call.
+     * Reads pages of sync logs into the outbox until it is full. Returns the delay before the next call.
      *
-     * @param behind the buckets that had marks for the zone when they were last counted
+     * @param behind the buckets that had sync log entries for the zone at the last count
      */
     CompletableFuture<Duration> feed(List<Bucket> behind) {
         if (round.isEmpty()) {
@@ -77,10 +77,13 @@ final class SyncLogReader {
                     }
                     return true;
                 })
-                .exceptionally(error -> true); // Census reports a log that cannot be read.
+                .exceptionally(error -> true); // BacklogCounter reports an unreadable log.
     }
 
-    /** Returns whether a log waits after a failure. The wait has an end even if new changes fail all the time. */
+    /**
+     * Returns whether a bucket's sync log is in backoff after a failure. The backoff ends even if new changes keep
+     * failing.
+     */
     private boolean rests(Bucket bucket) {
         long now = zones.nanoTime();
         SyncOutbox.Problem problem = outbox.problems().get(bucket.id());
@@ -89,7 +92,7 @@ final class SyncLogReader {
                 && now - restingSinceNanos.computeIfAbsent(bucket.id(), id -> now) < SyncOutbox.RETRY.toNanos();
     }
 
-    /** Passes the marks of each version on together, so that its state is sent once. */
+    /** Passes sync log entries to the outbox, grouped by object version, so that each version is sent once. */
     private void add(Bucket bucket, List<SyncLogMark> marks) {
         Instant now = zones.gateway().clock().now();
         List<SyncLogMark> same = new ArrayList<>();

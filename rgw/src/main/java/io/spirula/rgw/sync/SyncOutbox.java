@@ -27,9 +27,8 @@ import org.jspecify.annotations.Nullable;
  * stored them. It only holds copies of marks, so it may drop any of them: the {@link SyncLogReader} brings them back
  * from the log.
  *
- * <p>Small versions travel many in a request. Large ones travel a piece in a request, and only in some of the requests
- * in progress, so that they never hold up the small ones. If there is only one request at a time, both kinds take
- * turns.
+ * <p>Small versions are batched. Large ones are sent piece by piece, in only some of the requests in flight, so that
+ * they never delay the small ones. If there is only one request at a time, both kinds alternate.
  */
 final class SyncOutbox {
     private static final int MAX_MARKS = 10_000;
@@ -39,38 +38,50 @@ final class SyncOutbox {
     /** The bytes by which the encryption may lengthen a small object. */
     private static final int SLACK_BYTES = 1 << 10;
 
-    /** The number of pieces after which a large version lets the next one have a turn. */
+    /**
+     * The number of requests after which a large object goes to the back of the queue, so that other large objects make
+     * progress.
+     */
     private static final int TURN = 16;
 
-    /** Leaves room for the short last piece of a part, which would otherwise cost a round trip of its own. */
+    /**
+     * The maximum data in a request for a large object. It exceeds one piece, so that the short last piece of a part
+     * needs no round trip of its own.
+     */
     private static final int LARGE_BYTES = BlobStore.PIECE_BYTES * 3 / 2;
 
-    /** The time for which changes are gathered for one request. */
+    /** The time for which changes are batched before a request is sent. */
     private static final Duration GATHERING = Duration.ofMillis(100);
 
     private static final Duration PAUSE = Duration.ofMillis(250);
 
-    /** The number of requests that keep most links busy. More of them mostly wait, and then all end at one time. */
+    /**
+     * The number of requests in flight that saturates most links. Further ones mostly queue, and then all complete
+     * together.
+     */
     private static final int USUAL_WINDOW = 4;
 
-    /** More than the usual number of requests are sent only as long as they take less than this. */
+    /** The window of requests in flight grows beyond {@link #USUAL_WINDOW} only while requests take less than this. */
     private static final Duration QUICK = Duration.ofSeconds(1);
 
     /** The longest time after which the changes of a bucket are sent again if one of them has failed. */
     static final Duration RETRY = Duration.ofSeconds(10);
 
-    /** If requests take longer, fewer of them are sent at a time. Otherwise all would time out on a slow link. */
+    /**
+     * The request latency above which the window of requests in flight shrinks. Otherwise all would time out on a slow
+     * link.
+     */
     private static final Duration SLOW = Duration.ofSeconds(10);
 
-    /** A version that is to be sent. */
+    /** An object version queued for sending to the peer zone, with its sync log entries. */
     private static final class Entry {
         final Bucket bucket;
         final List<SyncLogMark> marks;
 
-        /** The next piece that the zone has asked for. */
+        /** The index of the next data piece that the peer zone has asked for. */
         long next;
 
-        /** The number of times that the zone has asked for pieces. */
+        /** The number of replies in which the peer zone has asked for more pieces of this version. */
         int rounds;
 
         Entry(Bucket bucket, List<SyncLogMark> marks) {
@@ -78,14 +89,17 @@ final class SyncOutbox {
             this.marks = marks;
         }
 
-        /** Returns the bytes of pieces to send. The first request for a large version asks where to begin. */
+        /**
+         * Returns the maximum bytes of data for the next request. It is 0 in the first request for a large version,
+         * which only asks where to resume.
+         */
         int bytes() {
             long size = marks.stream().mapToLong(SyncLogMark::size).max().orElse(0);
             return rounds > 0 ? LARGE_BYTES : size == 0 || size > BATCH_BYTES ? 0 : (int) size + SLACK_BYTES;
         }
     }
 
-    /** The last failure of a change in a bucket, and the time of the first one. */
+    /** The latest replication failure in a bucket, with the times of the first and of the latest failure. */
     record Problem(String text, long sinceNanos, long atNanos) {
         /** A failure that has not recurred for this time is over, even if its bucket has new changes all the time. */
         private static final Duration LIFE = Duration.ofMinutes(1);
@@ -94,7 +108,7 @@ final class SyncOutbox {
             return nowNanos - atNanos > LIFE.toNanos();
         }
 
-        /** Returns whether it is time for another attempt. The pauses grow as long as the failures go on. */
+        /** Returns whether a retry is due. The backoff grows while the failures continue. */
         boolean isDue(long nowNanos) {
             return nowNanos - atNanos >= Math.min(RETRY.toNanos(), (atNanos - sinceNanos) / 2);
         }
@@ -106,17 +120,23 @@ final class SyncOutbox {
     private final Deque<Entry> small = new ArrayDeque<>();
     private final Deque<Entry> large = new ArrayDeque<>();
 
-    /** The nonces of the marks that wait or are being sent. */
+    /** The nonces of the sync log entries that are queued or in flight. */
     private final Set<String> held = new HashSet<>();
 
-    /** The problems by the ids of their buckets. */
+    /** The latest replication failure of each bucket, by bucket id. */
     private final Map<String, Problem> problems = new HashMap<>();
 
-    /** The nonces of the marks that were removed while a page of a log is read; null if none is. */
+    /**
+     * The nonces of the sync log entries that were removed during the current read of a log page; null if no read is in
+     * flight.
+     */
     private @Nullable Set<String> removed;
 
     private int window;
-    /** The requests in progress are counted only if they began after this number of outages. */
+    /**
+     * The link's outage count when the in-flight counters were last reset. Requests from before that no longer count as
+     * in flight.
+     */
     private int outages;
 
     private int sending;
@@ -137,7 +157,10 @@ final class SyncOutbox {
         this.freeAtNanos = zones.nanoTime();
     }
 
-    /** Adds marks of one version, unless there is no room or the link is down. */
+    /**
+     * Queues the sync log entries of one object version for sending. Drops them if the outbox is full or paused; they
+     * are read from the log again later.
+     */
     void add(Bucket bucket, List<SyncLogMark> marks) {
         List<SyncLogMark> fresh =
                 marks.stream().filter(mark -> !held.contains(mark.nonce())).toList();
@@ -149,7 +172,8 @@ final class SyncOutbox {
     }
 
     /**
-     * Reads a page of a log, and leaves out the marks that are removed meanwhile, or their data would be sent again.
+     * Reads a page of a bucket's sync log. Omits entries that are removed during the read, so that their data is not
+     * sent again.
      */
     CompletableFuture<BucketReplica.Page<SyncLogMark>> read(Bucket bucket, ScanPosition from) {
         Set<String> gone = new HashSet<>();
@@ -169,7 +193,10 @@ final class SyncOutbox {
         return freeAtNanos - zones.nanoTime() > QUICK.toNanos();
     }
 
-    /** Returns whether there is room for more marks from the log. The remaining room is for new changes. */
+    /**
+     * Returns whether the outbox accepts more entries from the stored sync logs. Two thirds of its capacity are
+     * reserved for new changes.
+     */
     boolean wantsMore() {
         return held.size() < MAX_MARKS / 3 && !isPaused();
     }
@@ -182,7 +209,10 @@ final class SyncOutbox {
         closed = true;
     }
 
-    /** Nothing is sent while the link is down, because a lost request would hold its versions until its timeout. */
+    /**
+     * Returns whether sending is paused: after a failure, after close, or while the link is down, when a lost request
+     * would block its versions until its timeout.
+     */
     private boolean isPaused() {
         return closed || !link.problem().isEmpty() || zones.nanoTime() - pausedUntilNanos < 0;
     }
@@ -197,7 +227,11 @@ final class SyncOutbox {
         }
     }
 
-    /** @param evenFew whether to send small versions that have only begun to gather */
+    /**
+     * Sends queued versions while the window allows.
+     *
+     * @param evenFew whether to send small versions without waiting for the batching delay
+     */
     private void send(boolean evenFew) {
         if (outages != link.outages()) {
             outages = link.outages();
@@ -275,7 +309,7 @@ final class SyncOutbox {
                 .exceptionally(error -> fail(entry, "cannot read it here: " + SyncException.reason(error)));
     }
 
-    /** Returns the time for which parcels must wait because of the limit of the bandwidth. */
+    /** Charges a batch against the bandwidth limit, and returns how long it must wait before it is sent. */
     private Duration reserve(List<ZoneRpc.Parcel> parcels) {
         if (limits.bytesPerSecond() <= 0) {
             return Duration.ZERO;
@@ -300,7 +334,7 @@ final class SyncOutbox {
         });
     }
 
-    /** Returns the change of the window after a request that has succeeded. */
+    /** Returns by how much the window of requests in flight changes after a successful request: -1, 0 or 1. */
     private int growth(long tookNanos) {
         if (tookNanos > (window > USUAL_WINDOW ? 2 * QUICK.toNanos() : SLOW.toNanos())) {
             return -1;

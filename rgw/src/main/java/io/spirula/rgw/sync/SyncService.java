@@ -38,12 +38,15 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the calls of other zones. */
+/** Authenticates and handles the multisite RPCs from other zones. */
 final class SyncService {
-    /** The time for which a request that somebody has recorded could be replayed to another gateway. */
+    /**
+     * The maximum clock skew of a request, and so the time for which a captured request could be replayed to another
+     * gateway.
+     */
     private static final Duration MAX_SKEW = Duration.ofMinutes(5);
 
-    /** The most bytes of the requests in progress. */
+    /** The maximum total size of the request bodies in flight, in bytes. */
     private static final long MAX_MEMORY = 2L * Transport.MAX_BYTES;
 
     private static final int PARALLEL = 128;
@@ -52,7 +55,11 @@ final class SyncService {
     private static final String MISDIRECTED =
             "this endpoint leads to another zone; correct it with 'radosgw-admin zone modify --endpoints'";
 
-    /** @param period the id of the sender's period */
+    /**
+     * The calling zone's id and the id of its current period.
+     *
+     * @param period the id of the sender's period
+     */
     private record Sender(String zone, String period) {}
 
     private final RealmView zones;
@@ -127,7 +134,7 @@ final class SyncService {
                                 ZoneLink.SKEWED, envelope, key.secretKey(), Bytes.of(Long.toString(zones.nowMs()))));
                     }
                     if (!accepted.add(envelope.salt() + envelope.timeMs())) {
-                        return completedFuture(text(403, "this call has arrived before"));
+                        return completedFuture(text(403, "this call is a replay of an earlier one"));
                     }
                     return memory + envelope.length() > MAX_MEMORY
                             ? completedFuture(text(503, "too many requests of other zones are in progress"))
@@ -137,7 +144,9 @@ final class SyncService {
                         text(Failures.cause(error) instanceof MalformedInput ? 400 : 503, SyncException.reason(error)));
     }
 
-    /** Returns a key if it has all rights of a system user. The key of a subuser has fewer. */
+    /**
+     * Returns a user's key if it has the full rights of a system user, and otherwise null, as for the key of a subuser.
+     */
     private static User.@Nullable AccessKey systemKey(User user, String accessKey) {
         User.AccessKey key = user.key(accessKey);
         boolean isUnlimited = !user.suspended()
@@ -233,7 +242,10 @@ final class SyncService {
                         .thenApply(x -> new ZoneRpc.Greeting(membership.period(), zones.nowMs())));
     }
 
-    /** Never fails: a zone whose disk is full must still be reachable. Its older copy of the backlog stays true. */
+    /**
+     * Stores the sync backlog that a peer zone has reported. Never fails, because a zone with a full disk must stay
+     * reachable; the older stored backlog remains valid.
+     */
     private CompletableFuture<Void> keepBacklog(String zone, @Nullable SyncBacklog backlog) {
         if (backlog == null || !zones.peers().contains(zone)) {
             return CompletableFuture.allOf();
@@ -250,7 +262,7 @@ final class SyncService {
                 .thenApply(bucket -> bucket != null && bucket.id().equals(name.id()) ? RealmView.brief(bucket) : null);
     }
 
-    /** Returns a bucket. Asks the master zone for it if it is new. */
+    /** Returns a bucket. Fetches its metadata from the master zone if it is not known here yet. */
     private CompletableFuture<Bucket> require(ZoneRpc.BucketName name) {
         return find(name)
                 .thenCompose(known -> known != null
@@ -274,11 +286,15 @@ final class SyncService {
                         replica.has(TableSection.PENDING).thenApply(pending -> new ZoneRpc.Contents(objects, pending)));
     }
 
-    /** Stores each parcel on its own, so that one failure does not concern the others. */
+    /**
+     * Applies the object versions that a peer zone has sent, and returns a result for each. One failure does not affect
+     * the others.
+     */
     private CompletableFuture<List<ZoneRpc.Receipt>> receive(Sender sender, List<ZoneRpc.Parcel> parcels) {
         Map<ZoneRpc.BucketName, CompletableFuture<Bucket>> buckets = new HashMap<>();
         ZoneRpc.Receipt[] receipts = new ZoneRpc.Receipt[parcels.size()];
-        // The versions of one key take turns, because only one of several concurrent changes of a row succeeds.
+        // Versions of one key are applied in sequence, because only one of several concurrent commits of a row
+        // succeeds.
         Map<Bytes, List<Integer>> byKey = new LinkedHashMap<>();
         for (int i = 0; i < parcels.size(); i++) {
             byKey.computeIfAbsent(parcels.get(i).shipment().item().key(), key -> new ArrayList<>())
@@ -296,7 +312,10 @@ final class SyncService {
                 .thenApply(x -> List.of(receipts));
     }
 
-    /** Completes an interrupted deletion of the bucket, as a client's write does. The sender rescues its objects. */
+    /**
+     * Merges a received version into a bucket. If the bucket's index is sealed, finishes the interrupted bucket
+     * deletion and fails; the sending zone then rescues its objects.
+     */
     private CompletableFuture<Long> merge(Bucket bucket, VersionTransfer shipment, Sender sender) {
         return zones.replica(bucket)
                 .merge(shipment, sender.zone)

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /** Repeats background tasks, and keeps the reason why each one has failed for {@code radosgw-admin sync status}. */
 final class SyncTasks {
-    /** The pause of a task that has failed or has nothing to do. */
+    /** The delay before a task runs again after it has failed or found nothing to do. */
     static final Duration PAUSE = Duration.ofSeconds(2);
 
     private final Reactor reactor;
@@ -40,7 +40,10 @@ final class SyncTasks {
         });
     }
 
-    /** Records the outcome of one run of a task, and then runs {@code afterwards}. */
+    /**
+     * Waits for one run of a background task, records its success or failure for the sync status, and then runs
+     * {@code afterwards}.
+     */
     void watch(String name, CompletableFuture<?> run, Runnable afterwards) {
         Futures.whenDone(run, (x, error) -> {
             if (error == null) {
@@ -53,7 +56,7 @@ final class SyncTasks {
         });
     }
 
-    /** Records the state of work that has no future: the reason for its failure, or an empty text. */
+    /** Records the state of a task for the sync status: the reason for its failure, or an empty string for success. */
     void report(String name, String problem) {
         if (problem.isEmpty()) {
             problems.remove(name);

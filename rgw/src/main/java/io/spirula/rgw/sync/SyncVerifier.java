@@ -31,12 +31,15 @@ public final class SyncVerifier {
      *
      * @param prefixes the prefixes of the keys that flow in either direction; only those were compared
      * @param versions the number of versions and delete markers in this zone
-     * @param differences the number of states that one of the zones lacks
+     * @param differences the number of version states that one of the zones lacks
      * @param listed the first of them
      */
     public record Report(List<String> prefixes, long versions, long differences, List<Difference> listed) {}
 
-    /** A state that one zone lacks: this one if {@code here} is set. */
+    /**
+     * An object version state that one of two zones lacks: the local zone if {@code here} is set, and otherwise the
+     * peer.
+     */
     public record Difference(VersionState item, boolean here) {}
 
     private static final class Sum {
@@ -79,7 +82,7 @@ public final class SyncVerifier {
                 }));
     }
 
-    /** Returns the first marks in a bucket's log, of the keys with a prefix. */
+    /** Returns up to {@code max} entries of a bucket's sync log whose object keys start with {@code prefix}. */
     public CompletableFuture<List<SyncLogMark>> waiting(Bucket bucket, Bytes prefix, int max) {
         List<SyncLogMark> found = new ArrayList<>();
         ScanPosition start = new ScanPosition(TableSection.PENDING, prefix, Bytes.EMPTY);
@@ -100,7 +103,7 @@ public final class SyncVerifier {
 
     /**
      * Waits until this zone has all versions that another zone has in a bucket. Each page is compared until it lacks
-     * nothing, so later changes hold up only their own page. Returns false if the time is over.
+     * nothing, so later changes hold up only their own page. Returns false on timeout.
      */
     public CompletableFuture<Boolean> catchUp(Bucket bucket, String zone, Duration pause, Duration timeout) {
         List<String> prefixes =
@@ -124,7 +127,10 @@ public final class SyncVerifier {
                 }));
     }
 
-    /** Returns the listed changes of another zone's backlog, without those that have surely arrived here since. */
+    /**
+     * Returns the changes listed in another zone's sync backlog, except those that have certainly been replicated to
+     * this zone since.
+     */
     public CompletableFuture<List<SyncBacklog.Change>> missing(SyncBacklog backlog) {
         List<SyncBacklog.Change> missing = new ArrayList<>();
         return Loop.each(

@@ -17,53 +17,53 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Calls the gateways of one other zone. After a failure it uses the zone's next endpoint. It learns the zone's clock
- * from a refusal, so a wrong clock on either side stops nothing.
+ * Sends RPCs to the gateways of one peer zone, and fails over to its next endpoint after an error. Learns the peer's
+ * clock offset from a rejection, so clock skew does not stop replication.
  */
 final class ZoneLink {
     /**
-     * The status of a refusal because of the request's time. Its body is the receiver's time in milliseconds. It is
-     * sealed, or a stranger could obtain requests that are valid at a time in the future.
+     * The HTTP status that rejects a request for clock skew. Its body is the receiver's time in milliseconds, encrypted
+     * and authenticated so that an attacker cannot obtain requests that are valid in the future.
      */
     static final int SKEWED = 412;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    /** The slowest connection on which a request ends in time. */
+    /** The lowest throughput at which a request still completes before its timeout. */
     private static final int MIN_BYTES_PER_MS = 32;
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-    /** The link is probed if a call is in progress and none has got through for this time. */
+    /** The link is probed if a call is in flight and none has been answered for this time. */
     private static final Duration SILENCE = Duration.ofSeconds(1);
 
     /** The number of probes that must fail in a row for an outage. */
     private static final int OUTAGE_PROBES = 4;
 
-    /** The time after an outage within which the calls from before it must end. */
+    /** The time after the end of an outage at which calls from before it are failed. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
-    /** A call in progress. */
+    /** An RPC in flight. */
     private record Open(CompletableFuture<Bytes> answer, Duration timeout) {}
 
     private final RealmView zones;
     private final Supplier<Period.Member> peer;
-    /** Selects the endpoint. */
+    /** The index of the peer's endpoint in use, modulo the number of endpoints. */
     private int turn;
 
     private long calls;
 
-    /** The number of the latest call that has got through. */
+    /** The sequence number of the latest call that was answered. */
     private long answered;
 
-    /** The calls in progress by their numbers. */
+    /** The calls in flight, by sequence number. */
     private final NavigableMap<Long, Open> open = new TreeMap<>();
 
     private long silentSinceNanos;
     private int failedProbes;
     private int outages;
 
-    /** No outage is assumed before this time. */
+    /** No new outage of the link is declared before this time. */
     private long patientUntilNanos;
 
     private long clockAheadMs;
@@ -75,27 +75,33 @@ final class ZoneLink {
         this.patientUntilNanos = zones.nanoTime();
     }
 
-    /** Returns the reason why the last call did not get through, or an empty text if it did. */
+    /** Returns why the last call did not reach the peer zone, or an empty string if it did. */
     String problem() {
         return problem;
     }
 
-    /** Returns the number of outages that have ended. The calls that began before the last end are probably lost. */
+    /**
+     * Returns the number of link outages that have ended. Calls that started before the end of the last one are
+     * probably lost.
+     */
     int outages() {
         return outages;
     }
 
-    /** Makes a call. Fails with a {@link SyncException}; then the call may have been carried out. */
+    /** Sends an RPC to the peer zone. If it fails with a {@link SyncException}, the peer may still have executed it. */
     <Q, A> CompletableFuture<A> call(ZoneRpc<Q, A> call, Q question) {
         return call(call, question, zones.membership().self());
     }
 
-    /** Makes a call with another key than the zone's. */
+    /** Sends an RPC with the credentials in {@code self} instead of this zone's stored system key. */
     <Q, A> CompletableFuture<A> call(ZoneRpc<Q, A> call, Q question, RealmMembership.Self self) {
         return call(call, question, self, peer.get().endpoints().size());
     }
 
-    /** A call that has got no connection has not been carried out, so it is repeated at the next endpoint. */
+    /**
+     * Sends an RPC, and retries at the next endpoint if the connection could not be established, because the peer then
+     * cannot have executed it.
+     */
     private <Q, A> CompletableFuture<A> call(ZoneRpc<Q, A> call, Q question, RealmMembership.Self self, int attempts) {
         Period.Member zone = peer.get();
         if (zone.endpoints().isEmpty() || self.accessKey().isEmpty()) {
@@ -114,7 +120,7 @@ final class ZoneLink {
             open.remove(number);
             if (error != null) {
                 String reason = "cannot call " + endpoint(zone, used) + ": " + SyncException.reason(error);
-                // A call that was lost while the link was down says nothing about the time after its healing.
+                // A call that was lost while the link was down says nothing about the time after it came back.
                 if (number > answered) {
                     turn = turn == used ? used + 1 : turn;
                     problem = reason;
@@ -173,9 +179,9 @@ final class ZoneLink {
     }
 
     /**
-     * Fails the calls from before an outage. They may only be slow, and then share the link with their repetitions. So
-     * no new outage is assumed until the retries have had their full timeout. Otherwise each flap of a slow link would
-     * add to its load, until no call could end.
+     * Fails the calls from before an outage. They may only be slow, and then share the link with their retries. So no
+     * new outage is assumed until the retries have had their full timeout. Otherwise each flap of a slow link would add
+     * to its load, until no call could end.
      */
     private void abandonBefore(long number) {
         for (Open lost : List.copyOf(open.headMap(number).values())) {

@@ -18,13 +18,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A kind of request between zones, with the types of its question and its answer. This file is the whole protocol. */
+/**
+ * One RPC between zones, with the codecs of its request and its response. This file defines the whole multisite
+ * protocol.
+ */
 record ZoneRpc<Q, A>(String name, Codec<Q> question, Codec<A> answer) {
-    /** Exchanges the periods. A zone outside the period may make this call, too. */
+    /** Exchanges the current periods of two zones. A zone outside the period may make this call, too. */
     static final ZoneRpc<Hello, Greeting> HELLO =
             new ZoneRpc<>("hello", Codec.of(Hello::encode, Hello::decode), ZoneJson.codec(Greeting.class));
 
-    /** Does nothing. The question and the answer are empty. */
+    /** Tests that the peer zone is reachable. The request and the response are empty. */
     static final ZoneRpc<String, String> PING = json("ping", String.class, String.class);
 
     /** Asks the master zone to commit a changed period, and returns the result. */
@@ -33,13 +36,16 @@ record ZoneRpc<Q, A>(String name, Codec<Q> question, Codec<A> answer) {
     /** Asks the master zone to commit a change of the metadata. */
     static final ZoneRpc<Change, Outcome> COMMIT = json("commit", Change.class, Outcome.class);
 
-    /** Returns a number that changes with the master zone's metadata. The question is empty. */
+    /** Returns a number that changes with the master zone's metadata. The request is empty. */
     static final ZoneRpc<String, Long> GENERATION = json("generation", String.class, Long.class);
 
     /** Returns a page of the master zone's metadata, unless it has the given digest. */
     static final ZoneRpc<Range, Entries> METADATA = json("metadata", Range.class, Entries.class);
 
-    /** Sends states of versions with their data. It is not JSON, because it is most of the traffic. */
+    /**
+     * Sends object versions with their data to the peer zone. The encoding is binary, because this is most of the
+     * traffic.
+     */
     static final ZoneRpc<List<Parcel>, List<Receipt>> OFFER = new ZoneRpc<>(
             "offer",
             Codec.of(Parcel::encodeAll, Parcel::decodeAll),
@@ -48,20 +54,24 @@ record ZoneRpc<Q, A>(String name, Codec<Q> question, Codec<A> answer) {
                             out.list(receipts, (r, o) -> o.u64(r.next).string(r.problem)),
                     in -> in.list(i -> new Receipt(i.u64(), i.string()))));
 
-    /** Compares a page of a bucket. */
+    /** Compares a page of a bucket index with the peer zone's, and returns which version states the peer lacks. */
     static final ZoneRpc<Probe, Verdict> COMPARE = json("compare", Probe.class, Verdict.class);
 
-    /** Returns a page of a bucket. */
+    /** Returns the version states in one page of the peer zone's bucket index. */
     static final ZoneRpc<Probe, Items> ITEMS = json("items", Probe.class, Items.class);
 
-    /** Returns whether a bucket may be deleted. */
+    /** Returns whether a bucket has objects or unsent changes in the peer zone. Either prevents its deletion. */
     static final ZoneRpc<BucketName, Contents> CONTENTS = json("contents", BucketName.class, Contents.class);
 
     private static <Q, A> ZoneRpc<Q, A> json(String name, Class<Q> question, Class<A> answer) {
         return new ZoneRpc<>(name, ZoneJson.codec(question), ZoneJson.codec(answer));
     }
 
-    /** @param backlog the sender's changes that the receiver lacks; null if they have not been counted again */
+    /**
+     * The request of {@link #HELLO}: the sender's period and sync backlog.
+     *
+     * @param backlog the sender's changes that the receiver lacks; null if they have not been counted again
+     */
     record Hello(Period period, @Nullable SyncBacklog backlog) {
         private static final Codec<List<SyncBacklog.Change>> LISTED = DeflatedList.list(
                 ZoneJson.codec(SyncBacklog.Change.class), change -> List.of(change.tenant(), change.bucket()));
@@ -80,17 +90,26 @@ record ZoneRpc<Q, A>(String name, Codec<Q> question, Codec<A> answer) {
 
     record Greeting(Period period, long nowMs) {}
 
-    /** A cell with its value, which is null if there is none. */
+    /** A metadata cell with its value, which is null if the cell is empty. */
     record Value(Cell cell, @Nullable Bytes value) {}
 
-    /** @param wanted the cells whose values the answer has */
+    /**
+     * A conditional metadata change that is forwarded to the master zone.
+     *
+     * @param wanted the cells whose current values the response must contain
+     */
     record Change(Bytes row, List<Value> expected, List<Value> values, List<Cell> wanted) {}
 
     record Outcome(boolean held, List<Value> values) {}
 
     record Range(ScanPosition from, Bytes digest) {}
 
-    /** @param next the place of the next page; null at the section's end */
+    /**
+     * A page of the master zone's metadata; {@code same} is set, and the entries are omitted, if the caller's digest
+     * matches.
+     *
+     * @param next the position of the next page; null at the section's end
+     */
     record Entries(
             boolean same,
             List<Table.Entry> entries,
@@ -108,7 +127,10 @@ record ZoneRpc<Q, A>(String name, Codec<Q> question, Codec<A> answer) {
     }
 
     record Parcel(BucketName bucket, VersionTransfer shipment) {
-        /** The parcels without their data. They are much alike, and would take a tenth of a link with small objects. */
+        /**
+         * Encodes the metadata of the offered versions, without their data. It is compressed, because with small
+         * objects it would take a tenth of the bandwidth.
+         */
         private static final Codec<List<Parcel>> HEADS =
                 DeflatedList.list(Codec.of(Parcel::encodeHead, Parcel::decodeHead), Parcel::bucket);
 
@@ -142,19 +164,33 @@ record ZoneRpc<Q, A>(String name, Codec<Q> question, Codec<A> answer) {
     }
 
     /**
-     * @param next the result of {@link BucketReplica#merge}
-     * @param problem the reason why the parcel was not stored; empty if it was
+     * The receiver's result for one version in an {@link #OFFER}.
+     *
+     * @param next the index of the next data piece needed, or {@link BucketReplica#COMPLETE}
+     * @param problem the reason why the version was not stored; empty if it was
      */
     record Receipt(long next, String problem) {}
 
-    /** @param items encoded states that the receiver may lack; none in the first call for a page */
+    /**
+     * A request to compare or list one page of a bucket index.
+     *
+     * @param items encoded version states that the receiver may lack; none in the first call for a page
+     */
     record Probe(BucketName bucket, ScanPosition from, Bytes digest, List<Bytes> items) {}
 
-    /** @param lacking the indexes of the probe's items that are news to the receiver */
+    /**
+     * The response of {@link #COMPARE}.
+     *
+     * @param lacking the indexes of the request's version states that the receiver lacks
+     */
     record Verdict(boolean same, List<Integer> lacking) {}
 
     record Items(List<Bytes> items, @Nullable ScanPosition next) {}
 
-    /** @param pending whether the bucket's log has entries */
+    /**
+     * The response of {@link #CONTENTS}: whether the bucket has objects, and whether its sync log has entries.
+     *
+     * @param pending whether the bucket's log has entries
+     */
     record Contents(boolean objects, boolean pending) {}
 }

@@ -32,12 +32,15 @@ public final class UsageLog {
     private static final String ROW = "usage.";
     private static final int HOUR_SECONDS = 3600;
     private static final int PAGE = 1000;
-    /** While the store fails, further combinations of users, buckets and hours are not counted. */
+    /**
+     * The maximum number of (user, bucket, hour) entries buffered in memory. While the store fails, traffic for further
+     * ones is not counted.
+     */
     private static final int MAX_WAITING = 100_000;
 
     private final Table table;
     private final Clock clock;
-    /** By user, then by the column of the hour and the bucket. */
+    /** The counts that are not flushed yet, by user, then by column (hour and bucket), then by category. */
     private Map<String, Map<Bytes, SortedMap<String, UsageCounts>>> waiting = new HashMap<>();
 
     private int size;

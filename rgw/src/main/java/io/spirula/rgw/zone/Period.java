@@ -8,12 +8,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of a realm. All zones have its users and buckets, and the zones of one group have a bucket's
- * objects. The master zone of the master group changes the period, and raises the epoch each time. When another zone
- * takes its place, a new period with another id begins.
+ * The configuration of a realm. All zones have its users and buckets, and the zones of one zone group have a bucket's
+ * objects. The master zone of the master zone group changes the period, and raises the epoch each time. When another
+ * zone takes its place, a new period with another id begins.
  *
  * @param ancestors the ids of the periods before this one, the oldest one first
- * @param groups the zone groups, the oldest one first
+ * @param groups the zone zone groups, the oldest one first
  */
 public record Period(
         String realmId,
@@ -26,7 +26,10 @@ public record Period(
     /** The name and the id of the zone and the zone group of a cluster without a realm, as in Ceph. */
     public static final String DEFAULT_NAME = "default";
 
-    /** The document of a bucket that has the id of its zone group. A bucket of the oldest group has none. */
+    /**
+     * The name of the bucket document that holds the id of the bucket's zone group. Buckets of the oldest zone group
+     * have none.
+     */
     public static final String BUCKET_GROUP = "zonegroup";
 
     /** The configuration of a cluster without a realm. */
@@ -47,10 +50,10 @@ public record Period(
             String master,
             List<Member> zones,
             SyncPolicy policy) {
-        /** Stands for a group that does not exist. */
+        /** Stands for a zone group that does not exist. */
         public static final Group NONE = named("", "");
 
-        /** Returns a group without zones. */
+        /** Returns a zone group without zones. */
         public static Group named(String id, String name) {
             return new Group(id, name, name, List.of(), "", List.of(), SyncPolicy.NONE);
         }
@@ -73,7 +76,10 @@ public record Period(
             return new Group(id, name, apiName, endpoints, master, zones, other);
         }
 
-        /** Returns this group with a zone that is new or replaces the one with its id. The first one is the master. */
+        /**
+         * Returns this zone group with a zone added, or replacing the zone with its id. The first zone added becomes
+         * the master.
+         */
         public Group with(Member zone) {
             List<Member> all = new ArrayList<>(without(zone.id).zones);
             all.add(zone);
@@ -85,7 +91,7 @@ public record Period(
             return new Group(id, name, apiName, endpoints, master.isEmpty() ? zone.id : master, all, policy);
         }
 
-        /** Returns this group without a zone. If that was the master, the next one takes its place. */
+        /** Returns this zone group without a zone. If that was the master, the next one takes its place. */
         public Group without(String zone) {
             List<Member> rest = zones.stream().filter(z -> !z.id.equals(zone)).toList();
             String next = rest.isEmpty() ? "" : rest.getFirst().id;
@@ -93,7 +99,8 @@ public record Period(
         }
 
         /**
-         * Returns the URL for clients: the group's own, or else that of its master zone. It is empty if there is none.
+         * Returns the URL for clients: the zone group's own, or else that of its master zone. It is empty if there is
+         * none.
          */
         public String endpoint() {
             Member first = zone(master);
@@ -103,10 +110,10 @@ public record Period(
     }
 
     /**
-     * A zone.
+     * A zone's configuration in the period.
      *
      * @param endpoints the URLs of its gateways
-     * @param readOnly whether it refuses the changes of clients
+     * @param readOnly whether it rejects clients' writes
      * @param syncFrom the names of the zones from which it gets objects, unless {@code syncFromAll} is set
      */
     public record Member(
@@ -120,7 +127,7 @@ public record Period(
             this(id, name, endpoints, false, true, List.of());
         }
 
-        /** Returns whether this zone takes objects from another one, if a policy lets them flow. */
+        /** Returns whether this zone is configured to sync from {@code source}. The sync policy must allow it, too. */
         public boolean syncsFrom(Member source) {
             return syncFromAll || syncFrom.contains(source.name);
         }
@@ -138,7 +145,7 @@ public record Period(
         return new Period(realmId, realmName, id, 1, List.of(), List.of(), "");
     }
 
-    /** Returns the group with an id or a name, or {@link Group#NONE}. */
+    /** Returns the zone group with an id or a name, or {@link Group#NONE}. */
     public Group group(String idOrName) {
         for (Group group : groups) {
             if (group.id.equals(idOrName) || group.name.equals(idOrName)) {
@@ -152,12 +159,15 @@ public record Period(
         return group(masterGroupId);
     }
 
-    /** Returns the id of the zone that decides on users, buckets and periods. It is empty if there is none yet. */
+    /**
+     * Returns the id of the metadata master zone, which commits users, buckets and periods. It is empty if there is
+     * none yet.
+     */
     public String master() {
         return masterGroup().master;
     }
 
-    /** Returns the group of a zone, or {@link Group#NONE}. */
+    /** Returns the zone group of a zone, or {@link Group#NONE}. */
     public Group groupOf(String zone) {
         for (Group group : groups) {
             if (group.zone(zone) != null) {
@@ -167,13 +177,15 @@ public record Period(
         return Group.NONE;
     }
 
-    /** Returns the group that has a bucket's objects. The oldest group inherits the buckets of those that are gone. */
+    /**
+     * Returns the zone group that holds a bucket's objects. The oldest zone group inherits the buckets of removed ones.
+     */
     public Group home(Map<String, String> bucketDocuments) {
         Group named = group(bucketDocuments.getOrDefault(BUCKET_GROUP, ""));
         return named.id.isEmpty() && !groups.isEmpty() ? groups.getFirst() : named;
     }
 
-    /** Returns the zones of all groups. */
+    /** Returns the zones of all zone groups. */
     public List<Member> zones() {
         return groups.stream().flatMap(group -> group.zones.stream()).toList();
     }
@@ -207,7 +219,7 @@ public record Period(
                 : List.of();
     }
 
-    /** Returns whether this is a later state of {@code other}, in one line of history. */
+    /** Returns whether this period descends from {@code other}: it is a later epoch of it, or has it as an ancestor. */
     public boolean follows(Period other) {
         return realmId.equals(other.realmId)
                 && (id.equals(other.id) ? epoch > other.epoch : ancestors.contains(other.id));
@@ -218,7 +230,10 @@ public record Period(
         return id.equals(other.id) && epoch == other.epoch;
     }
 
-    /** Returns this period with a group that is new or replaces the one with its id. The first one is the master. */
+    /**
+     * Returns this period with a zone group added, or replacing the one with its id. The first one added becomes the
+     * master zone group.
+     */
     public Period with(Group other) {
         List<Group> all = new ArrayList<>(groups);
         all.replaceAll(group -> group.id.equals(other.id) ? other : group);
@@ -243,7 +258,8 @@ public record Period(
     }
 
     /**
-     * Returns the state that follows this one.
+     * Returns the period that results from committing a staging period: the next epoch, or a new period if the master
+     * zone changes.
      *
      * @param newId the id that it gets if the draft has another master
      */

@@ -3,7 +3,7 @@ package io.spirula.rgw.zone;
 import java.util.List;
 
 /**
- * This zone and the current period of its realm.
+ * This zone's identity and the current period of its realm.
  *
  * @param period {@link Period#DEFAULT} if there is no realm
  */
@@ -20,7 +20,7 @@ public record RealmMembership(Period period, Self self) {
         return !period.realmId().isEmpty() && !period.master().isEmpty() && !self.id.equals(Self.DEFAULT.id);
     }
 
-    /** Returns whether this zone decides on users, buckets and settings itself. */
+    /** Returns whether this zone commits metadata itself: it is the master zone, or is in no realm. */
     public boolean isMaster() {
         return !isInRealm() || period.master().equals(self.id);
     }
@@ -35,7 +35,7 @@ public record RealmMembership(Period period, Self self) {
         return period.groupOf(self.id);
     }
 
-    /** Returns the other zones of this zone's group. */
+    /** Returns the other zones of this zone's zone group. */
     public List<Period.Member> neighbours() {
         return peers().stream().filter(group().zones()::contains).toList();
     }

@@ -9,7 +9,7 @@ import java.util.List;
  * @param countedMs the time at which the counting began. All changes that were acknowledged before have arrived or are
  *     counted. It is 0 before the first count.
  * @param oldestMs the time of the oldest change; {@code countedMs} if there is none
- * @param uncompared the number of buckets whose full sync has not looked at all objects yet
+ * @param uncompared the number of buckets whose full sync has not scanned all objects yet
  * @param buckets the buckets that are furthest behind
  * @param listed the first of the changes
  */
@@ -24,14 +24,14 @@ public record SyncBacklog(
     public static final SyncBacklog UNKNOWN = new SyncBacklog(0, 0, 0, 0, 0, List.of(), List.of());
 
     /**
-     * The part of one bucket.
+     * One bucket's share of a sync backlog.
      *
      * @param problem the last reason why one of its changes could not be sent; empty if there is none
      */
     public record OfBucket(String bucket, long changes, long oldestMs, String problem) {}
 
     /**
-     * A change of one version.
+     * A change of one object version that has not been replicated yet.
      *
      * @param change written, edited or removed
      */
@@ -44,8 +44,8 @@ public record SyncBacklog(
     }
 
     /**
-     * Returns a time before which all changes have arrived, or 0 if none is known. The marks of a full sync are younger
-     * than their versions, so a zone that is a minute behind may lack versions of any age.
+     * Returns a time before which all changes have arrived, or 0 if none is known. The sync log entries of a full sync
+     * are younger than their versions, so a zone that is a minute behind may lack versions of any age.
      */
     public long arrivedUntilMs() {
         return uncompared > 0 || behindSeconds() > 60 ? 0 : oldestMs;

@@ -11,13 +11,16 @@ import org.jspecify.annotations.Nullable;
 public record SyncPolicy(List<Group> groups) {
     public static final SyncPolicy NONE = new SyncPolicy(List.of());
 
-    /** The document of a bucket that has its policy. */
+    /** The name of the bucket document that holds the bucket's sync policy. */
     public static final String DOCUMENT = "sync-policy";
 
-    /** The document of a bucket whose objects are not replicated. */
+    /** The name of the bucket document whose presence disables replication of the bucket. */
     public static final String DISABLED = "sync-disabled";
 
-    /** The document of a bucket that gets a new value with each change of the other two. That starts a full sync. */
+    /**
+     * The name of the bucket document that gets a new value whenever {@link #DOCUMENT} or {@link #DISABLED} changes. A
+     * new value starts a full sync.
+     */
     public static final String REVISION = "sync-revision";
 
     /** Stands for all zones or all buckets. */
@@ -25,17 +28,20 @@ public record SyncPolicy(List<Group> groups) {
 
     private static final List<Pipe> EVERYTHING = List.of(Pipe.of("all", ""));
 
-    /** The effect of a group. */
+    /** The status of a sync policy group, which decides whether its pipes replicate objects. */
     public enum Status {
         /** The objects are replicated. */
         ENABLED,
         /** A bucket's own policy may enable the replication. */
         ALLOWED,
-        /** The objects are not replicated, whatever other groups say. */
+        /** The objects are not replicated, whatever other sync policy groups say. */
         FORBIDDEN
     }
 
-    /** A group of rules. One of a bucket that has no flows uses those of the zone group. */
+    /**
+     * A sync policy group: a status with data flows and pipes. A bucket's group without flows uses those of the zone
+     * group.
+     */
     public record Group(String id, Status status, List<Flow> flows, List<Pipe> pipes) {}
 
     /**
@@ -51,7 +57,7 @@ public record SyncPolicy(List<Group> groups) {
     }
 
     /**
-     * The selection of the objects that use a group's flows.
+     * A sync pipe: selects the zones, buckets and key prefix that are replicated over a sync policy group's flows.
      *
      * @param destBucket the same as {@code bucket}, or {@link #ANY}
      * @param priority has no effect: in Ceph, it chooses between pipes that change objects on their way

@@ -20,7 +20,7 @@ import java.io.IOException;
 
 /** Converts records to the JSON in which zones store and exchange them, and back. Bytes are written in base64. */
 public final class ZoneJson {
-    /** Loads Jackson at its first use, which a gateway without a realm never comes to. */
+    /** Holds the Jackson mapper, so that a gateway without a realm never loads Jackson. */
     private static final class Lazy {
         static final ObjectMapper MAPPER = Jackson.mapper()
                 .copyWith(new JsonFactory())
@@ -52,7 +52,11 @@ public final class ZoneJson {
         }
     }
 
-    /** Parses a document. Throws MalformedInput if it is not one of this type. */
+    /**
+     * Parses a JSON document.
+     *
+     * @throws MalformedInput if it is not a valid document of this type
+     */
     public static <T> T read(Bytes document, Class<T> type) {
         try {
             return Lazy.MAPPER.readValue(document.toArray(), type);

@@ -13,30 +13,39 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The documents about the realm that a zone keeps for itself. They are in one row, and are never cached. */
+/**
+ * Stores a zone's local multisite documents, such as its period and its sync status. They are in one table row, and are
+ * never cached.
+ */
 public record ZoneStore(Table table) {
-    /** The current {@link Period}. */
+    /** The name of the document with the current {@link Period}. */
     public static final String PERIOD = "period";
 
-    /** The period with the changes that have not been committed. */
+    /** The name of the document with the staging period, which has the uncommitted changes. */
     public static final String DRAFT = "draft";
 
-    /** The {@link RealmMembership.Self} of this zone. */
+    /** The name of the document with this zone's id and system key ({@link RealmMembership.Self}). */
     public static final String SELF = "self";
 
-    /** The {@link SyncStatus}. */
+    /** The name of the document with the zone's {@link SyncStatus}. */
     public static final String STATUS = "status";
 
-    /** Followed by the id of a zone: its last {@link SyncBacklog} for this zone. */
+    /**
+     * The name prefix, followed by a peer zone's id, of the document with that zone's latest {@link SyncBacklog} for
+     * this zone.
+     */
     public static final String BACKLOG = "backlog/";
 
-    /** The id of the last period in which this zone had all of the master zone's metadata. */
+    /** The name of the document with the id of the last period in which this zone completed a metadata sync. */
     public static final String COPIED = "copied";
 
-    /** Followed by the id of a zone that has been removed from the period: its name. */
+    /**
+     * The name prefix, followed by a zone id, of the document that records the name of a zone that was removed from the
+     * period.
+     */
     public static final String REMOVED = "removed/";
 
-    /** The row with all documents. */
+    /** The row of the root table that holds all multisite documents. */
     public static final Bytes ROW = Bytes.of("zone");
 
     /** Returns a document as it is stored, or null if there is none. */
@@ -71,7 +80,7 @@ public record ZoneStore(Table table) {
         });
     }
 
-    /** Returns the period with the changes that have not been committed. */
+    /** Returns the staging period, or the current period if there are no uncommitted changes. */
     public CompletableFuture<Period> draft() {
         return read(DRAFT)
                 .thenCompose(draft -> draft == null ? read(PERIOD) : completedFuture(draft))
@@ -97,7 +106,7 @@ public record ZoneStore(Table table) {
     }
 
     /**
-     * Returns the name of the document with a period that this zone has had.
+     * Returns the name of the document that keeps an epoch of a period in this zone's history.
      *
      * @param epoch 0 for the last one
      */
@@ -105,7 +114,7 @@ public record ZoneStore(Table table) {
         return PERIOD + "/" + period + "/" + epoch;
     }
 
-    /** Makes this cluster one without a realm again. */
+    /** Takes this cluster out of its realm by removing its period, zone identity and sync status. */
     public CompletableFuture<Boolean> leave() {
         RowChange change = new RowChange(ROW);
         List.of(PERIOD, DRAFT, SELF, STATUS, COPIED).forEach(name -> change.remove(cell(name)));

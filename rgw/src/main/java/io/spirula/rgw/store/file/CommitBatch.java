@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
-/** Changes that are written together. A change reads through the batch, so that it sees the changes before it. */
+/** A RocksDB write batch for one group commit. Reads go through the batch, so each change sees the earlier ones. */
 final class CommitBatch implements AutoCloseable {
     private static final int FULL_BYTES = 8 << 20;
 
     private final MetadataDatabase db;
     private final WriteBatch writes = new WriteBatch();
-    /** The values that were read or changed; an empty one stands for a key without a value. */
+    /** The values that this batch has read or written, by key; empty for a key without a value. */
     private final Map<Bytes, Optional<Bytes>> known = new HashMap<>();
 
     private long bytes;

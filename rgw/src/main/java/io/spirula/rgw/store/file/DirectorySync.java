@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the names in a folder durable. Threads that ask at the same time share a sync. The first sync also makes the
- * folder's own name durable, because another thread or an earlier process may just have created the folder.
+ * Runs fsync on a directory, to make its entries durable. Concurrent callers share one fsync. The first sync also syncs
+ * the parent, because another thread or an earlier process may just have created the directory.
  */
 final class DirectorySync {
     private final Path path;
@@ -16,7 +16,7 @@ final class DirectorySync {
     private final AtomicLong asked = new AtomicLong();
     private long synced;
 
-    /** @param parent the folder above; null if this folder's own name is durable */
+    /** @param parent the parent directory; null if this directory's own entry is already durable */
     DirectorySync(Path path, @Nullable DirectorySync parent) {
         this.path = path;
         this.parent = parent;
@@ -26,7 +26,7 @@ final class DirectorySync {
         return path;
     }
 
-    /** Returns when all changes of names before this call are durable. */
+    /** Blocks until all earlier changes of the directory's entries are durable. */
     void sync() throws IOException {
         long mine = asked.incrementAndGet();
         synchronized (this) {

@@ -6,9 +6,9 @@ import io.spirula.rgw.store.StoreException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Creates the futures of the store. They fail if the disk does not answer in time. */
+/** Creates the futures for the file store's disk operations. Each fails if its operation times out. */
 record DiskDeadlines(Reactor reactor, Duration deadline) {
-    /** Returns a future that the caller completes on the reactor. */
+    /** Returns a future that fails at the deadline unless the caller has completed it on the reactor. */
     <T> CompletableFuture<T> begin() {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Reactor.Timer timer = reactor.schedule(

@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** A bounded number of threads for work that waits for the disk. Idle threads end. */
+/** A bounded thread pool for blocking disk I/O. Idle threads exit. */
 final class DiskThreads {
     /** The number of tasks that may wait for a thread. */
     private static final int QUEUE = 1024;
@@ -41,8 +41,8 @@ final class DiskThreads {
                 }
             });
         } catch (RejectedExecutionException e) {
-            answer.completeExceptionally(new StoreException(
-                    threads.isShutdown() ? "the store is closed" : "too much work waits for the disk", e));
+            answer.completeExceptionally(
+                    new StoreException(threads.isShutdown() ? "the store is closed" : "the disk I/O queue is full", e));
         }
         return answer;
     }

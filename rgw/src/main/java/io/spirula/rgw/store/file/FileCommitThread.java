@@ -10,13 +10,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commit thread. It applies changes one after the other. All changes that are queued during a sync become durable
- * with the next one.
+ * The file store's group commit thread. Applies queued changes in order; all changes that are queued during one fsync
+ * become durable with the next.
  */
 final class FileCommitThread {
     private static final int MAX_QUEUED = 16_384;
 
-    /** A queued change, and what came of it. */
+    /** A change queued for commit, with its result or failure. */
     private static final class Waiting<T> {
         private final Function<CommitBatch, T> change;
         private final CompletableFuture<T> answer;
@@ -71,8 +71,7 @@ final class FileCommitThread {
                 return answer;
             }
         }
-        answer.completeExceptionally(
-                new StoreException(stopping ? "the store is closed" : "too many changes wait for the disk"));
+        answer.completeExceptionally(new StoreException(stopping ? "the store is closed" : "the commit queue is full"));
         return answer;
     }
 
@@ -103,7 +102,7 @@ final class FileCommitThread {
         return to;
     }
 
-    /** Waits for changes and returns all that are queued. Returns none if the thread has to end. */
+    /** Blocks until changes are queued, and returns all of them. Returns an empty list when the thread must stop. */
     private List<Waiting<?>> take() {
         synchronized (lock) {
             while (queue.isEmpty() && !stopping) {

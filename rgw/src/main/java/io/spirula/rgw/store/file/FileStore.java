@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A store in one folder. Only one process can open it at a time. */
+/** The storage driver of a standalone gateway, in one local directory. Only one process can open it at a time. */
 public final class FileStore implements GatewayStore {
     private static final Duration DEADLINE = Duration.ofSeconds(30);
     private static final int CLOSE_TIMEOUT_S = 30;
@@ -35,14 +35,14 @@ public final class FileStore implements GatewayStore {
     private static final String BLOBS = "blobs";
     private static final String NEW_FILES = "new";
 
-    /** The names that a new file system, or an interrupted creation of the store, leaves in the folder. */
+    /** The names that a new file system, or an interrupted creation of the store, leaves in the directory. */
     private static final Set<String> BEFORE_CREATION = Set.of("lost+found", "db", "synced");
 
-    /** The permissions of the store's folders, which contain the users' secret keys and objects. */
+    /** The permissions of the store's directories, which contain the users' secret keys and objects. */
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
-    /** The key of the format's version. It sorts before all tables. */
+    /** The RocksDB key of the store's format version. It sorts before all tables. */
     static final Bytes FORMAT = Bytes.of("\0format");
 
     private static final Bytes VERSION = Bytes.of("2");
@@ -52,9 +52,9 @@ public final class FileStore implements GatewayStore {
     final MetadataDatabase db;
     final FreeSpaceReserve space;
     final FileCommitThread committer;
-    /** Runs the reads of tables and blobs. */
+    /** The threads that read tables and blobs. */
     final DiskThreads readers;
-    /** Runs the changes of blobs. */
+    /** The threads that write and remove blobs. */
     final DiskThreads writers;
 
     private final Path folder;
@@ -74,12 +74,12 @@ public final class FileStore implements GatewayStore {
     }
 
     /**
-     * Opens the store in a folder, and creates it if the folder is missing or empty. Throws {@link StoreException} with
-     * a one-line message if that fails.
+     * Opens the store in a directory, and creates it if the directory is missing or empty.
      *
      * @param reactor completes all futures
-     * @param durable whether to sync changes. Without it, the store is faster, and a power failure may damage it; the
-     *     end of the process alone does not.
+     * @param durable whether to fsync changes. Without it the store is faster, and a power failure may damage it; a
+     *     crash of the process alone does not.
+     * @throws StoreException with a one-line message, if the store cannot be opened
      */
     public static FileStore open(Path folder, Reactor reactor, boolean durable) {
         try {
@@ -111,14 +111,14 @@ public final class FileStore implements GatewayStore {
         }
     }
 
-    /** Refuses a folder with other files: a store would not serve them, and it removes the files in {@code new}. */
+    /** Refuses a directory with other files: a store would not serve them, and it removes the files in {@code new}. */
     private static void requireEmpty(Path folder) throws IOException {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
             for (Path entry : entries) {
                 String name = entry.getFileName().toString();
                 if (!name.startsWith(".") && !BEFORE_CREATION.contains(name)) {
-                    throw new StoreException("the folder '" + folder + "' has no store and is not empty (it has '"
-                            + name + "'): choose an empty folder, and upload existing files with an S3 client");
+                    throw new StoreException("the directory '" + folder + "' has no store and is not empty (it has '"
+                            + name + "'): choose an empty directory, and upload existing files with an S3 client");
                 }
             }
         }
@@ -140,7 +140,10 @@ public final class FileStore implements GatewayStore {
         }
     }
 
-    /** Removes files that were not finished. The folder of blobs is created last: it marks a complete store. */
+    /**
+     * Deletes temporary files of interrupted writes and creates the subdirectories. That for blobs is created last: it
+     * marks a complete store.
+     */
     private static void prepareFolders(Path folder, boolean durable) throws IOException {
         Path newFiles = Files.createDirectories(folder.resolve(NEW_FILES), OWNER_ONLY);
         try (DirectoryStream<Path> unfinished = Files.newDirectoryStream(newFiles)) {
@@ -185,7 +188,7 @@ public final class FileStore implements GatewayStore {
         return folder.resolve(BLOBS);
     }
 
-    /** Returns the folder for files that are being written. */
+    /** Returns the directory for files that are being written. */
     Path newFiles() {
         return folder.resolve(NEW_FILES);
     }

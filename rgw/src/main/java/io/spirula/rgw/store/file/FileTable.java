@@ -66,7 +66,7 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
         return Objects.equals(mark, SEALED);
     }
 
-    /** Reads at once if this is the reactor and all is in memory, and otherwise on a thread for reads. */
+    /** Reads inline if called on the reactor and RocksDB has the values in memory; otherwise on a reader thread. */
     @Override
     public CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells) {
         if (store.reactor.isCurrent()) {
@@ -180,7 +180,10 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
         return true;
     }
 
-    /** Returns whether a full disk refuses a change. Deletions and the collection of garbage must go on. */
+    /**
+     * Returns whether a change removes no cell and grows the table. Only such changes are rejected on a full disk,
+     * because deletions and garbage collection must continue.
+     */
     static boolean onlyAdds(RowChange change) {
         long growth = 0;
         for (Map.Entry<Cell, Optional<Bytes>> e : change.values().entrySet()) {

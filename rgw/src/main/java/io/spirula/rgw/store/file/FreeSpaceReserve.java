@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Keeps some space of the file system free, so that objects can be removed when it is full. RocksDB needs space for
- * that, and accepts no changes for a while after it had none.
+ * Reserves free space in the file system, so that objects can still be deleted when it is full. RocksDB needs space for
+ * deletions, and rejects writes for a while after ENOSPC.
  */
 record FreeSpaceReserve(Path folder, FileStore fileSystem) {
     static final long RESERVE_BYTES = 64 << 20;

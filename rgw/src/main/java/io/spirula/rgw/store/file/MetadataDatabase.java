@@ -94,7 +94,9 @@ final class MetadataDatabase implements AutoCloseable {
             String detail = String.valueOf(e.getMessage());
             if (detail.contains("LOCK")) {
                 throw new StoreException.InUse(
-                        "the folder '" + folder + "' is used by another gateway: stop it, or choose another folder", e);
+                        "the directory '" + folder
+                                + "' is used by another gateway: stop it, or choose another directory",
+                        e);
             }
             throw failure(folder, e);
         }
@@ -136,7 +138,7 @@ final class MetadataDatabase implements AutoCloseable {
         return findAll(List.of(key)).get(key);
     }
 
-    /** Returns the values of keys as they are at one moment. Keys without a value are missing in the result. */
+    /** Reads several keys from one consistent snapshot. Keys without a value are absent from the result. */
     Map<Bytes, Bytes> findAll(Collection<Bytes> keys) {
         begin();
         try {
@@ -148,7 +150,10 @@ final class MetadataDatabase implements AutoCloseable {
         }
     }
 
-    /** Returns the same as {@link #findAll}, or null if that would need the disk. */
+    /**
+     * Reads keys like {@link #findAll}, but only from RocksDB's memtables and block cache. Returns null if disk I/O
+     * would be needed.
+     */
     @Nullable
     Map<Bytes, Bytes> findAllInMemory(Collection<Bytes> keys) {
         begin();

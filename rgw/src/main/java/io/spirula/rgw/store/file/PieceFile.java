@@ -11,8 +11,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 
 /**
- * The format of a piece's file: the data, and then a CRC32C (little-endian) for each {@link Bytes#SUMMED} bytes of the
- * data and for the rest.
+ * Reads and writes the file of one blob piece: the data, followed by a little-endian CRC32C for each block of
+ * {@link Bytes#SUMMED} bytes, including a last partial block.
  */
 final class PieceFile {
     private static final int SUM_BYTES = 4;

@@ -1,6 +1,6 @@
 /**
- * A storage driver for one folder on one machine. RocksDB has the tables, and each piece of a blob is a file. The disk
- * is used on threads of this package only.
+ * A storage driver for one directory on one machine. RocksDB holds the tables, and each piece of a blob is a file. The
+ * disk is used on threads of this package only.
  *
  * <pre>
  * db/                       RocksDB

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Asynchronous steps, each of which returns whether the next one may be taken. */
+/** Runs a chain of asynchronous steps that stops when a step returns false. */
 final class ConditionalSteps {
     private ConditionalSteps() {}
 
-    /** Takes steps one after the other until one returns false, and returns what the last one has returned. */
+    /** Runs steps in order until one returns false. Returns true if all of them have returned true. */
     @SafeVarargs
     static CompletableFuture<Boolean> take(Supplier<CompletableFuture<Boolean>>... steps) {
         List<Supplier<CompletableFuture<Boolean>>> all = new ArrayList<>();

@@ -24,12 +24,12 @@ public final class GatewayPools {
 
     private GatewayPools() {}
 
-    /** Returns the pool of a table: tables of buckets have one of their own, which deserves fast disks. */
+    /** Returns the pool of a table: the index pool for bucket indexes, and the metadata pool for all others. */
     static String ofTable(String table) {
         return table.startsWith("bucket.") ? INDEX : META;
     }
 
-    /** Creates the pools that do not exist, and says in its failure which one could not be created and why. */
+    /** Creates the gateway's pools that do not exist yet. A failure names the pool and the reason. */
     static CompletableFuture<Void> create(AsyncRados rados) {
         Map<String, Integer> groups = new LinkedHashMap<>();
         groups.put(".rgw.root", FEW_GROUPS);

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A change of one row as keys and values of an omap. */
+/** A {@link RowChange} translated to the omap keys and values of a shard object. */
 final class OmapChange {
     final Bytes row;
     final Map<String, Long> counters;
@@ -23,18 +23,21 @@ final class OmapChange {
     final Map<Bytes, Bytes> values = new HashMap<>();
     final Set<Bytes> removed = new HashSet<>();
     /**
-     * The change of the shard's {@link ShardTally#weight}, too high if the caller does not say which values it
-     * replaces.
+     * The change in the shard's estimated size ({@link ShardTally#weight}). It is too high if the caller does not state
+     * the values that it replaces.
      */
     final long weight;
 
     /** The size of all values together. */
     final long bytes;
 
-    /** The result: true if the expectations held, and nothing if the shard does not accept changes of this row. */
+    /**
+     * Completes with whether the preconditions held, or with {@link Attempt.Again} if the shard does not accept writes
+     * to this row now.
+     */
     CompletableFuture<Attempt<Boolean>> result = new CompletableFuture<>();
 
-    /** The time since which the change waits for its shard's writer. */
+    /** The time at which this change was queued in its {@link ShardWriter}. */
     long queuedNanos;
 
     OmapChange(RowChange change) {
@@ -62,7 +65,11 @@ final class OmapChange {
         bytes = size;
     }
 
-    /** @param log the prefix of the log that must have the changes, too, or null */
+    /**
+     * Adds this change to a shard write.
+     *
+     * @param log the key prefix of the split log that must also record the change; null if none
+     */
     void addTo(ShardWrite write, @Nullable Bytes log) {
         write.expect(expected).put(values).remove(removed);
         if (log != null) {
@@ -71,7 +78,7 @@ final class OmapChange {
         }
     }
 
-    /** Returns whether the expected values are among these. */
+    /** Returns whether the omap values that were read match this change's expected values. */
     boolean isExpected(ShardObjects.Values found) {
         return expected.entrySet().stream().allMatch(e -> found.get(e.getKey()).equals(e.getValue()));
     }

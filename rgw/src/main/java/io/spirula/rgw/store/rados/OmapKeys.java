@@ -16,20 +16,25 @@ final class OmapKeys {
     static final Bytes STATE = Bytes.of("\0s");
     /** The prefix of the keys of {@link ShardTally tallies}. */
     static final Bytes TALLIES = Bytes.of("\0c");
-    /** In a table's first shard: the prefix of the list of all others. The rest of the key is a shard's first row. */
+    /**
+     * The key prefix of the shard directory, which a table's first shard keeps and which lists all other shards. The
+     * rest of a key is a shard's first row.
+     */
     static final Bytes SHARDS = Bytes.of("\0d");
     /**
-     * The prefixes of the two logs of a shard that is being split. The rest of a key is that of an entry that has
+     * The key prefixes of the two logs of a shard that is being split. The rest of a key is that of an entry that has
      * changed; the value is its new value, and empty if the entry was removed.
      */
     static final Bytes FIRST_LOG = Bytes.of("\0l1");
 
     static final Bytes SECOND_LOG = Bytes.of("\0l2");
-    /** The first key behind both logs. */
+    /** The first omap key after both logs of a shard split. */
     static final Bytes END_OF_LOGS = Bytes.of("\0m");
-    /** While the next shard is merged into this one: the state that this one has afterwards. */
+    /**
+     * The key under which a shard, while it absorbs the next one, stores the state that it will have after the merge.
+     */
     static final Bytes MERGED_STATE = Bytes.of("\0ms");
-    /** While the next shard is merged into this one: the sum of the next one's tallies. */
+    /** The key under which a shard, while it absorbs the next one, stores the sum of that shard's counters. */
     static final Bytes MERGED_TALLY = Bytes.of("\0mt");
     /** The greatest key before all entries. */
     static final Bytes BEFORE_ENTRIES = Bytes.wrap(new byte[] {0, (byte) 0xff});
@@ -73,7 +78,7 @@ final class OmapKeys {
         return b == 0 || b == ESCAPE;
     }
 
-    /** Returns the key behind which a listing starts that is to begin with this entry. */
+    /** Returns the omap key to pass as {@code start_after} so that a listing begins with this entry. */
     static Bytes before(byte section, Bytes row, Bytes column) {
         Bytes key = of(section, row, column);
         return key.slice(0, key.size() - 1);

@@ -4,8 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import java.util.List;
 
 /**
- * The values of entries in an omap. OSDs compare a missing key like an empty value, so stored values are never empty: a
- * zero byte precedes an empty value, and one that starts with a zero byte.
+ * Encodes table values for an omap. An OSD's omap comparison treats a missing key like an empty value, so stored values
+ * are never empty: a zero byte is prepended to a value that is empty or starts with a zero byte.
  */
 final class OmapValues {
     private static final Bytes ZERO = Bytes.zeros(1);

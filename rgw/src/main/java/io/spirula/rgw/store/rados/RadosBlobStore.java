@@ -37,7 +37,7 @@ record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<Asyn
         return context.call(() -> operate(object, new WriteOperation().writeFull(data)));
     }
 
-    /** Fails instead of waiting if the pool is full. */
+    /** Writes to a RADOS object with FULL_TRY, so that the write fails instead of blocking if the pool is full. */
     private CompletableFuture<Void> operate(Bytes object, WriteOperation operation) {
         return pool.get()
                 .thenCompose(io -> RadosInternals.operate(io, object, operation, OsdOp.FLAG_FULL_TRY))
@@ -67,7 +67,9 @@ record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<Asyn
         return context.call(() -> Loop.inBatches(LongStream.range(0, pieces).iterator(), PARALLEL_REMOVALS, remove));
     }
 
-    /** A pool that was deleted must not stop the collection of other garbage. */
+    /**
+     * Treats a missing object or pool as a successful removal, so that a deleted pool does not stop garbage collection.
+     */
     private static CompletableFuture<Void> doneIfGone(Throwable error) {
         StoreException failure = RadosErrors.of(error);
         return failure instanceof StoreException.Missing || failure instanceof MissingPool

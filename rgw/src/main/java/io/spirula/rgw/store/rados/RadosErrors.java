@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Translates the errors of the cluster to those of a storage driver. */
+/** Translates RADOS errors to {@link StoreException}s. */
 final class RadosErrors {
     private RadosErrors() {}
 
@@ -25,7 +25,10 @@ final class RadosErrors {
         return Failures.cause(error) instanceof RadosException e ? e.errno() : 0;
     }
 
-    /** Returns whether an operation has succeeded. Throws its translated error unless that is {@code refusal}. */
+    /**
+     * Returns true if a RADOS operation has succeeded, and false if it has failed with the errno {@code refusal}.
+     * Throws any other error as a {@link StoreException}.
+     */
     static boolean succeeded(@Nullable Throwable error, int refusal) {
         if (error != null && errno(error) != refusal) {
             throw of(error);

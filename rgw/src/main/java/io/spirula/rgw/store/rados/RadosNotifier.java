@@ -32,7 +32,10 @@ final class RadosNotifier implements GatewayNotifier {
     private static final Bytes OBJECT = Bytes.of("notices");
     private static final Duration LIFE = Duration.ofSeconds(10);
     private static final Duration CURRENT = Duration.ofSeconds(8);
-    /** The timeout of a notify. It exceeds that of a watch, so it covers each gateway that still trusts its cache. */
+    /**
+     * The timeout of a notify. It exceeds the watch timeout, so a notify waits for every gateway that still trusts its
+     * cache.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
     private static final Duration RETRY = Duration.ofSeconds(2);
@@ -48,7 +51,7 @@ final class RadosNotifier implements GatewayNotifier {
         this.reactor = reactor;
     }
 
-    /** A subscription, with a new watch whenever the last one has ended. */
+    /** A subscription to notices, which registers a new RADOS watch whenever the previous one is lost. */
     private final class Watcher implements Subscription, WatchHandler {
         private final Consumer<Bytes> receiver;
         private volatile @Nullable Watch watch;
@@ -98,9 +101,9 @@ final class RadosNotifier implements GatewayNotifier {
             Watch registered = watch;
             try {
                 return registered != null
-                        && reactor.isCurrent() // elsewhere the check would have to wait
+                        && reactor.isCurrent() // off the reactor, the check would block
                         && registered.check().compareTo(CURRENT) < 0;
-            } catch (RadosException e) { // It has just ended.
+            } catch (RadosException e) { // The watch has just been lost.
                 return false;
             }
         }
@@ -114,7 +117,7 @@ final class RadosNotifier implements GatewayNotifier {
             }
         }
 
-        /** Ends the watch, so that the next notices need not wait for it. */
+        /** Unregisters the watch, so that later notifies do not wait for its timeout. */
         private void end(Watch registered) {
             if (reactor.isCurrent()) {
                 endLater(registered);

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The objects of shards in a RADOS pool. */
+/** Reads and writes the omaps of table shards, which are objects in a RADOS pool. */
 record RadosShardObjects(AsyncIoCtx io) implements ShardObjects {
     /** An object's version in RADOS. Each write raises it, also one that creates a removed object again. */
     private record Version(AsyncIoCtx io, Bytes object, long number) implements TableRevision {
@@ -63,7 +63,7 @@ record RadosShardObjects(AsyncIoCtx io) implements ShardObjects {
     private static ShardState stateIn(Map<Bytes, Bytes> values) {
         Bytes state = values.get(OmapKeys.STATE);
         if (state == null) {
-            throw new StoreException.Missing("a shard has no state");
+            throw new StoreException.Missing("the omap of a shard object has no state key");
         }
         return ShardState.decode(state);
     }
@@ -92,7 +92,10 @@ record RadosShardObjects(AsyncIoCtx io) implements ShardObjects {
         return change(object, op, Errno.ECANCELED);
     }
 
-    /** Carries out an operation, and returns false if it fails with {@code refusal}. Fails if the pool is full. */
+    /**
+     * Runs a write operation. Returns false if it fails with the errno {@code refusal}. Fails, instead of blocking, if
+     * the pool is full.
+     */
     private CompletableFuture<Boolean> change(Bytes object, WriteOperation op, int refusal) {
         return RadosInternals.operate(io, object, op, OsdOp.FLAG_FULL_TRY)
                 .handle((result, error) -> RadosErrors.succeeded(error, refusal));

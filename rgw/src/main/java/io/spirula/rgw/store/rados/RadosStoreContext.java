@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
 
 /** The services that all tables of a store share. */
 record RadosStoreContext(Reactor reactor, RandomGenerator random, RadosStoreSettings settings, Resharder resharder) {
-    /** Starts a call on the reactor, to which all state belongs. */
+    /** Starts an asynchronous call on the reactor thread, which owns all state of the store. */
     <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> start) {
         if (reactor.isCurrent()) {
             return begin(start);

@@ -6,16 +6,15 @@ import java.time.Duration;
  * The settings of a {@link RadosStore}.
  *
  * @param timeout the deadline of each call of the store
- * @param shardBytes the size from which a shard is split. Each entry counts 512 bytes more than its key and value. Two
- *     neighbours are merged when they have less than a quarter of that together. A busy shard is split from that
- *     quarter on.
- * @param takeover the time after which a gateway completes or cancels a split or merge that another one has begun
+ * @param shardBytes the size at which a shard is split, counting 512 bytes of overhead per entry. Two adjacent shards
+ *     are merged when their total is below a quarter of it. An overloaded shard is split once it has that quarter.
+ * @param takeover the time after which a gateway finishes or rolls back a stalled split or merge of another gateway
  * @param loadPeriod the time over which a gateway measures the load of a shard
  */
 public record RadosStoreSettings(Duration timeout, long shardBytes, Duration takeover, Duration loadPeriod) {
     /**
-     * The default settings. A shard has up to about 50,000 entries; stock Ceph warns of objects with more than 200,000
-     * keys.
+     * The default settings. A shard has up to about 50,000 entries; upstream Ceph warns of objects with more than
+     * 200,000 keys.
      */
     public static final RadosStoreSettings DEFAULT =
             new RadosStoreSettings(Duration.ofSeconds(30), 32L << 20, Duration.ofSeconds(5), Duration.ofSeconds(5));

@@ -30,7 +30,7 @@ final class Resharder {
     private final RadosStoreSettings settings;
     private final Reactor reactor;
     private final BackgroundTasks background;
-    /** The timers of the pauses in progress. */
+    /** The pending timers that wait for the takeover timeout; cancelled on close. */
     private final IdentityHashMap<CompletableFuture<Boolean>, Reactor.Timer> timers = new IdentityHashMap<>();
 
     private int running;
@@ -57,7 +57,8 @@ final class Resharder {
     }
 
     /**
-     * Remembers the state that an operation has found in a shard.
+     * Caches the state that an operation has read from a shard. If a split, merge or seal is in progress, starts to
+     * monitor it, to take it over if it stalls.
      *
      * @throws StoreException.Missing if the table is being removed
      */
@@ -95,7 +96,10 @@ final class Resharder {
         return over;
     }
 
-    /** Returns a value that changes while a split copies entries. In all other phases, a takeover does no harm. */
+    /**
+     * Returns a value that changes while another gateway's split is copying entries, to tell whether it has stalled. It
+     * is empty in all other phases, in which a takeover is harmless.
+     */
     private CompletableFuture<Bytes> progress(ShardMap shards, Shard shard, ShardState state) {
         Link target = state.moving();
         return target != null && state.isLogging()
@@ -125,8 +129,8 @@ final class Resharder {
     }
 
     /**
-     * Finds out why a shard's object is missing. If it was merged into the one before it, this gateway completes the
-     * merge if necessary. Otherwise the table was dropped, and the cached list of shards is discarded.
+     * Handles a shard whose RADOS object is missing. If it was merged into its predecessor, finishes the merge if
+     * necessary. Otherwise the table was dropped, and the cached shard map is discarded.
      */
     CompletableFuture<Boolean> lost(ShardMap shards, Shard shard) {
         Shard before = shards.before(shard);
@@ -143,7 +147,10 @@ final class Resharder {
                 .exceptionallyCompose(RadosErrors.ifMissing(() -> ConditionalSteps.done(false)));
     }
 
-    /** Accounts for a write. Measures the shard after enough writes, and splits or merges it if necessary. */
+    /**
+     * Accounts for a write that has changed a shard's estimated size by {@code weight} bytes. After enough growth or
+     * shrinkage, checks the shard's size, and splits or merges it if necessary.
+     */
     void changed(ShardMap shards, Shard shard, long weight) {
         long limit = settings.shardBytes();
         shard.allowance -= Math.max(0, weight);
@@ -193,7 +200,7 @@ final class Resharder {
                 });
     }
 
-    /** Merges a shard with its neighbours as long as two of them together weigh less than {@code limit}. */
+    /** Merges a shard with adjacent shards as long as the estimated size of a pair is below {@code limit} bytes. */
     private CompletableFuture<Boolean> mergeWhileSmall(ShardMap shards, Shard shard, long limit) {
         return Loop.iterate(
                 shard,
@@ -246,7 +253,10 @@ final class Resharder {
                 afterwards);
     }
 
-    /** It is no failure if another gateway has taken the work over, if the shard is gone, or if the store is closed. */
+    /**
+     * Returns whether a resharding error can be ignored: another gateway has taken over, the shard is gone, or the
+     * store is closed.
+     */
     private boolean isHarmless(Throwable error) {
         Throwable cause = Failures.cause(error);
         return closed || cause instanceof ShardEntryReader.ShardChanged || cause instanceof StoreException.Missing;

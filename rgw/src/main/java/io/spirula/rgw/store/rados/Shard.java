@@ -3,26 +3,29 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.encoding.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** This gateway's knowledge of a shard. It may be out of date: every operation on the shard checks it. */
+/**
+ * This gateway's cached view of one shard of a table. It may be stale, so every operation checks it against the stored
+ * state.
+ */
 final class Shard {
     final Bytes row;
     final Bytes object;
-    /** The state that was seen last, or is presumed. */
+    /** The shard's last known or assumed state; null if it is unknown. */
     @Nullable
     ShardState state;
 
     private @Nullable ShardWriter writer;
 
-    /** The weight that this gateway may still add before it must look at the shard's total weight. */
+    /** The estimated bytes that this gateway may still add before it checks whether the shard must be split. */
     long allowance;
 
-    /** The weight that this gateway has removed since it last looked whether the shard can be merged. */
+    /** The estimated bytes that this gateway has removed since it last checked whether the shard can be merged. */
     long decline;
 
     /** True while this gateway measures, splits, merges or watches the shard. */
     boolean busy;
 
-    /** @param state the presumed state; null if there is nothing to presume */
+    /** @param state the shard's assumed state; null if it is unknown */
     Shard(ShardState.Link link, @Nullable ShardState state, long allowance) {
         row = link.row();
         object = link.object();

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the entries of one shard to another one. The next page is read while one is written. */
+/**
+ * Copies the entries of one shard to another during a split or merge. Reads the next page while it writes the current
+ * one.
+ */
 final class ShardCopy {
     private final ShardObjects objects;
     private final Bytes target;
@@ -18,9 +21,8 @@ final class ShardCopy {
     private long weight;
 
     /**
-     * @param state the state that the target must keep
-     * @param tally the key of a tally in the target that has the weight of everything copied so far; null if there is
-     *     none
+     * @param state the state that each write expects in the target shard
+     * @param tally the omap key in the target that records the estimated size copied so far; null for none
      */
     ShardCopy(ShardObjects objects, Bytes target, ShardState state, @Nullable Bytes tally) {
         this.objects = objects;
@@ -29,12 +31,12 @@ final class ShardCopy {
         this.tally = tally;
     }
 
-    /** Returns the weight of the entries that were written. */
+    /** Returns the estimated size in bytes of the entries copied so far. */
     long weight() {
         return weight;
     }
 
-    /** Writes everything that a reader returns. Returns false if the target is in another state. */
+    /** Copies all entries of a reader to the target shard. Returns false if the target's state has changed. */
     CompletableFuture<Boolean> write(ShardEntryReader source) {
         return Loop.iterate(
                 source.next(),

@@ -81,7 +81,10 @@ final class ShardEntryReader {
         });
     }
 
-    /** Returns a limit minus the weight of the entries. Stops reading when nothing of the limit is left. */
+    /**
+     * Returns {@code limit} minus the estimated size in bytes of the shard's entries. Stops reading, and returns 0,
+     * when the limit is reached.
+     */
     CompletableFuture<Long> roomBelow(long limit) {
         return Loop.iterate(
                 limit,

@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures this gateway's writes of one shard, period by period, and finds the row at which a split would share them.
+ * Measures this gateway's writes of one shard, period by period, and finds the row at which a split would divide them
+ * evenly.
  *
  * <p>The load is the average number of rows that are being written. It grows with the rate of changes and with the time
  * that a write takes, so it also shows what other gateways do, and needs no knowledge of the disks.
@@ -15,28 +16,33 @@ import org.jspecify.annotations.Nullable;
  * their changes would go to the upper half.
  */
 final class ShardLoad {
-    /** The load from which a shard is busy: a quarter of the changes that one write takes. */
+    /** The average number of row writes in flight at which a shard counts as overloaded: a quarter of a full batch. */
     private static final int BUSY_ROWS = 32;
-    /** A period needs this many writes. Fewer ones have waited for a cluster that stalls, which no split helps. */
+    /**
+     * The minimum number of writes in a measuring period. Fewer writes indicate a stalled cluster, which a split would
+     * not help.
+     */
     private static final int MIN_WRITES = 8;
 
     private final long periodNanos;
     private long beganNanos;
-    /** The sum of the durations of all changes. */
+    /** The total latency of all row writes in this measuring period. */
     private long rowNanos;
 
     private int writes;
     private @Nullable Bytes proposed;
     private long below;
     private long above;
-    /** The rows of the period's largest write. */
+    /** The rows of the largest batch in this measuring period, from which a split point is proposed. */
     private List<Bytes> sample = List.of();
 
     ShardLoad(Duration period) {
         periodNanos = period.toNanos();
     }
 
-    /** Adds a write that has ended. Returns the first row of the upper half if the shard is to be split. */
+    /**
+     * Records a completed write of a batch. Returns the row at which to split the shard, or null if no split is needed.
+     */
     @Nullable
     Bytes add(List<OmapChange> batch, long startNanos, long endNanos) {
         if (writes++ == 0) {

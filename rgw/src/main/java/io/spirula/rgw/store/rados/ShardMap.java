@@ -14,8 +14,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shards of one table, as far as this gateway knows them. It finds shards that other gateways have made by the
- * state of the shard before them, or in the list that the first shard has.
+ * This gateway's cached map from row ranges to the shards of one table. Shards that other gateways have created are
+ * found through their predecessor's link, or in the shard directory that the first shard keeps.
  */
 final class ShardMap {
     final String table;
@@ -24,10 +24,13 @@ final class ShardMap {
     private final long shardBytes;
     private final NavigableMap<Bytes, Shard> shards = new TreeMap<>();
 
-    /** Shards that were found by the state of the one before them, and may be missing in the list. */
+    /**
+     * The objects, by first row, of shards that were found through their predecessor's link and may be missing from the
+     * shard directory.
+     */
     private final Map<Bytes, Bytes> unlisted = new HashMap<>();
 
-    /** The average sizes of entries in the last pages. */
+    /** The average entry size in bytes in the latest scan of each section, which sizes the next omap read. */
     final Map<TableSection, Long> entryBytes = new EnumMap<>(TableSection.class);
 
     ShardMap(String table, ShardObjects objects, RandomGenerator random, long shardBytes) {
@@ -52,7 +55,7 @@ final class ShardMap {
         return objects;
     }
 
-    /** Forgets everything, because the table was dropped and perhaps created again. */
+    /** Discards all cached shards, because the table was dropped and perhaps created again. */
     void reset() {
         shards.clear();
         unlisted.clear();
@@ -68,13 +71,13 @@ final class ShardMap {
     }
 
     private Shard add(ShardState.Link link, @Nullable ShardState state) {
-        // A random part, so that of many gateways with few changes each, some measure the shard.
+        // Random, so that some gateway checks the shard's size even if each of many gateways writes little.
         Shard shard = new Shard(link, state, random.nextLong(Math.max(1, shardBytes / 8)));
         shards.put(link.row(), shard);
         return shard;
     }
 
-    /** Returns the shard that contains a row by what is known. */
+    /** Returns the shard that holds a row according to the cached map, which may be stale. */
     Shard find(Bytes row) {
         while (true) {
             Shard shard = shards.floorEntry(row).getValue();
@@ -96,13 +99,13 @@ final class ShardMap {
         return add(link, null);
     }
 
-    /** Returns the shard before another one, as far as this gateway knows, and the first one for itself. */
+    /** Returns a shard's predecessor in the cached map. The first shard is its own predecessor. */
     Shard before(Shard shard) {
         Map.Entry<Bytes, Shard> entry = shards.lowerEntry(shard.row);
         return entry == null ? first() : entry.getValue();
     }
 
-    /** Forgets a shard whose object was removed, and removes it from the list. */
+    /** Removes a shard whose object is gone from the cached map and from the stored shard directory. */
     CompletableFuture<Boolean> forget(ShardState.Link link) {
         Shard known = shards.get(link.row());
         if (known != null && known.object.equals(link.object())) {
@@ -114,12 +117,18 @@ final class ShardMap {
                 first().object, new ShardWrite().expect(key, link.object()).remove(List.of(key)));
     }
 
-    /** Returns whether shards were found that {@link #synchronize} should look for in the list. */
+    /**
+     * Returns whether shards were found that may be missing from the stored shard directory, so that
+     * {@link #synchronize} is due.
+     */
     boolean isBehind() {
         return !unlisted.isEmpty();
     }
 
-    /** Reads the list of shards, and adds to it what is missing there. */
+    /**
+     * Reads the list of a table's shards from its first shard into the cached map, and writes back the shards that the
+     * list lacks.
+     */
     CompletableFuture<Void> synchronize() {
         Map<Bytes, Bytes> found = new HashMap<>(unlisted);
         unlisted.clear();
@@ -139,8 +148,8 @@ final class ShardMap {
     }
 
     /**
-     * Adds shards to the list. Does nothing if the first shard's state has changed, because the table may have been
-     * dropped and created again; then a gateway that finds the shards later adds them.
+     * Adds shards to the stored shard directory. Does nothing if the first shard's state has changed, because the table
+     * may have been dropped and created again; then a gateway that finds the shards later adds them.
      */
     private CompletableFuture<Void> register(Map<Bytes, Bytes> found) {
         ShardState state = first().state;

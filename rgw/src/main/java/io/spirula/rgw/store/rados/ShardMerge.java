@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Moves the rows of the next shard into a lower one:
+ * Merges a shard into its predecessor, the lower shard:
  *
  * <ol>
  *   <li>The next shard becomes MERGING: from here on, writes to it wait. Its state has a unique name for this merge.
@@ -35,7 +35,7 @@ record ShardMerge(RandomGenerator random, ShardMap shards, ShardObjects objects,
      * Merges two open shards. Returns false if one of them has changed.
      *
      * @param state the lower shard's state
-     * @param upper the link in it
+     * @param upper the lower shard's link to the next shard
      * @param upperState the state of the next shard
      */
     CompletableFuture<Boolean> merge(ShardState state, Link upper, ShardState upperState) {
@@ -61,7 +61,7 @@ record ShardMerge(RandomGenerator random, ShardMap shards, ShardObjects objects,
         });
     }
 
-    /** Opens a shard again that was to be merged into the one before it. Always returns false. */
+    /** Rolls back a merge in the upper shard, by changing its phase from MERGING to OPEN. Always returns false. */
     CompletableFuture<Boolean> reopen(Bytes upper, ShardState merging) {
         ShardState open = new ShardState(Phase.OPEN, merging.next(), null);
         return objects.write(upper, ShardWrite.of(merging).state(open)).thenApply(done -> false);
@@ -90,12 +90,15 @@ record ShardMerge(RandomGenerator random, ShardMap shards, ShardObjects objects,
                 () -> complete(absorbing, upper));
     }
 
-    /** Ends a merge whose copy does not fit into the pool, so that the rows of the next shard can be deleted. */
+    /** Rolls back a merge because the pool is full, so that rows of the upper shard can be deleted again. */
     private CompletableFuture<Boolean> giveUp(ShardState absorbing, Link upper, ShardState merging) {
         return reopen(upper.object(), merging).thenCompose(x -> finish(absorbing));
     }
 
-    /** Opens the lower shard after the next one was removed. */
+    /**
+     * Completes a merge after the upper shard's object was removed: the lower shard becomes OPEN with the combined
+     * range.
+     */
     private CompletableFuture<Boolean> complete(ShardState absorbing, Link upper) {
         return objects.read(lower.object, MERGED).thenCompose(found -> {
             if (!found.state().equals(absorbing)) {

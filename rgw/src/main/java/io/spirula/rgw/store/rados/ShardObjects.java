@@ -13,21 +13,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * The objects of shards in one pool. Every call is atomic. Reads return a shard's state together with its entries.
- * Reads and writes fail with {@link StoreException.Missing} if the object does not exist.
+ * Accesses the omaps of the shard objects in one pool. Every call is atomic. Reads return a shard's state together with
+ * its entries. Reads and writes fail with {@link StoreException.Missing} if the object does not exist.
  */
 interface ShardObjects {
     /** The most entries that an OSD returns by default: osd_max_omap_entries_per_request. */
     int MAX_ENTRIES = 1024;
 
-    /** Values of an omap. Keys without a value are missing. */
+    /** The result of reading omap keys of a shard: its state, and the values of the keys that exist. */
     record Values(ShardState state, Map<Bytes, Bytes> byKey) {
         Bytes get(Bytes key) {
             return byKey.getOrDefault(key, Bytes.EMPTY);
         }
     }
 
-    /** Some pairs of an omap in order, whether there are more behind them, and the revision of the whole object. */
+    /**
+     * One page of a shard's omap: the shard's state, key-value pairs in order, whether more follow, and the object's
+     * revision.
+     */
     record Page(ShardState state, List<Map.Entry<Bytes, Bytes>> pairs, boolean more, TableRevision revision) {}
 
     CompletableFuture<Values> read(Bytes object, Collection<Bytes> keys);
@@ -36,7 +39,7 @@ interface ShardObjects {
         return read(object, Set.of()).thenApply(Values::state);
     }
 
-    /** Reads the pairs behind the key {@code after} that start with {@code prefix}, up to {@link #MAX_ENTRIES}. */
+    /** Reads the pairs after the key {@code after} that start with {@code prefix}, up to {@link #MAX_ENTRIES}. */
     CompletableFuture<Page> list(Bytes object, Bytes after, Bytes prefix, int max);
 
     /**
@@ -57,9 +60,11 @@ interface ShardObjects {
     /** Creates an object with an omap. Returns false if it exists. */
     CompletableFuture<Boolean> create(Bytes object, Map<Bytes, Bytes> omap);
 
-    /** Returns false if an expected value was not there. */
+    /**
+     * Applies a conditional write to a shard's omap. Returns false, and changes nothing, if an expected value differs.
+     */
     CompletableFuture<Boolean> write(Bytes object, ShardWrite write);
 
-    /** Removes an object if it is in this state. Returns false if it is in another one. */
+    /** Removes a shard object if it is in the given state. Returns false if it is in another state. */
     CompletableFuture<Boolean> remove(Bytes object, ShardState state);
 }

@@ -68,7 +68,10 @@ final class ShardRoutedCall<T> {
         return Loop.pause(reactor, pause).thenApply(v -> outcome);
     }
 
-    /** If only a later shard is missing, it was merged into another one, or the table was dropped. */
+    /**
+     * Handles a missing shard object. If it is the first shard, the table does not exist. A later shard was merged, or
+     * its table was dropped, so the call is retried.
+     */
     private CompletableFuture<Attempt<T>> missing(Shard shard) {
         if (shard.row.isEmpty()) {
             shards.reset();

@@ -28,12 +28,15 @@ import java.util.random.RandomGenerator;
  * has stopped, and several can do so at the same time.
  */
 record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects, Shard shard) {
-    /** The number of rows among which the middle one is chosen. */
+    /** The number of sampled rows whose median becomes the split point. */
     private static final int SAMPLES = 256;
 
     private static final Map<Bytes, Bytes> IS_FILLING = Map.of(OmapKeys.STATE, ShardState.EMPTY_TARGET.encode());
 
-    /** The key of a tally in the new shard that has the weight of the entries copied in the first two phases. */
+    /**
+     * The omap key in the new shard that records the estimated size of the entries copied in the phases COPYING and
+     * REPLAYING.
+     */
     private static final Bytes COPIED = Bytes.of("\0ccopied");
 
     ShardSplit(RandomGenerator random, ShardMap shards, Shard shard) {
@@ -41,10 +44,11 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
     }
 
     /**
-     * Splits an open shard.
+     * Splits an open shard at its median row. If the shard turns out to be below the limit, only corrects its size
+     * estimate.
      *
-     * @param presumed the sum of the shard's tallies
-     * @param limit the weight from which a shard is to be split
+     * @param presumed the shard's estimated size in bytes, from its counters
+     * @param limit the size in bytes at which a shard is split
      */
     CompletableFuture<Boolean> split(ShardState state, long presumed, long limit) {
         ShardEntryReader reader = ShardEntryReader.ofEntries(objects, shard.object, state, Bytes.EMPTY);
@@ -65,7 +69,7 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
         return copy(new ShardState(Phase.COPYING, state.next(), target), state, target);
     }
 
-    /** Returns an operation that changes a shard's state and its estimated weight. */
+    /** Returns a write that changes a shard's state and adds {@code weight} bytes to its estimated size. */
     private ShardWrite change(ShardState from, ShardState to, long weight) {
         ShardWrite write = ShardWrite.of(from).state(to);
         if (weight != 0) {
@@ -98,7 +102,10 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
                 .thenCompose(copied -> copied ? finish(splitting) : ConditionalSteps.done(false));
     }
 
-    /** Removes the new shard if the old one is not being split any more. */
+    /**
+     * Fails a split with {@code error}. Removes the new shard first if the source shard is gone or its state has
+     * changed.
+     */
     private CompletableFuture<Boolean> abandon(Link target, StoreException error) {
         CompletableFuture<Boolean> failed = CompletableFuture.failedFuture(error);
         return error instanceof StoreException.Missing || error instanceof ShardEntryReader.ShardChanged
@@ -126,9 +133,9 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
     }
 
     /**
-     * Opens the shard again. The new one is removed first, while the state still names it, and once more afterwards,
-     * because it may have been created meanwhile. If the gateway that fills it comes to SPLITTING nevertheless, the new
-     * shard is missing there.
+     * Rolls back a split and reopens the source shard. Removes the new shard before that, while the state still names
+     * it, and again afterwards, because it may have been created meanwhile. If the splitting gateway still reaches
+     * SPLITTING, it finds the new shard missing.
      */
     private CompletableFuture<Boolean> cancel(ShardState state, Link target) {
         ShardState open = new ShardState(Phase.OPEN, state.next(), null);
@@ -153,7 +160,7 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
         return copy.write(ShardEntryReader.ofLog(objects, shard.object, state, OmapKeys.SECOND_LOG))
                 .thenCompose(copied -> copied
                         ? objects.write(target.object(), change(ShardState.EMPTY_TARGET, open, copy.weight()))
-                        : ConditionalSteps.done(false)) // Another gateway has opened it.
+                        : ConditionalSteps.done(false)) // Another gateway has opened the new shard.
                 .thenCompose(v -> new ShardTallyReader(objects, random).shard(target.object()))
                 .thenCompose(moved -> {
                     long weight = moved.tally().weight();

@@ -8,16 +8,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stored state of a shard. Every operation on a shard reads its state or compares it, so no operation acts on a
- * state that has passed.
+ * stale state.
  *
- * @param next the shard that contains the rows behind this one's; null for the last shard
+ * @param next the shard that contains the rows after this one's; null for the last shard
  * @param moving what is moved to or from another shard: the first row, and the object of the new shard in a split or a
  *     unique name in a merge. While the phase is SEALING, these are all rows, and a unique name for the attempt to seal
  *     the table. Otherwise null.
  */
 record ShardState(
         Phase phase, @Nullable Link next, @Nullable Link moving) {
-    /** A shard's first row and the name of its object. */
+    /** A reference to a shard: its first row and the name of its RADOS object. */
     record Link(Bytes row, Bytes object) {
         private static void encode(@Nullable Link link, Encoder out) {
             out.bool(link != null);
@@ -31,34 +31,46 @@ record ShardState(
         }
     }
 
-    /** The codes are part of the stored format. */
+    /**
+     * The phase of a shard in a split, a merge, or the sealing or removal of its table. The codes are part of the
+     * stored format.
+     */
     enum Phase {
         /** Serves reads and writes. */
         OPEN(0),
-        /** Serves everything but writes to the rows that are moved to a new shard, which still lacks the second log. */
+        /**
+         * Last phase of copying in a split: writes to the moving rows wait while the new shard gets the second log. All
+         * other requests are served.
+         */
         SPLITTING(1),
-        /** Serves its rows, and still has entries of rows that the next shard contains. */
+        /**
+         * After a split: the shard serves its own rows, and the entries that have moved to the next shard are not
+         * removed yet.
+         */
         TRIMMING(2),
-        /** Receives entries in a split. No shard refers to it as the next one. */
+        /** The new shard of a split, while entries are copied into it. No shard links to it as its successor yet. */
         FILLING(3),
         /** Belongs to a table that is being removed. */
         DROPPED(4),
-        /** Serves reads only, while a gateway looks whether the table can be sealed. */
+        /** The shard serves only reads, while a gateway checks whether the table is empty and can be sealed. */
         SEALING(5),
-        /** Serves everything but changes that put values. */
+        /**
+         * The table is sealed before its removal: the shard serves reads and deletions, and rejects writes of values.
+         */
         SEALED(6),
         /**
-         * Serves everything, while one gateway copies the upper rows to a new shard. Their changes are in the first
-         * log.
+         * First phase of a split: the shard serves all requests while its upper rows are copied to a new shard. Writes
+         * to these rows also go to the first log.
          */
         COPYING(7),
         /**
-         * Serves everything, while that gateway applies the first log to the new shard. Changes are in the second log.
+         * Second phase of a split: the shard serves all requests while the first log is replayed on the new shard. New
+         * writes to the moving rows go to the second log.
          */
         REPLAYING(8),
-        /** Serves reads, and is copied into the shard before it. */
+        /** The shard serves only reads while it is merged into its predecessor. */
         MERGING(9),
-        /** Serves its rows, and receives those of the next shard. */
+        /** The shard serves its own rows while the next shard is merged into it. */
         ABSORBING(10);
 
         private final int code;
@@ -100,7 +112,7 @@ record ShardState(
         return moving != null && row.compareTo(moving.row) >= 0;
     }
 
-    /** Returns the prefix of the log to which changes of a row belong; null if they are not logged. */
+    /** Returns the key prefix of the split log that must record writes to a row, or null if they are not logged. */
     @Nullable
     Bytes log(Bytes row) {
         if (!isLogging() || !isMoving(row)) {
@@ -109,7 +121,7 @@ record ShardState(
         return phase == Phase.COPYING ? OmapKeys.FIRST_LOG : OmapKeys.SECOND_LOG;
     }
 
-    /** Returns whether the rows that are moved can still be changed. */
+    /** Returns whether a split is in a phase in which the moving rows accept writes, which are logged. */
     boolean isLogging() {
         return phase == Phase.COPYING || phase == Phase.REPLAYING;
     }
@@ -124,7 +136,7 @@ record ShardState(
         return new ShardState(other, next, moving);
     }
 
-    /** Returns whether a gateway is about to split, merge or seal shards, or has left that unfinished. */
+    /** Returns whether a split, merge or seal of the shard is in progress or was left unfinished. */
     boolean isTransient() {
         return phase != Phase.OPEN && phase != Phase.SEALED && phase != Phase.DROPPED;
     }

@@ -9,21 +9,24 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * A part of a table's counters. Each gateway has a tally in each shard that it changes, and a counter is the sum of all
- * tallies. A change adds to the gateway's tally in the same operation as it changes the row. The operation compares the
- * old tally and sets the new one, so a change counts once or not at all, and gateways do not disturb each other.
+ * One gateway's share of a table's counters, stored in a shard's omap. Each gateway has a tally in each shard that it
+ * writes, and a counter is the sum of all tallies. The tally is compared and set in the same RADOS operation as the
+ * row, so a change counts exactly once, and gateways do not contend.
  *
  * @param weight the estimated size of the shard's entries: see {@link #weight}
  */
 record ShardTally(long weight, Map<String, Long> counters) {
     static final ShardTally ZERO = new ShardTally(0, Map.of());
 
-    /** The weight of each entry beside its bytes, because an OSD is also slow with many small entries. */
+    /**
+     * The overhead in bytes that each entry adds to a shard's estimated size, because many small omap entries also slow
+     * an OSD down.
+     */
     private static final int ENTRY_WEIGHT = 512;
 
     private static final int NAME_BYTES = 8;
 
-    /** Returns the key of a new tally in a shard's omap. */
+    /** Returns a random omap key for a new set of per-gateway counters in a shard. */
     static Bytes newKey(RandomGenerator random) {
         byte[] name = new byte[NAME_BYTES];
         random.nextBytes(name);
@@ -56,7 +59,11 @@ record ShardTally(long weight, Map<String, Long> counters) {
                 .toBytes();
     }
 
-    /** @param value the stored value; empty if there is none */
+    /**
+     * Decodes a stored tally. An empty value stands for a missing key and yields {@link #ZERO}.
+     *
+     * @param value the stored value; empty if there is none
+     */
     static ShardTally decode(Bytes value) {
         if (value.isEmpty()) {
             return ZERO;

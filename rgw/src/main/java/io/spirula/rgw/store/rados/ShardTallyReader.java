@@ -7,12 +7,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/** Adds up the tallies of a shard. */
+/** Sums the per-gateway counters ({@link ShardTally}) of one shard. */
 record ShardTallyReader(ShardObjects objects, RandomGenerator random) {
-    /** The number of tallies from which they are merged. Each gateway leaves some when it ends. */
+    /**
+     * The number of per-gateway tallies in a shard at which they are compacted into one. Each gateway leaves some
+     * behind when it exits.
+     */
     private static final int MANY_TALLIES = 256;
 
-    /** A shard's state and the sum of its tallies. */
+    /** A shard's state and the sum of its per-gateway counters. */
     record Sum(ShardState state, ShardTally tally) {}
 
     CompletableFuture<Sum> shard(Bytes object) {
@@ -33,7 +36,10 @@ record ShardTallyReader(ShardObjects objects, RandomGenerator random) {
                 });
     }
 
-    /** Replaces tallies by their sum, unless one of them has changed. Gateways that use one of them take a new one. */
+    /**
+     * Compacts a shard's per-gateway tallies into one, unless one of them has changed. A gateway that was using one of
+     * them switches to a new key.
+     */
     private CompletableFuture<Boolean> merge(
             Bytes object, ShardState state, Map<Bytes, Bytes> tallies, ShardTally sum) {
         return objects.write(

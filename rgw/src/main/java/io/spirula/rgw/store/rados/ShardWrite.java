@@ -23,7 +23,7 @@ final class ShardWrite {
     private final List<Bytes> removed = new ArrayList<>();
     private final List<Range> removedRanges = new ArrayList<>();
 
-    /** Returns a change that also needs to find the shard in this state. */
+    /** Returns a write with the precondition that the shard is in this state. */
     static ShardWrite of(ShardState state) {
         return new ShardWrite().expect(OmapKeys.STATE, state.encode());
     }
@@ -76,8 +76,9 @@ final class ShardWrite {
     }
 
     /**
-     * Returns the values as they are sent. Many entries are a batch of their own, without the driver's keys, because an
-     * OSD stores a batch in pages only if all of it lies behind the earlier pages. Pages are listed much faster.
+     * Returns the values to set, one map per omap operation. Many entries go into a map without the driver's own keys,
+     * because an OSD packs a batch into omap pages, which list much faster, only if all its keys sort after the
+     * existing pages.
      */
     List<Map<Bytes, Bytes>> batches() {
         Stream<Map<Bytes, Bytes>> batches = values.size() < MANY_VALUES

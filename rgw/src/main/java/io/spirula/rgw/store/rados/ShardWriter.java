@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * become the next one, which needs no more time.
  *
  * <p>A write compares the shard's state, all expected values and the tally. If one of them differs, nothing is written,
- * and a read tells which one it was: changes whose expectations do not hold end, and the others are written again.
+ * and a read tells which one it was: changes whose preconditions do not hold are rejected, and the others are written
+ * again.
  */
 final class ShardWriter {
     private static final int MAX_CHANGES = 128;
@@ -33,10 +34,13 @@ final class ShardWriter {
     private final Deque<OmapChange> waiting = new ArrayDeque<>();
     private final ShardLoad load;
     private Bytes tallyKey;
-    /** The stored tally; empty if there is none yet. */
+    /** The encoded counters that this writer last stored in the shard; empty if there are none yet. */
     private Bytes tally = Bytes.EMPTY;
 
-    /** The number of writes so far. It follows the stored tally, so that each write leaves another value. */
+    /**
+     * The number of writes so far. It is appended to the stored tally, so that each write stores a distinct value and
+     * can be recognized after a lost reply.
+     */
     private long writes;
 
     private boolean isWriting;
@@ -49,11 +53,14 @@ final class ShardWriter {
         tallyKey = ShardTally.newKey(context.random());
     }
 
-    /** Returns whether the expectations held. Asks for another attempt if this shard cannot change the row now. */
+    /**
+     * Queues a row change for the next batch. Completes with whether its preconditions held, or with
+     * {@link Attempt.Again} if this shard cannot change the row now.
+     */
     CompletableFuture<Attempt<Boolean>> write(OmapChange commit) {
         if (waiting.size() >= MAX_WAITING) {
             return CompletableFuture.failedFuture(
-                    new StoreException("table '" + shards.table + "': too many changes wait for one shard"));
+                    new StoreException("table '" + shards.table + "': the write queue of a shard is full"));
         }
         commit.result = new CompletableFuture<>();
         commit.queuedNanos = context.reactor().clock().nanoTime();
@@ -72,7 +79,7 @@ final class ShardWriter {
         if (!batch.isEmpty()) {
             send(state, batch);
         }
-        // These come last, because their callers may write again at once.
+        // Completed last, because their callers may write again immediately.
         refused.forEach(commit -> commit.result.complete(Attempt.again()));
     }
 
@@ -114,9 +121,9 @@ final class ShardWriter {
     }
 
     /**
-     * Takes changes of different rows. A second change of a row waits for the first one's end.
+     * Takes the next batch from the queue, with at most one change per row.
      *
-     * @param refused gets the changes that the shard does not accept, and those whose time is over
+     * @param refused receives the changes that the shard does not accept or that have timed out
      */
     private List<OmapChange> takeBatch(ShardState state, List<OmapChange> refused) {
         List<OmapChange> batch = new ArrayList<>();
@@ -170,7 +177,10 @@ final class ShardWriter {
                 .exceptionally(error -> fail(batch, RadosErrors.of(error)));
     }
 
-    /** Switches to a new tally key. The old tally stays in the sum, whether or not the last write was applied. */
+    /**
+     * Switches to a new omap key for this writer's counters. The old key still counts in the sum, whether or not the
+     * last write was applied.
+     */
     private void renewTally() {
         tallyKey = ShardTally.newKey(context.random());
         tally = Bytes.EMPTY;

@@ -6,7 +6,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Finds a row in the middle of a shard's entries, among some rows at about equal distances. */
+/** Finds the row at which to split a shard: the median of rows sampled at roughly equal byte intervals. */
 final class SplitPointFinder {
     private final NavigableSet<Bytes> rows = new TreeSet<>();
     private final long distance;
@@ -14,12 +14,12 @@ final class SplitPointFinder {
     private long weight;
     private long sinceLast;
 
-    /** @param distance the weight from one of the rows to the next */
+    /** @param distance the estimated bytes between two sampled rows */
     SplitPointFinder(long distance) {
         this.distance = distance;
     }
 
-    /** Returns whether there were any entries. */
+    /** Samples a page of a shard's omap entries. Returns false if the page is empty. */
     boolean add(Map<Bytes, Bytes> entries) {
         entries.forEach((key, value) -> {
             Bytes row = OmapKeys.row(key);
@@ -37,12 +37,12 @@ final class SplitPointFinder {
         return !entries.isEmpty();
     }
 
-    /** Returns the weight of all entries. */
+    /** Returns the estimated size in bytes of all entries seen so far. */
     long weight() {
         return weight;
     }
 
-    /** Returns nothing if all entries are in one row. */
+    /** Returns the median of the sampled rows, or null if all entries are in one row. */
     @Nullable
     Bytes get() {
         if (lowest != null) {

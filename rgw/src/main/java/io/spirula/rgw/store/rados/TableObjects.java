@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Creates and removes the objects of whole tables. */
+/** Creates and removes the RADOS objects (shards) of a table. */
 record TableObjects(ShardObjects objects, Bytes first) {
     private static final Map<Bytes, Bytes> IS_NEW = Map.of(OmapKeys.STATE, ShardState.INITIAL.encode());
 
@@ -23,7 +23,7 @@ record TableObjects(ShardObjects objects, Bytes first) {
         this(objects, ShardMap.firstObject(table));
     }
 
-    /** Creates the table, after the rest of an older one was removed that is only half dropped. */
+    /** Creates the table if it does not exist. First finishes an interrupted removal of an older table of this name. */
     CompletableFuture<Void> create() {
         return objects.create(first, IS_NEW).thenCompose(created -> created ? CompletableFuture.allOf() : existing());
     }
@@ -45,8 +45,8 @@ record TableObjects(ShardObjects objects, Bytes first) {
     private record Marked(Bytes object, ShardState state) {}
 
     /**
-     * Marks all shards, so that splits and merges stop, and then removes them from the last to the first. If that is
-     * interrupted, the first ones still lead to the rest.
+     * Marks all shards DROPPED, so that splits and merges stop, and then removes them from last to first. If that is
+     * interrupted, the remaining shards are still linked from the first.
      */
     private CompletableFuture<Void> dropAll() {
         Deque<Marked> marked = new ArrayDeque<>();
@@ -61,7 +61,10 @@ record TableObjects(ShardObjects objects, Bytes first) {
                 .thenCompose(v -> Loop.each(marked, shard -> objects.remove(shard.object, shard.state)));
     }
 
-    /** Returns the shard's state with its links, or one without links if the shard was removed before. */
+    /**
+     * Marks a shard DROPPED and returns its new state, which links to the following shards. Returns a state without
+     * links if the shard is already gone.
+     */
     private CompletableFuture<ShardState> mark(Bytes object, Deque<Marked> marked) {
         return objects.read(object, Set.of(OmapKeys.MERGED_STATE))
                 .thenCompose(found -> {

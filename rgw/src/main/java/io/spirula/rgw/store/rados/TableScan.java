@@ -27,7 +27,7 @@ final class TableScan {
     /** @param presumed the average size of the section's entries in earlier pages; null if there were none */
     TableScan(TableSection section, Bytes fromRow, Bytes fromColumn, int max, @Nullable Long presumed) {
         if (max <= 0) {
-            throw new IllegalArgumentException("max is " + max);
+            throw new IllegalArgumentException("the page size of a scan must be positive, but is " + max);
         }
         this.section = section.code();
         this.max = max;
@@ -36,7 +36,7 @@ final class TableScan {
         after = OmapKeys.before(this.section, fromRow, fromColumn);
     }
 
-    /** Returns the row from which the rest is wanted. */
+    /** Returns the row at which the scan continues. */
     Bytes row() {
         return row;
     }
@@ -49,7 +49,7 @@ final class TableScan {
         return Bytes.wrap(new byte[] {section});
     }
 
-    /** Returns how many entries to ask for, so that the reply is about as large as the page may still become. */
+    /** Returns how many entries to request from the next omap read, so that the reply roughly fills the page. */
     int wanted() {
         return Math.clamp((Table.PAGE_BYTES - bytes) / entryBytes() + 1, 1, max - entries.size());
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <ol>
  *   <li>mark all shards as SEALING, from the first to the last: from here on, changes wait;
- *   <li>look for entries of the section in all shards;
+ *   <li>check for entries of the section in all shards;
  *   <li>if there is none, mark the first shard as SEALED, which decides, and then the others; otherwise open all again.
  * </ol>
  *
@@ -40,7 +40,7 @@ final class TableSeal {
         first = shards.first().object;
     }
 
-    /** Returns false if the section has entries. */
+    /** Seals the table if a section is empty. Returns false if the section has entries. */
     CompletableFuture<Boolean> seal(TableSection section) {
         Link attempt = new Link(Bytes.EMPTY, shards.newObject());
         return Loop.follow(
@@ -112,7 +112,10 @@ final class TableSeal {
         return objects.write(shard.object, ShardWrite.of(shard.state).state(next));
     }
 
-    /** Ends an attempt that another gateway has left: seals the shard if the table is sealed, or opens it again. */
+    /**
+     * Resolves a seal that another gateway has abandoned: seals this shard if the first shard is sealed, and otherwise
+     * reopens it.
+     */
     CompletableFuture<Boolean> end(Shard shard, ShardState state) {
         return objects.state(first).thenCompose(found -> {
             Phase phase = found.phase() == Phase.SEALED ? Phase.SEALED : Phase.OPEN;

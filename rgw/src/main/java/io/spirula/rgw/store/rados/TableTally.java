@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Adds up the tallies of all shards of a table. */
+/** Sums the per-gateway counters of all shards of a table. */
 final class TableTally {
     private static final int PARALLEL_READS = 32;
 
@@ -26,7 +26,7 @@ final class TableTally {
         reader = new ShardTallyReader(shards.objects(), context.random());
     }
 
-    /** Reads the total. It must be read again if a shard was merged into another one meanwhile. */
+    /** Reads the table's counters. Completes with {@link Attempt.Again} if a shard was merged away meanwhile. */
     CompletableFuture<Attempt<ShardTally>> read() {
         Function<Shard, CompletableFuture<?>> prefetch = shard -> read(shard)
                 .thenApply(sum -> true)
@@ -41,14 +41,16 @@ final class TableTally {
         });
     }
 
-    /** Follows the shards from the first one on, and reads those that were not known. */
+    /**
+     * Sums the counters along the shards' links from the first shard on, and reads the shards that were not prefetched.
+     */
     private CompletableFuture<Attempt<ShardTally>> inOrder() {
         return Loop.iterate(
                 shards.first(),
                 shard -> add(shard).exceptionallyCompose(RadosErrors.ifMissing(() -> endAtMissing(shard))));
     }
 
-    /** Adds a shard's tally to the total, and continues with the next shard if there is one. */
+    /** Adds a shard's counters to the total, and continues with the next shard if there is one. */
     private CompletableFuture<Step<Shard, Attempt<ShardTally>>> add(Shard shard) {
         ShardTallyReader.Sum known = sums.get(shard.object);
         return (known == null ? read(shard) : CompletableFuture.completedFuture(known)).thenApply(sum -> {

@@ -5,12 +5,12 @@
  *
  * <p>A shard's omap contains its {@link io.spirula.rgw.store.rados.ShardState}, which names the next shard. So the
  * shards of a table form a list that begins with an object of a fixed name. The first shard also lists all others, to
- * find them quickly; this list may be behind.
+ * find them quickly; this shard directory may be stale.
  *
  * <p>A shard that has grown too large or too busy is split ({@link io.spirula.rgw.store.rados.ShardSplit}), and two
  * neighbours that have become small are merged ({@link io.spirula.rgw.store.rados.ShardMerge}). Both consist of
  * conditional writes of one object each, and the state of a shard says how far it is. So no lock is needed, and a
- * gateway that finds a state that another one has left completes or cancels what was begun.
+ * gateway that finds a split or merge that another one has abandoned finishes it or rolls it back.
  */
 @org.jspecify.annotations.NullMarked
 package io.spirula.rgw.store.rados;

@@ -55,8 +55,8 @@ class FileStoreTest extends GatewayStoreContract {
     void aStoreIsOpenedOnlyOnceAtATime() {
         assertThatThrownBy(this::open)
                 .isInstanceOf(StoreException.class)
-                .hasMessage("the folder '" + temp.resolve("store")
-                        + "' is used by another gateway: stop it, or choose another folder");
+                .hasMessage("the directory '" + temp.resolve("store")
+                        + "' is used by another gateway: stop it, or choose another directory");
     }
 
     /** Calls the store on the reactor, as the gateway does. Returns whether its future completes there. */

@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
 /**
  * One gateway's access to objects in memory. Requests and replies take random times, so they overtake each other. A
  * request that is on its way when the gateway dies is carried out or lost. Some requests may fail although they are
- * carried out, at once or much later.
+ * carried out, immediately or much later.
  */
 final class SimulatedShardObjects implements ShardObjects {
     /** The time after which a request that has failed is carried out at the latest. */
