@@ -1,11 +1,11 @@
 #!/usr/bin/python3
 """Tries operations with keys of many capabilities, and prints what came of each: one JSON object a line and key.
 
-  caps_matrix.py CEPH_CONF > it/system/src/test/resources/interop/caps-matrix.jsonl     recorded from a stock cluster
+  caps_matrix.py CEPH_CONF > it/system/src/test/resources/interop/caps-matrix.jsonl     recorded from an upstream cluster
   caps_matrix.py CEPH_CONF                                                       what a cluster of ours does
 
 The cluster needs one OSD at least. Everything that is made for it begins with "matrix". Results are 0 or a negative
-errno. The answers that are recorded are stock's; a test runs the same on ours and compares.
+errno. The answers that are recorded are upstream's; a test runs the same on ours and compares.
 """
 import json
 import sys

@@ -1,4 +1,4 @@
-"""Uses a file system through stock libcephfs. Usage: cephfs_clients.py CONF [CHECK...]. Prints each check that passes."""
+"""Uses a file system through upstream libcephfs. Usage: cephfs_clients.py CONF [CHECK...]. Prints each check that passes."""
 import ctypes
 import errno
 import json

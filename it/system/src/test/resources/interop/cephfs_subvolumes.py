@@ -1,4 +1,4 @@
-"""Uses subvolumes through stock libcephfs while their metadata server fails. Ends with an error if a step does."""
+"""Uses subvolumes through upstream libcephfs while their metadata server fails. Ends with an error if a step does."""
 import errno
 import json
 import os
@@ -179,7 +179,7 @@ assert error_of("subvolume snapshot clone", target_sub_name="x", pool_layout="no
 assert error_of("subvolume snapshot clone", target_sub_name="x", snap_name="none", **SOURCE) == errno.ENOENT
 assert error_of("clone status", clone_name="two", group_name="g") == errno.EOPNOTSUPP
 
-# A clone of 512 TiB of holes is still under way when it is cancelled.
+# A clone of 512 TiB of holes is still in progress when it is cancelled.
 run("fs set", fs_name="a", var="max_file_size", val=str(1 << 50))
 HUGE = dict(sub_name="huge", snap_name="s")
 volume("subvolume create", sub_name="huge")

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Calls the methods of object classes through python3-rados, and prints the result of each call.
 
-  classes.py CEPH_CONF > it/system/src/test/resources/interop/classes.txt     recorded from a stock cluster
+  classes.py CEPH_CONF > it/system/src/test/resources/interop/classes.txt     recorded from an upstream cluster
   classes.py CEPH_CONF                                                 the results of our cluster
 
 A line has the method, the call's meaning, and either the output or the name of the error. Random parts of the output

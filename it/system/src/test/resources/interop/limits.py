@@ -1,11 +1,11 @@
-"""What stock librados is told by OSDs that shut it out or have no room: by way of the C library, which has calls that python-rados has not. Usage: limits.py CONF."""
+"""Checks the errors that upstream librados gets when it is blocklisted or the OSDs are full. Uses the C API. Usage: limits.py CONF."""
 import errno
 import json
 import subprocess
 import sys
 
 sys.dont_write_bytecode = True  # nothing is left beside the sources
-from stock_librados import PATIENCE, Client, expect, until
+from upstream_librados import PATIENCE, Client, expect, until
 
 CONF = sys.argv[1]
 SHORT = 4

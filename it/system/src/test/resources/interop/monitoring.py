@@ -1,4 +1,4 @@
-"""Asks the questions of monitoring tools (DigitalOcean's ceph_exporter, Telegraf, Zabbix, Nagios plugins) by stock librados, all of them at the monitors, and looks for the fields that the tools read. Usage: monitoring.py CONF."""
+"""Asks the questions of monitoring tools (DigitalOcean's ceph_exporter, Telegraf, Zabbix, Nagios plugins) by upstream librados, all of them at the monitors, and looks for the fields that the tools read. Usage: monitoring.py CONF."""
 import json
 import sys
 

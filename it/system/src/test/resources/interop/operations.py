@@ -1,7 +1,7 @@
 #!/usr/bin/python3
-"""Runs every operation on objects through stock librados, and prints what each gives.
+"""Runs every operation on objects through upstream librados, and prints what each gives.
 
-  operations.py CEPH_CONF > it/system/src/test/resources/interop/operations.txt     recorded from a stock cluster
+  operations.py CEPH_CONF > it/system/src/test/resources/interop/operations.txt     recorded from an upstream cluster
   operations.py CEPH_CONF [PART...]                                          the results of our cluster
 
 A line has the operation and its result: the return value or the name of the error, and then the result of each part of

@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 """Runs every command of the rados program, and prints the exit status and the output of each.
 
-  rados_commands.py CEPH_CONF > it/system/src/test/resources/interop/rados_commands.txt     recorded from a stock cluster
-  rados_commands.py CEPH_CONF [RADOS]     the results of our cluster, or of another rados program than stock's
+  rados_commands.py CEPH_CONF > it/system/src/test/resources/interop/rados_commands.txt     recorded from an upstream cluster
+  rados_commands.py CEPH_CONF [RADOS]     the results of our cluster, or of another rados program than upstream's
 
 What differs from run to run (times, numbers of clients, addresses) is replaced.
 """

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Changes rbd images at random through python3-rbd and the stock rbd program, and compares them with plain files.
+"""Changes rbd images at random through python3-rbd and the upstream rbd program, and compares them with plain files.
 
   rbd_images.py CEPH_CONF POOL SEED STEPS
 

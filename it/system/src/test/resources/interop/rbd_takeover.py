@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Lets clients of stock librbd fight for an image's exclusive lock.
+"""Lets clients of upstream librbd fight for an image's exclusive lock.
 
   rbd_takeover.py CEPH_CONF POOL           prints one line for each case
   rbd_takeover.py CEPH_CONF POOL write     is the first client: writes until it fails

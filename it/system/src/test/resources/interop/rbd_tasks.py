@@ -123,7 +123,7 @@ class World:
     def remove(self, name, io=None):
         io = io or self.io
         trashed = [image_id for image_id, known in self.names.items() if known == name and name not in RBD.list(io)]
-        if self.name == 'stock':
+        if self.name == 'upstream':
             RBD.trash_remove(io, trashed[0]) if trashed else RBD.remove(io, name)
         else:
             parts = [io.name, io.get_namespace(), trashed[0] if trashed else name]
@@ -176,7 +176,7 @@ def story(world):
     world.create('damaged')
     io.write('rbd_object_map.' + fill(io, 'damaged', []), b'\0', 18)
     for name in 'mapped', 'bare', 'sparse', 'striped', 'journaled', 'trashed', 'damaged':
-        if name == 'sparse' and world.name == 'stock':
+        if name == 'sparse' and world.name == 'upstream':
             # librbd would try every possible object.
             image_id = fill(io, name, [])
             for number in 1 << 20, (1 << 38) - 1:
@@ -223,9 +223,9 @@ def story(world):
 
 def compare():
     with ThreadPoolExecutor() as threads:
-        stories = list(threads.map(lambda name: story(World(name)), ['tasks', 'stock']))
-    for (name, ours), (_, stock) in zip(*stories):
-        assert ours == stock, 'after %s: only ours %s, only stock %s' % (name, ours - stock, stock - ours)
+        stories = list(threads.map(lambda name: story(World(name)), ['tasks', 'upstream']))
+    for (name, ours), (_, upstream) in zip(*stories):
+        assert ours == upstream, 'after %s: only ours %s, only upstream %s' % (name, ours - upstream, upstream - ours)
 
 
 def refuse():

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Asks a stock cluster's monitors which capability texts they take, and records their answers.
+"""Asks an upstream cluster's monitors which capability texts they take, and records their answers.
 
   record_caps_syntax.py CEPH_CONF > common/server/src/test/resources/auth/caps-syntax.tsv
 

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Uses snapshots of pools and of single objects through python3-rados, and prints what each step gives.
 
-  snapshots.py CEPH_CONF > it/system/src/test/resources/interop/snapshots.txt     recorded from a stock cluster
+  snapshots.py CEPH_CONF > it/system/src/test/resources/interop/snapshots.txt     recorded from an upstream cluster
   snapshots.py CEPH_CONF                                                   the results of our cluster
 """
 import errno
@@ -35,7 +35,7 @@ class Steps:
         print(f"{self.pool}: {what}: {result}")
 
     def tool(self, what, *args):
-        """Runs the stock rados program."""
+        """Runs the upstream rados program."""
         run = subprocess.run(
             ["rados", "-c", self.conf, "-p", self.pool, *args], capture_output=True, text=True, timeout=60)
         lines = [line.rstrip() for line in run.stdout.splitlines() + run.stderr.splitlines() if " -1 " not in line]

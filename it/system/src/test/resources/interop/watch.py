@@ -1,4 +1,4 @@
-"""What stock librados sees of watches and notifications while clients fall silent and primaries are killed: by way of the C library, which has calls that python-rados has not. Usage: watch.py CONF POOL VSTART FOLDER."""
+"""Checks watch and notify through the C API of upstream librados while clients hang and primaries are killed. Usage: watch.py CONF POOL VSTART FOLDER."""
 import ctypes
 import errno
 import json
@@ -11,7 +11,7 @@ import threading
 import time
 
 sys.dont_write_bytecode = True  # nothing is left beside the sources
-from stock_librados import LIB, PATIENCE, Client, expect, ok, until
+from upstream_librados import LIB, PATIENCE, Client, expect, ok, until
 
 CONF, POOL, VSTART, FOLDER = sys.argv[1:5]
 WATCH = ctypes.CFUNCTYPE(None, *[ctypes.c_void_p, ctypes.c_uint64, ctypes.c_uint64, ctypes.c_uint64, ctypes.c_void_p, ctypes.c_size_t])
@@ -117,13 +117,13 @@ def answered(notifier, one, other, clients):
 
 
 def primary_dies(notifier, one, other, first):
-    """A notification is under way when the primary dies, and another is sent when it is back."""
+    """A notification is in flight when the primary dies, and another is sent when it is back."""
     first.silent, first.heard = True, []
     second = Watch(other, "o", b"second")
     results = []
     waiting = threading.Thread(target=lambda: results.append(notifier.notify("o", b"under way", 60)), daemon=True)
     waiting.start()
-    until("it is under way", lambda: first.heard and second.heard)
+    until("it is in flight", lambda: first.heard and second.heard)
     old = primary("o")
     kill(old)
     until("another is primary", lambda: primary("o") != old)

@@ -24,7 +24,7 @@ record StockChunks(String profile, int stripeUnit, int stripes, ByteBuffer objec
     /** Returns all examples: those whose objects are computed from a seed, and those whose objects are stored. */
     static List<StockChunks> all() throws IOException {
         List<StockChunks> all = new ArrayList<>();
-        for (String line : lines("stock-chunks.txt")) {
+        for (String line : lines("upstream-chunks.txt")) {
             all.add(parse(line, (seed, object) -> new Random(seed.hashCode()).nextBytes(object)));
         }
         ByteBuffer stored = ByteBuffer.wrap(resource("corpus.bin"));

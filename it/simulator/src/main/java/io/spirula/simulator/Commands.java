@@ -2,11 +2,11 @@ package io.spirula.simulator;
 
 import io.spirula.common.command.Json;
 
-/** Builds the commands that simulated operators give. */
+/** Builds the JSON of the monitor commands that simulated operators send. */
 public final class Commands {
     private Commands() {}
 
-    /** @param arguments names and values in turn; the values are those of {@link Json#put} */
+    /** @param arguments alternating names and values; the values are those of {@link Json#put} */
     public static String json(String prefix, Object... arguments) {
         Json command = Json.object().put("prefix", prefix);
         for (int i = 0; i < arguments.length; i += 2) {

@@ -208,7 +208,7 @@ final class ComparedStore implements ObjectStore {
         return both("the cloned objects", collection, store -> store.withSnapshot(collection, snapshot, from, max));
     }
 
-    /** The real store may leave out short holes. */
+    /** Returns the real store's extents, which must cover the model's. They may also cover short holes. */
     @Override
     public List<Extent> extents(CollectionId collection, ObjectId object) {
         List<Extent> written = model.extents(collection, object);
@@ -238,7 +238,7 @@ final class ComparedStore implements ObjectStore {
         return real.poolUsage();
     }
 
-    /** Ignores the pools' settings, because the seed decides which disks compress. */
+    /** Ignores the pools' compression settings, because the seed decides which disks compress. */
     @Override
     public void compress(LongFunction<Compression> ofPool) {}
 
@@ -247,7 +247,10 @@ final class ComparedStore implements ObjectStore {
         real.watchQuotas(isAtQuota);
     }
 
-    /** Operations of simulated devices take no time, so the model tells how long the {@link SimDisk} has hung. */
+    /**
+     * Returns the age that the model reports, which is how long the {@link SimDisk} has hung. The real store cannot
+     * know it, because operations of simulated devices take no time.
+     */
     @Override
     public Duration oldestOperationAge() {
         return model.oldestOperationAge();

@@ -10,8 +10,8 @@ import java.util.Objects;
 
 /**
  * The invariants of monitors, checked after every event: no two monitors commit different values for one version; no
- * monitor goes back behind a version that it committed, unless its store is being replaced; and no election epoch has
- * two leaders. The clients check that no read returns a state from before an acknowledged write.
+ * monitor's last committed version decreases, unless its store is being replaced; and no election epoch has two
+ * leaders. The clients check that no read returns a state from before an acknowledged write.
  */
 public final class MonitorInvariants {
     private static final String PAXOS = "paxos";
@@ -30,7 +30,7 @@ public final class MonitorInvariants {
         return leaders.size();
     }
 
-    /** Forgets a monitor's versions, because its disk was replaced. */
+    /** Resets the last committed Paxos version recorded for a monitor, because its disk was replaced. */
     void forget(SimMonitor monitor) {
         seen[monitors.indexOf(monitor)] = 0;
     }
@@ -67,7 +67,7 @@ public final class MonitorInvariants {
         }
         if (last < seen[index]) {
             throw new SimulationFailure(
-                    "mon." + monitor.name() + " had committed " + seen[index] + ", now it has " + last);
+                    "mon." + monitor.name() + " had committed " + seen[index] + ", but now has " + last);
         }
         long first = monitor.store().number(PAXOS, "first_committed");
         for (long v = Math.max(first, seen[index] + 1); v <= last; v++) {
@@ -83,12 +83,12 @@ public final class MonitorInvariants {
         seen[index] = last;
     }
 
-    /** Returns whether every monitor has committed the newest version that any ever had. */
+    /** Returns whether every monitor has committed the highest Paxos version seen in this run. */
     boolean allHaveTheSame() {
         return monitors.stream().allMatch(monitor -> monitor.store().number(PAXOS, "last_committed") == values.size());
     }
 
-    /** Adds a key that every store must contain in the end, because it was acknowledged. */
+    /** Fails the run unless every monitor's store contains an acknowledged config-key, with the key as its value. */
     void mustHave(String prefix, String key) {
         for (SimMonitor monitor : monitors) {
             if (!Objects.equals(Bytes.of(key), monitor.store().get("mon_config_key", key))) {

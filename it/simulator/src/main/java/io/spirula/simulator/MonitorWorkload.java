@@ -27,27 +27,30 @@ import org.jspecify.annotations.Nullable;
  * monitor can lead a majority, one must do so within bounded time, and remain the leader.
  */
 public final class MonitorWorkload {
-    /** The settings of a run. */
+    /** The numbers of monitors, clients and injected faults in a monitor simulation. */
     public record Settings(int monitors, int clients, int faults) {
         public static final Settings DEFAULT = new Settings(3, 3, 12);
     }
 
-    /** The summary of a run. */
+    /** The trace hash, the counts and the printed summary line of a finished monitor simulation. */
     public record Summary(long traceHash, long events, int writes, String line) {}
 
     private static final Duration SETTLE = Duration.ofSeconds(40);
     private static final long MOST_SKEW_MILLIS = 30_000;
     private static final List<String> STRATEGIES = List.of("classic", "disallow", "connectivity");
-    /** Half-lives in seconds: from scores that hardly change to scores that change within a minute. */
+    /**
+     * The choices for {@code mon_con_tracker_score_halflife} in seconds: from connectivity scores that hardly change to
+     * scores that change within a minute.
+     */
     private static final List<Integer> HALF_LIVES = List.of(43_200, 600, 60);
     /**
-     * The time after the last change of a link within which there must be a leader, and the time for which that leader
-     * must remain.
+     * The time after the last link change within which a leader must be elected. It must then remain the leader for
+     * {@link #LED}.
      */
     private static final Duration TO_LEAD = Duration.ofSeconds(60);
 
     private static final Duration LED = Duration.ofSeconds(90);
-    /** Two timeouts of elections, and some extra time. */
+    /** The time that a change of the leader may take: two election timeouts and a margin. */
     private static final Duration TO_TAKE_OVER = Duration.ofSeconds(15);
 
     private final Simulation simulation;
@@ -85,7 +88,11 @@ public final class MonitorWorkload {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    /** Runs a seed. Throws {@link SimulationFailure}, or the exception of a daemon. */
+    /**
+     * Runs the monitor simulation for one seed.
+     *
+     * @throws SimulationFailure if an invariant is violated or a daemon throws
+     */
     public static Summary run(long seed, Settings settings) {
         MonitorWorkload workload = new MonitorWorkload(seed, settings);
         try {
@@ -224,9 +231,9 @@ public final class MonitorWorkload {
     }
 
     /**
-     * Checks that the leader remains. Old states of a link count less and less, so a monitor with most links whose
-     * links were bad may become the leader late. But as long as the links stay as they are, no monitor may replace a
-     * leader with as many links.
+     * Checks that the leader is stable. Connectivity scores forget a link's past slowly, so the monitor with the most
+     * links may take over late. But while the links do not change, only a monitor with more links may replace the
+     * leader.
      */
     private void beLed(SimMonitor first) {
         SimMonitor leader = first;
@@ -236,7 +243,7 @@ public final class MonitorWorkload {
             SimMonitor now = leader();
             if (now != null && now.status().electionEpoch() != epoch) {
                 if (linked(now) <= linked(leader)) {
-                    throw new SimulationFailure("leaders come and go although the links do not change, the epoch was "
+                    throw new SimulationFailure("the leader changes although the links do not change, the epoch was "
                             + epoch + ", with " + leader.name() + " leading: " + links() + state());
                 }
                 leader = now;
@@ -263,7 +270,7 @@ public final class MonitorWorkload {
                 .count();
     }
 
-    /** Describes the links. */
+    /** Returns a description of which monitors can reach each other, for failure messages. */
     private String links() {
         return monitors.stream()
                 .map(a -> monitors.stream()
@@ -273,7 +280,7 @@ public final class MonitorWorkload {
                 .collect(Collectors.joining(" ", "links ", "; "));
     }
 
-    /** Returns the leader in the newest epoch that has one. */
+    /** Returns the monitor that leads in the highest election epoch, or null if none leads. */
     private @Nullable SimMonitor leader() {
         return monitors.stream()
                 .filter(m -> m.status().state() == MonState.LEADER)
@@ -326,8 +333,8 @@ public final class MonitorWorkload {
     }
 
     /**
-     * Replaces one monitor's disk while the others are well; it copies its store from them, with crashes in the middle
-     * of it. The loss of a disk together with other monitors' crashes would be more than a quorum survives.
+     * Replaces one monitor's disk while the others are healthy, and crashes it while it syncs its store from them.
+     * Other monitors do not crash meanwhile, because a quorum would not survive both faults.
      */
     private void rebuild() {
         advance(Duration.ofMillis(random.nextInt(30_000)));
@@ -370,7 +377,7 @@ public final class MonitorWorkload {
 
     // ---- clients
 
-    /** Carries out one operation after the other. */
+    /** A client that sets and reads config-keys, one command at a time. */
     private final class Client {
         private final int id;
         private final SimHost host;

@@ -22,7 +22,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Reads or fills the real store on simulated devices, in a time of its own that the cluster does not notice. */
+/**
+ * Reads or fills an {@link ExtentStore} on simulated devices outside of an OSD. It has its own virtual clock, so no
+ * time passes in the cluster.
+ */
 final class OfflineStore {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -46,13 +49,15 @@ final class OfflineStore {
                 : ExtentStore.open(devices, workers, options, host, why -> fail.accept(why.toString()));
     }
 
-    /** Opens the durable contents of devices, which may be in use. The result needs no closing. */
+    /**
+     * Opens the durable contents of the devices read-only, even while an OSD uses them. The result need not be closed.
+     */
     static OfflineStore view(
             SimulatedDevices devices, StoreOptions options, Function<String, SimulationFailure> failure) {
         return new OfflineStore(devices, options, true, failure);
     }
 
-    /** Writes a model's objects to devices with an empty store. */
+    /** Copies all collections and objects of the in-memory model to devices that hold an empty store. */
     static void fill(
             SimulatedDevices devices,
             StoreOptions options,

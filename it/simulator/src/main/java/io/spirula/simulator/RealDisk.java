@@ -30,10 +30,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The simulated devices of an OSD that runs the real store. A {@link MemoryStore} is the store's model, and the
- * checkers and nemeses look at that. The model's disk gets a transaction when the real store acknowledges it, or turns
- * out to have it after a crash. After each crash, the real store has to equal the model's disk, and to pass its own
- * check.
+ * The simulated devices of an OSD that runs the production {@link ExtentStore}. A {@link MemoryStore} serves as the
+ * reference model, which the checkers and nemeses use. A transaction becomes durable in the model when the real store
+ * acknowledges it, or is found to contain it after a crash. After each crash, the real store must equal the model and
+ * pass its consistency check.
  */
 final class RealDisk {
     private static final long CAPACITY_BYTES = 1L << 30;
@@ -46,17 +46,19 @@ final class RealDisk {
     private final StoreOptions options;
     private final Compression compression;
 
-    /** The names of the objects whose sectors have rotted. Clones have the name of their head. */
+    /** The names of the objects with injected bit rot. Clones have the name of their head. */
     private final Set<Bytes> rotten = new HashSet<>();
 
-    /** The answers of {@link #isRotten} since the last transaction became durable. */
+    /** The cached results of {@link #isRotten}, cleared whenever a transaction becomes durable. */
     private final Map<List<Object>, Boolean> knownRotten = new HashMap<>();
 
     private SimulatedDevices devices;
     private @Nullable Life life;
     TransactionMarks transactions;
 
-    /** Creates devices with the contents of a model. */
+    /**
+     * Creates simulated devices and fills them with the objects in {@code contents}, the disk of the reference model.
+     */
     RealDisk(SimHost host, SimDisk timing, MemoryStore.Disk contents, RandomGenerator random) {
         this.host = host;
         this.timing = timing;
@@ -82,7 +84,7 @@ final class RealDisk {
         OfflineStore.fill(devices, options, contents.image().collections(), this::failure);
     }
 
-    /** Ends the run, even if the OSD catches the result. */
+    /** Fails the simulation, even if the OSD catches the returned exception. */
     SimulationFailure failure(String what) {
         SimulationFailure failure = new SimulationFailure("the real store of " + host + ": " + what);
         host.simulation().fail(failure);
@@ -90,18 +92,22 @@ final class RealDisk {
     }
 
     /**
-     * Opens the store.
+     * Opens the real store, wrapped so that each result is compared with the reference model.
      *
      * @param model a store on the model's disk that commits nothing by itself
-     * @param beforeWrite runs before the store's threads go on while a transaction waits for them. May crash the OSD
-     * @param onFailure is told when the store has met the errors of {@link #fail}
+     * @param beforeWrite runs before each task of the store's worker threads while a transaction is unacknowledged. May
+     *     crash the OSD
+     * @param onFailure called when the store hits the I/O errors that {@link #fail} injects
      */
     ObjectStore open(MemoryStore model, Runnable beforeWrite, ObjectStore.FailureHandler onFailure) {
         life = new Life(model, beforeWrite, onFailure);
         return new ComparedStore(host, this, life.store, model);
     }
 
-    /** The store between a start and a crash. Nothing that it starts afterwards reaches the host's next process. */
+    /**
+     * The open store of one OSD process, from its start to its crash. Tasks that it schedules after the crash are
+     * dropped.
+     */
     private final class Life {
         final SimulatedWorkers workers;
         final ExtentStore store;
@@ -170,7 +176,7 @@ final class RealDisk {
         return life().hasFailed;
     }
 
-    /** Notes that the store has acknowledged a transaction. */
+    /** Records that the real store has acknowledged a transaction as durable. */
     void acknowledged(Transaction transaction) {
         transactions.durable(transaction);
         knownRotten.clear();
@@ -183,7 +189,10 @@ final class RealDisk {
                 : devices.disk().hasFailed();
     }
 
-    /** Kills the store or cuts the power, gives the model's disk the transactions that survive, and compares both. */
+    /**
+     * Simulates a process kill or a power failure, applies the surviving transactions to the reference model, and
+     * checks that the real store equals the model.
+     */
     void crash() {
         life().hasEnded = true;
         if (random.nextInt(3) == 0) {

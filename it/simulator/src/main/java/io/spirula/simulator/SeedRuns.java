@@ -15,10 +15,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
 /**
- * Runs many seeds for a simulation program, each in one thread.
+ * The command line of a simulator program, and the loop that runs its range of seeds, each in one thread.
  *
  * @param seed the first seed
- * @param jobs the number of seeds at a time
+ * @param jobs the number of seeds that run in parallel
  * @param goOn whether to continue after a failure
  * @param options the program's own options with their values ("true" for a flag), in the given order
  */
@@ -31,10 +31,10 @@ public record SeedRuns(long seed, int runs, int jobs, boolean goOn, Map<String, 
     }
 
     /**
-     * Parses {@code --seed N --runs K --jobs J --keep-going} and the program's own options. Throws
-     * IllegalArgumentException if an option lacks its value.
+     * Parses {@code --seed N --runs K --jobs J --keep-going} and the program's own options.
      *
      * @param flags the program's own options without a value
+     * @throws IllegalArgumentException if an option lacks its value
      */
     public static SeedRuns parse(List<String> words, String... flags) {
         Map<String, String> options = new LinkedHashMap<>();
@@ -54,13 +54,17 @@ public record SeedRuns(long seed, int runs, int jobs, boolean goOn, Map<String, 
                 options);
     }
 
-    /** Removes a numeric option, and returns its value. */
+    /** Consumes a numeric command-line option and returns its value, or {@code otherwise} if it was not given. */
     public int take(String option, int otherwise) {
         String value = options.remove(option);
         return value == null ? otherwise : Integer.parseInt(value);
     }
 
-    /** Throws IllegalArgumentException if there are options that the program has not taken. */
+    /**
+     * Checks that the program has consumed all command-line options.
+     *
+     * @throws IllegalArgumentException if an unknown option remains
+     */
     public void refuseOthers() {
         if (!options.isEmpty()) {
             throw new IllegalArgumentException("no option " + String.join(", ", options.keySet()));
@@ -91,7 +95,7 @@ public record SeedRuns(long seed, int runs, int jobs, boolean goOn, Map<String, 
             others.add(CompletableFuture.runAsync(worker, Thread.ofPlatform()::start));
         }
         worker.run();
-        others.forEach(CompletableFuture::join); // throws what has ended another job
+        others.forEach(CompletableFuture::join); // rethrows the exception of a failed worker thread
         long explored = goOn || failed.isEmpty() ? runs : Collections.max(failed) - seed + 1;
         return new Result(explored, List.copyOf(failed));
     }

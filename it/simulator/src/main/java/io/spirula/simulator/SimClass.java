@@ -18,7 +18,7 @@ import java.util.Set;
  * shipped classes. So it shows if a method that waits for the disk and runs again keeps the effects of its first run.
  */
 final class SimClass implements ObjectClass {
-    /** Returns this class and the installed ones. */
+    /** Returns the object class {@code sim} together with all object classes on the class path. */
     static ObjectClasses withInstalled() {
         List<ObjectClass> all = new ArrayList<>(List.of(new SimClass()));
         ServiceLoader.load(ObjectClass.class).forEach(all::add);
@@ -35,7 +35,7 @@ final class SimClass implements ObjectClass {
         return List.of(new ClassMethod("quote", Set.of(READ, WRITE), SimClass::quote));
     }
 
-    /** Appends the name of an attribute to the data, and then its value if it has one. */
+    /** Appends the name of an xattr to the object's data, and then the xattr's value if it exists. */
     private static ClassMethod.Result quote(ClassContext object, Bytes name) {
         object.write(object.size(), name);
         Bytes value = object.attribute(name);

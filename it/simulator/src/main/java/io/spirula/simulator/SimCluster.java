@@ -30,7 +30,7 @@ public final class SimCluster {
     private final SimNetwork network;
     private final ClusterBlueprint blueprint;
     private final List<SimMonitor> monitors = new ArrayList<>();
-    /** The host of the tasks that start daemons again. It never crashes. */
+    /** The host on which the tasks run that restart daemons. It never crashes. */
     private final SimHost operator;
 
     private final List<SimOsd> osds = new ArrayList<>();
@@ -45,6 +45,8 @@ public final class SimCluster {
     }
 
     /**
+     * Creates the monitors and OSDs of a cluster.
+     *
      * @param places the number of hosts that the OSDs share in the CRUSH map
      * @param hasRealStores whether the OSDs run the real object store on simulated devices
      */
@@ -90,7 +92,7 @@ public final class SimCluster {
         return network;
     }
 
-    /** Returns the host of the tasks that start daemons again. It never crashes. */
+    /** Returns the host on which the tasks run that restart daemons. It never crashes. */
     public SimHost operator() {
         return operator;
     }
@@ -128,7 +130,7 @@ public final class SimCluster {
         return blueprint.client().environment(network.environment(host)).option("host", host.name());
     }
 
-    /** Returns a builder for a client whose calls have no deadline within a run: without an answer, the run fails. */
+    /** Returns a builder for a client whose operations never time out within a run. */
     public RadosBuilder patientClient(SimHost host) {
         return client(host)
                 .connectTimeout(FOR_EVER)
@@ -136,7 +138,7 @@ public final class SimCluster {
                 .option("rados_mon_op_timeout", FOR_EVER.toSeconds() + "s");
     }
 
-    /** Connects a {@linkplain #patientClient patient client}. */
+    /** Connects a client whose operations never time out within a run; see {@link #patientClient}. */
     public CompletableFuture<Rados> connect(SimHost host) {
         return patientClient(host).connectAsync();
     }

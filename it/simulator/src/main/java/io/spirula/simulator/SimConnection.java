@@ -16,11 +16,11 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One end of a simulated session. Sent messages stay queued here until the other end's dispatcher has them. When the
- * link breaks, a lossy end is reset and loses its queue; a lossless one keeps it for the next link.
+ * One end of a simulated messenger session. Sent messages stay queued until they are dispatched at the other end. When
+ * the link breaks, a lossy end is reset and drops its queue; a lossless one resends it after the reconnect.
  */
 final class SimConnection implements Connection {
-    /** The time after which TCP gives up a silent peer. */
+    /** The time after which TCP closes the connection to an unreachable peer. */
     private static final long GIVE_UP_NANOS = 15_000_000_000L;
 
     private static final long RETRANSMIT_NANOS = 200_000_000L;
@@ -34,7 +34,7 @@ final class SimConnection implements Connection {
     private @Nullable SimConnection otherEnd;
     private @Nullable Object attachment;
     private final Deque<Payload> undelivered = new ArrayDeque<>();
-    /** The number of messages that were on their way when the link broke. */
+    /** The number of messages that were in flight when the link broke. */
     private int lostUnderway;
 
     private boolean closed;
@@ -56,7 +56,7 @@ final class SimConnection implements Connection {
         return everConnected;
     }
 
-    /** Connects two ends. The queued messages of both are delivered. */
+    /** Links the client's and the server's end of a connection, and starts to deliver their queued messages. */
     static void join(SimConnection client, SimConnection server, AuthenticatedPeer peer) {
         server.authenticated = peer;
         client.attachTo(server);
@@ -156,7 +156,7 @@ final class SimConnection implements Connection {
         return otherEnd != null && otherEnd.messenger.host == host;
     }
 
-    /** Breaks the link. Both ends notice it. */
+    /** Simulates a TCP connection reset, which both ends detect after a network delay. */
     @Override
     public void breakLink() {
         SimConnection other = otherEnd;
@@ -167,7 +167,10 @@ final class SimConnection implements Connection {
         fault();
     }
 
-    /** Notices, a little later, that the link is broken. */
+    /**
+     * Handles a broken link after a network delay: resets a lossy session, or reconnects a lossless one that has queued
+     * messages.
+     */
     private void fault() {
         if (otherEnd != null) {
             lostUnderway = undelivered.size();
@@ -187,7 +190,7 @@ final class SimConnection implements Connection {
         });
     }
 
-    /** Ends the session and notifies its owner. */
+    /** Closes the session and reports a reset to the dispatcher. */
     void lose() {
         if (!closed) {
             close();
@@ -195,16 +198,16 @@ final class SimConnection implements Connection {
         }
     }
 
-    /** Handles a new session of the peer. If the policy checks for resets, the messages on their way are lost. */
+    /** Handles a new session of the peer. If the policy checks for resets, the messages in flight are lost. */
     void remoteReset() {
         if (policy.resetCheck()) {
             forgotten();
         }
     }
 
-    /** Handles the loss of the session at the peer: the messages on their way are lost, and the owner is notified. */
+    /** Handles a session reset by the peer: drops the messages that were in flight and notifies the dispatcher. */
     void forgotten() {
-        for (; lostUnderway > 0; lostUnderway--) { // those after them go into the new session
+        for (; lostUnderway > 0; lostUnderway--) { // later messages are sent in the new session
             undelivered.remove();
         }
         messenger.dispatcher().remoteReset(this);

@@ -16,7 +16,7 @@ public final class SimDisk {
     /** One lookup out of this many has to read from the disk. */
     private static final int COLD = 16;
 
-    /** An operation that the disk does not answer. */
+    /** An I/O operation that is blocked while the disk hangs. */
     private record Hanging(long sinceNanos, Runnable done) {}
 
     private final SimHost host;
@@ -37,12 +37,15 @@ public final class SimDisk {
         slowness = times;
     }
 
-    /** Sets how long a write may make the process wait before it is taken, as if too much were on its way already. */
+    /**
+     * Sets the longest time for which an I/O operation may occasionally block the process, as if the disk's queue were
+     * full.
+     */
     public void patience(Duration most) {
         mostWaitNanos = most.toNanos();
     }
 
-    /** Makes the disk stop answering. Operations do not end before {@link #answerAgain}. */
+    /** Makes the disk hang: no I/O completes until {@link #answerAgain} is called. */
     public void hang() {
         hangs = true;
     }
@@ -59,7 +62,7 @@ public final class SimDisk {
         return oldest == null ? Duration.ZERO : Duration.ofNanos(host.nanoTime() - oldest.sinceNanos);
     }
 
-    /** Runs the end of an operation, at once unless the disk hangs. */
+    /** Runs the completion callback of an I/O operation now, or defers it while the disk hangs. */
     void end(Runnable done) {
         if (hangs) {
             hanging.add(new Hanging(host.nanoTime(), done));
@@ -75,7 +78,7 @@ public final class SimDisk {
         host.simulation().after(lastNanos - now, host, () -> end(durable));
     }
 
-    /** Returns the time that an operation takes. It may stall the process, too. */
+    /** Draws the latency of one I/O operation. May also stall the host's process. */
     Duration delay() {
         long took = random.nextInt(WRITES_A_STALL) == 0
                 ? random.nextLong(MOST_NANOS, STALL_NANOS)
@@ -98,7 +101,7 @@ public final class SimDisk {
         }
     }
 
-    /** Returns whether something that is looked up has to be read from the disk. */
+    /** Draws whether a lookup misses the cache and must read from the disk. */
     boolean isCold() {
         return random.nextInt(COLD) == 0;
     }

@@ -19,11 +19,11 @@ public final class SimHost implements Reactor, Clock {
     private boolean up = true;
     private Duration clockSkew = Duration.ZERO;
     private long stalledUntilNanos;
-    /** The time for which the clock has stood still so far. */
+    /** The total time for which this host's clock has been frozen by {@link #suspend}. */
     private long lostNanos;
-    /** The time by this clock at which it went on last. */
+    /** The value of this host's clock when it last resumed after a suspension. */
     private long thawedAtNanos;
-    /** The time since when the clock stands still; -1 if it does not. */
+    /** The simulation time at which this host's clock was frozen, or -1 if the clock is running. */
     private long frozenAtNanos = -1;
 
     public SimHost(Simulation simulation, String name) {
@@ -63,7 +63,7 @@ public final class SimHost implements Reactor, Clock {
         effects.forEach(Runnable::run);
     }
 
-    /** Allows a new process. */
+    /** Marks the host as up again after a crash, so that the tasks of a new process can run. */
     public void restart() {
         up = true;
     }
@@ -86,7 +86,7 @@ public final class SimHost implements Reactor, Clock {
      */
     public void suspend(Duration span) {
         if (!isStalled()) {
-            nanoTime(); // ends the time before
+            nanoTime(); // accounts for the previous suspension
             frozenAtNanos = simulation.nowNanos();
             stall(span);
         }
@@ -100,12 +100,12 @@ public final class SimHost implements Reactor, Clock {
         }
     }
 
-    /** Returns whether the clock has stood still within the last {@code span}. */
+    /** Returns whether this host's clock was frozen by a suspension within the last {@code span}. */
     public boolean hasLostTime(Duration span) {
         return lostNanos > 0 && nanoTime() - thawedAtNanos < span.toNanos();
     }
 
-    /** Returns whether the process is stopped. */
+    /** Returns whether the process is paused by {@link #stall} or {@link #suspend}. */
     public boolean isStalled() {
         return stalledUntilNanos > simulation.nowNanos();
     }
@@ -134,7 +134,9 @@ public final class SimHost implements Reactor, Clock {
         return () -> cancelled[0] = true;
     }
 
-    /** Runs a task at a time by this host's clock, which may stand still until then. */
+    /**
+     * Runs a task when this host's clock reaches {@code nanos}, which is delayed if the host is suspended meanwhile.
+     */
     private void runAt(long nanos, Runnable task) {
         simulation.after(nanos - nanoTime(), this, () -> {
             if (nanoTime() < nanos) {

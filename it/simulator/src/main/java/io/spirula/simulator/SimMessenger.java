@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * link under each policy.
  */
 public final class SimMessenger implements Messenger {
-    /** The features of both ends. Any value except 0 would do. */
+    /** The feature bits that both ends of a connection announce. Any value except 0 would do. */
     static final long FEATURES = 0x3f01cfbffffdffffL;
 
     private static final long FIRST_RETRY_NANOS = 200_000_000L;
@@ -114,7 +114,7 @@ public final class SimMessenger implements Messenger {
         return made;
     }
 
-    /** Returns a copy, so that the caller may close connections. */
+    /** Returns a copy of the list of open connections, so that the caller may close them while it iterates. */
     List<SimConnection> connections() {
         return List.copyOf(connections);
     }
@@ -132,7 +132,7 @@ public final class SimMessenger implements Messenger {
         sessions.remove(connection.peerAddrs(), connection);
     }
 
-    /** Reconnects a lossless session. Each of the {@code failures} before makes the delay longer. */
+    /** Reconnects a lossless session, with exponential backoff by the number of earlier {@code failures}. */
     void reconnect(SimConnection connection, int failures) {
         long wait = failures == 0 ? 0 : Math.min(MOST_RETRY_NANOS, FIRST_RETRY_NANOS << Math.min(failures - 1, 10));
         network.simulation().after(wait, host, () -> {
@@ -234,7 +234,7 @@ public final class SimMessenger implements Messenger {
         connections().forEach(SimConnection::close);
     }
 
-    /** The authentication of one connection: the client's and the server's part. */
+    /** Runs the authentication exchange of one connection directly between the client's and the server's code. */
     private record SimHandshake(AuthClient.Exchange client, AuthServer server, EntityType clientType) {
         private static final int MOST_ROUNDS = 10;
 

@@ -73,7 +73,10 @@ public final class SimMonitor {
         afterWrite = task;
     }
 
-    /** Sets a task like that of {@link #afterWrite} that runs only once, after a number of writes. */
+    /**
+     * Sets a task that runs once, when {@code count} more writes have become durable and before the monitor is
+     * notified.
+     */
     public void afterWrites(int count, Runnable task) {
         int[] left = {count};
         afterWrite = () -> {

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * never reordered, altered or repeated.
  */
 public final class SimNetwork {
-    /** Sees each message at the moment of sending. */
+    /** A callback that inspects each message when it is sent, and may drop it. */
     public interface Observer {
-        /** Returns whether the message may arrive. If not, its connection breaks with it. */
+        /** Returns true to deliver the message, or false to drop it and break its connection. */
         boolean sent(SimHost from, Message message);
     }
 
@@ -50,7 +50,9 @@ public final class SimNetwork {
         this.random = simulation.newRandom();
     }
 
-    /** Makes a forbidden type of message close its connection, instead of failing the simulation. */
+    /**
+     * Makes a message of a type that its sender may not send close the connection, instead of failing the simulation.
+     */
     public void tolerateForbiddenMessages() {
         toleratesForbiddenMessages = true;
     }
@@ -71,18 +73,18 @@ public final class SimNetwork {
         resetDelays();
     }
 
-    /** Returns to the usual delays. */
+    /** Restores the message delays that apply without faults. */
     public void resetDelays() {
         leastDelayNanos = Math.min(leastDelayNanos, usualMostNanos);
         mostDelayNanos = usualMostNanos;
     }
 
-    /** Adds an observer. */
+    /** Registers an observer of all messages that are sent from now on. */
     public void observe(Observer observer) {
         observers.add(observer);
     }
 
-    /** Returns whether the message may arrive. */
+    /** Passes a sent message to all observers. Returns false if one of them drops it. */
     boolean sent(SimHost from, Message message) {
         boolean mayArrive = true;
         for (Observer observer : observers) {
@@ -100,7 +102,7 @@ public final class SimNetwork {
         return (self, options, client, server) -> new SimMessenger(this, host, self, options, client, server);
     }
 
-    /** Returns whether a message from a host is on its way, or waits for a connection. */
+    /** Returns whether a message from a host is in flight, or waits for a connection. */
     public boolean isSending(SimHost from) {
         return connectionsOf(from).anyMatch(SimConnection::isSending);
     }
@@ -122,20 +124,20 @@ public final class SimNetwork {
         }
     }
 
-    /** Breaks all connections between two hosts, with the messages on their way. Both ends notice it. */
+    /** Breaks all connections between two hosts, with the messages in flight. Both ends notice it. */
     public void breakLinks(SimHost host, SimHost other) {
         connectionsOf(host).filter(c -> c.leadsTo(other)).forEach(SimConnection::breakLink);
     }
 
     /**
-     * Ends a host's lossless sessions with another host, which notices it when it reconnects. The messages on their way
+     * Ends a host's lossless sessions with another host, which notices it when it reconnects. The messages in flight
      * are lost.
      */
     public void forgetSessions(SimHost host, SimHost other) {
         connectionsOf(host).filter(c -> c.leadsTo(other) && !c.policy.lossy()).forEach(SimConnection::lose);
     }
 
-    /** Reverts {@link #isolate}. */
+    /** Restores both directions between a host and the others after {@link #isolate}. */
     public void rejoin(SimHost host, Iterable<SimHost> others) {
         for (SimHost other : others) {
             restore(host, other);

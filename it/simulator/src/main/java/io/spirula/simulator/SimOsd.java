@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
  * are its model.
  */
 public final class SimOsd {
-    /** Makes recovery send most objects in several pieces, which the store gathers in a temporary object. */
+    /**
+     * The options that make recovery push most objects in several chunks, which the target gathers in a temporary
+     * object.
+     */
     private static final Map<String, String> SMALL_PUSHES =
             Map.of("osd_recovery_max_chunk", "32768", "osd_recovery_max_omap_entries_per_chunk", "1");
 
@@ -123,7 +126,7 @@ public final class SimOsd {
         return contents;
     }
 
-    /** Makes the real store, if there is one, follow a change of {@link #contents}. The OSD must be down. */
+    /** Rebuilds the real store, if the OSD has one, from the modified {@link #contents}. The OSD must be down. */
     public void contentsChanged() {
         if (real != null) {
             real.rebuild();
@@ -131,8 +134,8 @@ public final class SimOsd {
     }
 
     /**
-     * Damages a part of an object, and returns false if {@link MemoryStore#damage} does. With the real store, a block
-     * rots on the device if it has a place there, and a change of the size restarts the OSD.
+     * Corrupts a part of an object, and returns false if {@link MemoryStore#damage} cannot. With the real store, a data
+     * block is corrupted on the device if it is stored there, and a change of the size restarts the OSD.
      */
     public boolean damage(CollectionId collection, ObjectId object, MemoryStore.Part part) {
         if (real == null || part == MemoryStore.Part.RECORD || part == MemoryStore.Part.PAIR) {
@@ -166,7 +169,7 @@ public final class SimOsd {
         }
     }
 
-    /** Returns what the disk had before it was last replaced or lost records. */
+    /** Returns the contents that the disk had before the last {@link #replaceDisk} or {@link #loseRecords}. */
     public MemoryStore.Disk beforeLoss() {
         return beforeLoss;
     }
@@ -180,7 +183,7 @@ public final class SimOsd {
     }
 
     /**
-     * Removes objects and log entries of some groups from the disk of an OSD that is down, and reports the loss, as the
+     * Removes objects and log entries of some PGs from the disk of an OSD that is down, and reports the loss, as the
      * rebuild of a damaged database does.
      */
     public void loseRecords(RandomGenerator choices) {
@@ -271,7 +274,7 @@ public final class SimOsd {
             });
             return;
         }
-        host.simulation().fail(new SimulationFailure(host + " gives up: " + why.getMessage(), why));
+        host.simulation().fail(new SimulationFailure(host + " has failed: " + why.getMessage(), why));
     }
 
     public int id() {
@@ -291,7 +294,7 @@ public final class SimOsd {
         return store;
     }
 
-    /** Returns the objects of a collection, without the one that has its group's metadata. */
+    /** Returns the objects of a collection, without the pgmeta object. */
     public List<ObjectId> objects(CollectionId collection) {
         return store.list(collection, ObjectId.MIN, ObjectId.MAX, Integer.MAX_VALUE).stream()
                 .filter(object -> !object.name().isEmpty())

@@ -16,7 +16,7 @@ public final class SimulateMonitors {
         System.exit(run(List.of(args)));
     }
 
-    /** Runs the program. Returns the exit code: 1 if a run failed. */
+    /** Runs the monitor simulation with the given command line. Returns the exit code: 1 if a seed failed. */
     public static int run(List<String> words) {
         SeedRuns seeds = SeedRuns.parse(words);
         MonitorWorkload.Settings usual = MonitorWorkload.Settings.DEFAULT;

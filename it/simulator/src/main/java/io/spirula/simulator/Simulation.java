@@ -16,11 +16,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run: the virtual clock and the queue of events. Events run in the order of their time, and of their creation if
- * the time is equal, so only the seed decides what happens.
+ * The discrete-event scheduler of one simulator run: the virtual clock and the event queue. Events run in the order of
+ * their time, and of their creation if the time is equal, so only the seed decides what happens.
  */
 public final class Simulation {
-    /** The wall clock's time at the begin of a run, an arbitrary fixed moment. */
+    /** The wall clock's time at the start of a run, an arbitrary fixed moment. */
     static final long START_EPOCH_SECOND = 1_767_225_600L;
 
     private record Event(long atNanos, long order, SimHost host, long incarnation, Runnable task)
@@ -62,24 +62,30 @@ public final class Simulation {
         return nowNanos;
     }
 
-    /** Returns the number of events so far. */
+    /** Returns the number of events that the simulation has executed so far. */
     public long executedEvents() {
         return executed;
     }
 
-    /** Returns a hash over the trace. Equal runs have equal hashes. */
+    /**
+     * Returns a hash of the times of all events and of all traced values. Runs with the same seed must have the same
+     * hash.
+     */
     public long traceHash() {
         return trace;
     }
 
-    /** Returns the line that sums a run up, with the counts of its workload. */
+    /**
+     * Returns the one-line summary of the run: seed, events, the workload's {@code counts}, virtual time and trace
+     * hash.
+     */
     public String summary(String counts) {
         double seconds = Duration.ofNanos(nowNanos).toMillis() / 1000.0;
         return String.format(
                 Locale.ROOT, "seed %d: %d events, %s in %.1f s, trace %016x", seed, executed, counts, seconds, trace);
     }
 
-    /** Adds an observable value to the trace. */
+    /** Mixes a value into the {@linkplain #traceHash trace hash}, which shows whether two runs were identical. */
     public void trace(long value) {
         trace = (trace ^ value) * 0x100000001b3L;
         trace ^= trace >>> 29;
@@ -96,13 +102,14 @@ public final class Simulation {
     }
 
     /**
-     * Ends the run: the current step throws. For code whose exceptions would be lost, as in a future's continuation.
+     * Fails the run: the current {@link #step} throws {@code why}. For code whose exceptions would be swallowed, such
+     * as a future's callback.
      */
     public void fail(SimulationFailure why) {
         failure = failure == null ? why : failure;
     }
 
-    /** Runs code whose exceptions would be lost. They end the run. */
+    /** Runs a task and fails the run if it throws. For callers that would swallow the exception. */
     public void guard(Runnable task) {
         try {
             task.run();
@@ -113,7 +120,7 @@ public final class Simulation {
         }
     }
 
-    /** Passes a future's value or failure on. The run ends if the callback throws, also if it is an AssertionError. */
+    /** Calls the callback when the future completes. The run fails if the callback throws, even an AssertionError. */
     public <T> void whenDone(CompletableFuture<T> future, BiConsumer<? super T, ? super Throwable> callback) {
         Futures.whenDone(future, (value, error) -> {
             try {
@@ -124,7 +131,7 @@ public final class Simulation {
         });
     }
 
-    /** Passes a future's value on. The run ends if the future fails, or {@code then} throws. */
+    /** Calls {@code then} with the future's value. The run fails if the future fails or {@code then} throws. */
     public <T> void expect(String what, CompletableFuture<T> future, Consumer<T> then) {
         whenDone(future, (value, error) -> {
             if (error == null) {
@@ -176,7 +183,7 @@ public final class Simulation {
     /**
      * Runs until a future completes. Returns its value, or throws its exception.
      *
-     * @param most the longest period of virtual time for it
+     * @param most the timeout in virtual time
      */
     public <T> T await(CompletableFuture<T> future, Duration most) {
         if (!runUntil(future::isDone, most)) {

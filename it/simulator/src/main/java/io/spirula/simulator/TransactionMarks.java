@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Tells which transactions of a real store have survived a crash, and checks the order in which they become durable.
- * Each transaction stores its number in one of a few collections that the OSD does not see. Transactions with the same
- * such collection become durable in order, so its number tells about all of them. Others may overtake each other.
+ * Determines which transactions of a real store have survived a crash, and checks their commit order. Each transaction
+ * also writes its sequence number (its mark) to one of a few collections that are hidden from the OSD. Transactions
+ * that share such a collection commit in order, so the stored number covers all earlier ones. Others may be reordered.
  */
 final class TransactionMarks {
     private static final long POOL = 9999;
@@ -25,7 +25,9 @@ final class TransactionMarks {
     private static final int LANES = 1 << BITS;
     private static final Bytes NUMBER = Bytes.of("number");
 
-    /** A transaction that is not acknowledged, with the index of the collection that gets its number. */
+    /**
+     * An unacknowledged transaction, with the index (lane) of the hidden collection that stores its sequence number.
+     */
     private record Marked(Transaction transaction, Set<CollectionId> collections, int lane, long number) {
         boolean holdsBack(Marked later) {
             return !transaction.isEmpty()
@@ -51,14 +53,16 @@ final class TransactionMarks {
         return ObjectId.head(POOL, Bytes.EMPTY, Bytes.EMPTY, Bytes.of("mark"), lane);
     }
 
-    /** Returns the collections of a store without those of the marks. */
+    /**
+     * Returns the collections of a store, except for the hidden ones that store the sequence numbers of transactions.
+     */
     static List<CollectionId> collectionsOf(ObjectStore store) {
         return store.collections().stream()
                 .filter(id -> id.pg() == null || id.pg().pg().pool() != POOL)
                 .toList();
     }
 
-    /** Returns the transaction that prepares a new store. */
+    /** Returns the transaction that creates the hidden collections for sequence numbers in a new store. */
     static Transaction creation() {
         Transaction transaction = new Transaction();
         for (int lane = 0; lane < LANES; lane++) {
@@ -67,7 +71,7 @@ final class TransactionMarks {
         return transaction;
     }
 
-    /** Returns a copy of a transaction with its mark. A transaction without changes needs none. */
+    /** Records a submitted transaction, and returns a copy that also writes its sequence number unless it is empty. */
     Transaction submitted(Transaction transaction) {
         Set<CollectionId> collections = transaction.collections();
         int lane = collections.stream()
@@ -89,7 +93,7 @@ final class TransactionMarks {
         return unacknowledged.isEmpty();
     }
 
-    /** Notes that a transaction is durable. Fails if an earlier one that it has to follow is not. */
+    /** Records that a transaction has committed. Fails the run if an earlier one that must commit first has not. */
     void durable(Transaction transaction) {
         int index = 0;
         while (unacknowledged.get(index).transaction != transaction) {

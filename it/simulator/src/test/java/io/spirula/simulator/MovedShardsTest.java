@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** CRUSH may give an OSD another shard of a group than it has, when other OSDs are marked out. */
+/** CRUSH may give an OSD another shard of a PG than it has, when other OSDs are marked out. */
 class MovedShardsTest extends ErasureScenario {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})

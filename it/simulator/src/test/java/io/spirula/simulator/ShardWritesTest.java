@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests which members of an erasure-coded group take part in a write, and that it survives their failures. */
+/** Tests which shards of an erasure-coded PG take part in a write, and that it survives their failures. */
 class ShardWritesTest extends ClusterScenario {
     private static final Bytes OBJECT = Bytes.of("o");
     private static final int UNIT = 4096;

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests objects of which only an outdated copy is available. The results must be equal to those of stock Ceph, which
- * are recorded.
+ * Tests objects of which only an outdated replica is available. The results must be equal to those of upstream Ceph,
+ * which are recorded.
  */
 class UnfoundTest extends ClusterScenario {
     private final SimCluster cluster = new SimCluster(simulation, 2, new TreeMap<>());

@@ -1,5 +1,2 @@
-/**
- * Whole-cluster work: the in-process cluster, the simulator, interoperability with stock Ceph, and benchmarks. May know
- * everything.
- */
+/** Tests and benchmarks of whole clusters, including interoperability with upstream Ceph. May depend on all modules. */
 package io.spirula.it;

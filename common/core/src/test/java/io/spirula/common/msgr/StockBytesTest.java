@@ -33,7 +33,7 @@ class StockBytesTest {
     private static final byte[] STOCK = stock();
 
     private static byte[] stock() {
-        try (InputStream in = StockBytesTest.class.getResourceAsStream("stock-client-none-crc.bin")) {
+        try (InputStream in = StockBytesTest.class.getResourceAsStream("upstream-client-none-crc.bin")) {
             return Objects.requireNonNull(in).readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

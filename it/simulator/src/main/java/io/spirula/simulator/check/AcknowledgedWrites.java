@@ -28,11 +28,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that an acknowledged write is durable on min_size of the acting OSDs at that moment or skips them, that every
- * later primary of its object has it in its log before it serves, and that none gives it up.
+ * Checks that no acknowledged write is lost. When a write is acknowledged, it must be durable on min_size acting OSDs,
+ * counting the shards that a partial write skips. Every later primary must have it in its PG log before it activates,
+ * and none may revert it.
  */
 final class AcknowledgedWrites {
-    /** The acknowledged writes of a pool since its groups last merged, which clears their logs. */
+    /** The acknowledged writes of a pool since its PGs last merged, which clears their logs. */
     private static final class OfPool {
         private int groups;
         /** The hashes of the written objects, by version. */
@@ -51,7 +52,7 @@ final class AcknowledgedWrites {
         this.cluster = cluster;
     }
 
-    /** Called when a primary is about to send a reply. */
+    /** Checks, when a primary is about to acknowledge a write, that the write is durable on min_size OSDs. */
     void answered(PlacementGroup pg, OsdOpReply reply) {
         EVersion version = reply.replayVersion();
         List<PgLogEntry> newer =
@@ -86,8 +87,8 @@ final class AcknowledgedWrites {
     }
 
     /**
-     * Checks the case that other OSDs serve the group by now, which the acknowledging primary does not know: they must
-     * have the write.
+     * Checks that the active primary of a newer interval, if there is one, has the write that an old primary
+     * acknowledges.
      */
     private void hasReachedNewer(PlacementGroup pg, EVersion version) {
         for (SimOsd osd : cluster.osds()) {
@@ -111,7 +112,7 @@ final class AcknowledgedWrites {
                 && log.entries().stream().noneMatch(entry -> entry.version().equals(version));
     }
 
-    /** @param groups the pool's number of groups, as the primary knows it */
+    /** @param groups the pool's number of PGs, as the primary knows it */
     private boolean isDurable(SimOsd osd, ShardPgId pg, int groups, PgLogEntry entry) {
         // A member's reply may arrive after its disk was lost.
         return isInLog(osd.contents(), pg, entry.version())
@@ -138,9 +139,7 @@ final class AcknowledgedWrites {
                                 .anyMatch(entry -> entry.version().equals(version));
     }
 
-    /**
-     * Returns whether the entry is in a part of the group, if that OSD has split the group and its primary has not yet.
-     */
+    /** Returns whether the log entry is in a child PG, for an OSD that has split the PG before the primary did. */
     private boolean isInPart(SimOsd osd, ShardPgId pg, int known, PgLogEntry entry) {
         PgId whole = pg.pg();
         PgPool pool = cluster.osdMap().pool(whole.pool());
@@ -153,7 +152,7 @@ final class AcknowledgedWrites {
         return false;
     }
 
-    /** Called when a primary's log has grown after {@code since}: it must not give up an acknowledged write. */
+    /** Checks that the PG log entries after {@code since} do not mark an acknowledged write as lost. */
     void grown(PlacementGroup pg, EVersion since) {
         OfPool written = pools.get(pg.id().pg().pool());
         for (PgLogEntry lost : pg.members().log().after(since)) {
@@ -162,8 +161,8 @@ final class AcknowledgedWrites {
                         .filter(entry -> isOlder(entry, lost) && written.has(entry))
                         .findFirst()
                         .ifPresent(entry -> {
-                            throw new SimulationFailure(pg + " gives up " + entry.version() + " of " + lost.object()
-                                    + ", which was acknowledged, and goes back to " + lost.revertingTo());
+                            throw new SimulationFailure(pg + " discards " + entry.version() + " of " + lost.object()
+                                    + ", which was acknowledged, and reverts to " + lost.revertingTo());
                         });
             }
         }
@@ -175,7 +174,7 @@ final class AcknowledgedWrites {
                 && entry.version().compareTo(lost.version()) < 0;
     }
 
-    /** Called when a primary begins to serve, with the pool in its map. */
+    /** Checks that the PG log of a primary that has just activated has all acknowledged writes newer than its tail. */
     void activated(PlacementGroup pg, PgPool pool) {
         PgId id = pg.id().pg();
         OfPool written = pools.computeIfAbsent(id.pool(), p -> new OfPool());

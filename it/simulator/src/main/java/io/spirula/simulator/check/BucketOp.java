@@ -25,7 +25,7 @@ public sealed interface BucketOp extends Operation {
 
     record Delete(Bytes key) implements BucketOp {}
 
-    /** Reads one object. The result has no other one. */
+    /** A GetObject request. The state in its result contains only the requested key. */
     record Get(Bytes key) implements BucketOp {}
 
     @Override

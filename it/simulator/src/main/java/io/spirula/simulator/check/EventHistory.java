@@ -17,12 +17,16 @@ public final class EventHistory {
     private final TreeMap<Bytes, TreeSet<Long>> read = new TreeMap<>();
     private final TreeMap<Bytes, EVersion> newest = new TreeMap<>();
 
-    /** Notes that a write was acknowledged, with the object's version. */
+    /** Records an acknowledged write with the object version that it produced. */
     public void written(Bytes object, long version) {
         written.computeIfAbsent(object, o -> new TreeSet<>()).add(version);
     }
 
-    /** Checks the next events. Throws SimulationFailure. */
+    /**
+     * Records a page of a pool's events.
+     *
+     * @throws SimulationFailure if events were dropped or are out of order
+     */
     public void read(EventPage page) {
         if (page.isGap()) {
             throw new SimulationFailure("events are reported as dropped");
@@ -36,7 +40,11 @@ public final class EventHistory {
         }
     }
 
-    /** Checks that the writes have exactly one event each. Throws SimulationFailure. */
+    /**
+     * Checks that each acknowledged write has exactly one event.
+     *
+     * @throws SimulationFailure if an event is missing or has no write
+     */
     public void isComplete() {
         written.forEach((object, versions) -> {
             if (!versions.equals(read.get(object))) {

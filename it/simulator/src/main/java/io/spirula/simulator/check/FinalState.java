@@ -22,14 +22,18 @@ import java.util.Map;
 public final class FinalState {
     private FinalState() {}
 
-    /** Checks for groups on OSDs that are not their members. Throws SimulationFailure. */
+    /**
+     * Checks that no OSD still stores a stray PG.
+     *
+     * @throws SimulationFailure if an OSD has a PG but is not in its acting set
+     */
     public static void hasNoLeftovers(SimCluster cluster) {
         OsdMap map = cluster.osdMap();
         for (SimOsd osd : cluster.osds()) {
             for (CollectionId collection : osd.contents().collections()) {
                 ShardPgId id = collection.pg();
                 if (id != null && !belongs(map, id, osd.id())) {
-                    throw new SimulationFailure("osd." + osd.id() + " has " + collection + " left");
+                    throw new SimulationFailure("osd." + osd.id() + " still has the stray " + collection);
                 }
             }
         }
@@ -44,8 +48,8 @@ public final class FinalState {
     }
 
     /**
-     * Returns whether no OSD has a clone of an object, or a deleted object that was kept for its clones, and the
-     * monitors have forgotten all removed snapshots.
+     * Returns whether no OSD has a clone of an object, or a whiteout, and the OSD map's queue of removed snapshots is
+     * empty.
      */
     public static boolean hasNoClones(SimCluster cluster) {
         return cluster.osdMap().removedSnapsQueue().isEmpty()
@@ -71,7 +75,11 @@ public final class FinalState {
         return info == null ? 0 : info.size();
     }
 
-    /** Checks the manager's numbers of objects and bytes. Throws SimulationFailure. */
+    /**
+     * Checks the object and byte counts in the manager's PG stats against the primaries' stores.
+     *
+     * @throws SimulationFailure if they differ
+     */
     public static void isCountedRight(SimCluster cluster) {
         for (Map.Entry<PgId, PgStats> group : cluster.pgMap().pgs().entrySet()) {
             ShardPgId id = cluster.osdMap().primaryShard(group.getKey());
@@ -85,7 +93,7 @@ public final class FinalState {
             ObjectStats counted = group.getValue().stats();
             boolean right = counted.get(ObjectStats.Counter.OBJECTS) == objects.size()
                     && counted.get(ObjectStats.Counter.BYTES) == bytes;
-            // As in Ceph, a group that was split or merged reports that its numbers are estimates until it is scrubbed.
+            // As in Ceph, a PG that was split or merged reports that its numbers are estimates until it is scrubbed.
             if (!right && !group.getValue().invalid().stats()) {
                 throw new SimulationFailure("pg " + id + " has " + objects.size() + " objects of " + bytes
                         + " bytes and the manager counts " + counted.get(ObjectStats.Counter.OBJECTS) + " of "

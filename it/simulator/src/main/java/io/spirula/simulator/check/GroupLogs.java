@@ -12,10 +12,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the logs within an interval: a primary has all entries of its replicas, and trims none that a member lacks.
+ * Checks the PG logs within an interval: a primary has all entries of its replicas, and trims none that a replica
+ * lacks.
  */
 record GroupLogs(SimCluster cluster) {
-    /** Called when an active replica's log has grown after {@code since}, or was replaced. */
+    /** Checks that the primary has all entries of an active replica's PG log after {@code since}. */
     void replicaHas(PlacementGroup replica, EVersion since) {
         int osd = replica.map().actingPrimary();
         PlacementGroup primary = osd < 0 ? null : member(replica, cluster.osds().get(osd));
@@ -43,7 +44,7 @@ record GroupLogs(SimCluster cluster) {
                 && a.reqId().equals(b.reqId());
     }
 
-    /** Called when a primary's log has been trimmed. */
+    /** Checks that a primary has not trimmed its PG log beyond the head of an active replica's log. */
     void trimmed(PlacementGroup primary) {
         EVersion tail = primary.members().log().tail();
         for (int osd : primary.map().acting()) {
@@ -59,7 +60,7 @@ record GroupLogs(SimCluster cluster) {
         }
     }
 
-    /** Returns the same group on another OSD, or null if it is in another interval there. */
+    /** Returns the same PG on another OSD, or null if it is in another interval there. */
     private static @Nullable PlacementGroup member(PlacementGroup pg, SimOsd osd) {
         PlacementGroup other = osd.group(pg.id());
         return other != null && other.interval() == pg.interval() ? other : null;

@@ -38,7 +38,7 @@ public final class Invariants {
         }
     }
 
-    /** The results of the last checks of an OSD, since its process started. */
+    /** The map epoch and the PG states of an OSD at the last check. Reset when the OSD restarts. */
     private static final class Life {
         private final SimOsd osd;
         private long incarnation = -1;
@@ -81,7 +81,10 @@ public final class Invariants {
         }
     }
 
-    /** Fails from now on if an OSD takes a shard for damaged. Its repair would hide what has made it wrong. */
+    /**
+     * Makes the run fail from now on if an OSD logs a damaged shard. Otherwise the repair would hide the bug that
+     * corrupted the shard.
+     */
     public void expectNoDamage() {
         isUndamaged = true;
     }
@@ -111,7 +114,7 @@ public final class Invariants {
     }
 
     /**
-     * Fails if a scrub reports a mismatch of a group's statistics. Statistics are stored together with the writes that
+     * Fails if a scrub reports a mismatch of a PG's statistics. Statistics are stored together with the writes that
      * they count, so they match even after a disk has lost data.
      */
     private void logged(LogEntry entry) {

@@ -48,10 +48,10 @@ public sealed interface ModelOp extends Operation {
     /** Appends data and sets an attribute and a key, only if an attribute has a certain value. */
     record AppendIf(Bytes name, Bytes expected, Bytes data) implements ModelOp {}
 
-    /** Overwrites an object only if it exists. */
+    /** A full write with assert_exists: overwrites an object only if it exists. */
     record WriteIfThere(Bytes data) implements ModelOp {}
 
-    /** Several parts in one request, at least one of which writes. If a part fails, the request has no effect. */
+    /** Several sub-operations in one request, at least one of which writes. If one fails, the request has no effect. */
     record Compound(List<RequestPart> parts) implements ModelOp {}
 
     record Remove() implements ModelOp {}
@@ -129,8 +129,8 @@ public sealed interface ModelOp extends Operation {
     }
 
     /**
-     * Carries out the operation. The future fails if there is no answer: the operation may then have taken effect, or
-     * may still do so.
+     * Sends the operation to the cluster. The future fails on a timeout or shutdown: the operation may then have taken
+     * effect, or may still do so.
      */
     default CompletableFuture<Result> start(AsyncIoCtx io, Bytes object) {
         CompletableFuture<Result> answer = this instanceof Read

@@ -12,17 +12,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * All possible histories of one object, given its clients' operations and the replies. An operation in progress may
- * have taken effect or not. Those of several clients take effect in any order, and those of one client in its own order
- * of writes. (A read may see a later write of the same client: as in Ceph, a repeated read is carried out again, and
- * that reply counts.) A reply removes the histories in which it would be wrong. If none is left, the reply was wrong.
+ * A linearizability checker for one object. It keeps all histories that are consistent with the clients' operations and
+ * the replies. An operation in progress may have taken effect or not. Those of several clients take effect in any
+ * order, and those of one client in its own order of writes. (A read may see a later write of the same client: as in
+ * Ceph, a repeated read is carried out again, and that reply counts.) A reply removes the histories in which it would
+ * be wrong. If none is left, the reply was wrong.
  *
  * <p>This is the linearizability test of Wing and Gong, made step by step: each answered operation took effect at one
  * moment between its begin and its reply, and an abandoned one before it was abandoned, or never.
  */
 public final class ObjectHistory {
     /**
-     * One possible history.
+     * One possible linearization of the operations so far.
      *
      * @param done the writes that have taken effect and were not answered yet, with the reply that each must get
      * @param seen the possible results of each read in progress
@@ -65,9 +66,9 @@ public final class ObjectHistory {
     }
 
     /**
-     * Begins an operation. Numbers must grow.
+     * Records the invocation of an operation. Each {@code id} must be greater than the previous one.
      *
-     * @param client one process; operations of a crashed one may take effect after those of its successor
+     * @param client the name of one process; operations of a crashed one may take effect after those of its successor
      */
     public void begin(int id, String client, Operation op) {
         underWay.put(id, new Started(client, op));
@@ -89,7 +90,11 @@ public final class ObjectHistory {
         return underWay.size();
     }
 
-    /** Ends an operation with its reply. Throws SimulationFailure if no possible history allows it. */
+    /**
+     * Records the reply to an operation.
+     *
+     * @throws SimulationFailure if the reply is not linearizable
+     */
     public void end(int id, Operation.Result result) {
         note(id + " ends: " + result);
         Set<Past> left = new LinkedHashSet<>();
@@ -103,26 +108,26 @@ public final class ObjectHistory {
                     .map(p -> p.state + (p.done.isEmpty() ? "" : " with done " + p.done))
                     .toList();
             throw new SimulationFailure("object " + object + ": " + underWay.get(id) + " was answered " + result
-                    + ", which nothing explains. Possible before:\n  " + String.join("\n  ", states)
-                    + "\nLately:\n  " + String.join("\n  ", log));
+                    + ", which is not linearizable. Prior states:\n  " + String.join("\n  ", states)
+                    + "\nRecent events:\n  " + String.join("\n  ", log));
         }
         underWay.remove(id);
         pasts = merged(left);
     }
 
     /**
-     * Notes that a client does not wait for an operation any more. The operation may still take effect, also after the
+     * Records that a client has stopped waiting for an operation. The operation may still take effect, even after the
      * client's later ones.
      */
     public void giveUp(int id) {
-        note(id + " is given up");
+        note(id + " is no longer awaited");
         underWay.computeIfPresent(id, (i, started) -> new Started(started.client + " without " + i, started.op));
         look(); // the client's later reads do not wait for it any more
     }
 
     /**
-     * Abandons an operation that was given up, or whose client is gone, once no OSD will carry it out any more: it has
-     * taken effect by now, or never will.
+     * Removes an operation that timed out, or whose client crashed, once no OSD can execute it any more: it has taken
+     * effect by now, or never will.
      */
     public void abandon(int id) {
         note(id + " is abandoned");
@@ -169,7 +174,7 @@ public final class ObjectHistory {
         return new Past(past.state, done, seen);
     }
 
-    /** Returns the history after all reads in progress have looked at the object. */
+    /** Returns the history with its object state added to the possible results of the reads in progress. */
     private Past looked(Past past) {
         SortedMap<Integer, Set<Operation.Result>> seen = new TreeMap<>(past.seen);
         for (Map.Entry<Integer, Started> e : underWay.entrySet()) {
@@ -182,7 +187,9 @@ public final class ObjectHistory {
         return new Past(past.state, past.done, seen);
     }
 
-    /** Returns all histories that can follow by any operations in progress taking effect. */
+    /**
+     * Returns all histories that are reachable if any of the writes in progress take effect, in any permitted order.
+     */
     private Set<Past> expanded() {
         Set<Past> all = new LinkedHashSet<>(pasts);
         ArrayDeque<Past> todo = new ArrayDeque<>(pasts);

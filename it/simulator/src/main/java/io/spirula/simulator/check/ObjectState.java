@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** The readable state of an object. */
+/** The state of an object that a client can read: its existence, data, xattrs and omap. */
 public record ObjectState(
         boolean exists, Bytes data, SortedMap<Bytes, Bytes> attributes, SortedMap<Bytes, Bytes> omap) {
     private static final int MOST_SHOWN_BYTES = 2000;

@@ -14,8 +14,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Checks that every OSD map places the groups as their pools' rules demand: each copy on another host if the rule
- * separates hosts, and no copy on an OSD without a weight. Ignores acting sets, which may differ from the rule until
+ * Checks that every OSD map places the PGs as their pools' rules demand: each replica on another host if the rule
+ * separates hosts, and no replica on an OSD without a weight. Ignores acting sets, which may differ from the rule until
  * the data has moved.
  */
 final class Placement {
@@ -36,7 +36,7 @@ final class Placement {
                 String wrong = wrong(map.crushMap(), up, byHost);
                 if (!wrong.isEmpty()) {
                     throw new SimulationFailure("map " + map.epoch() + " has " + pg + " on " + up + ": " + wrong
-                            + "; mapped by hand: " + map.pgUpmap().get(pg) + ", "
+                            + "; upmaps: " + map.pgUpmap().get(pg) + ", "
                             + map.pgUpmapItems().get(pg));
                 }
             }

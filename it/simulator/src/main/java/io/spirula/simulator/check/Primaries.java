@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks that no two OSDs serve a group in one interval, and that a primary of an older interval answers no read after
- * a newer one has acknowledged a write. It may still acknowledge a write: then all members had it when its interval
+ * Checks that no two OSDs serve a PG in one interval, and that a primary of an older interval answers no read after a
+ * newer one has acknowledged a write. It may still acknowledge a write: then all members had it when its interval
  * ended, and {@link AcknowledgedWrites} checks that the newer primary has it, too.
  */
 final class Primaries {

@@ -24,7 +24,11 @@ import java.util.TreeMap;
 public final class ReplicaComparison {
     private ReplicaComparison() {}
 
-    /** Compares all groups. Throws SimulationFailure with the first difference. */
+    /**
+     * Compares the replicas or shards of all PGs.
+     *
+     * @throws SimulationFailure with the first difference
+     */
     public static void compare(SimCluster cluster) {
         for (Map.Entry<PgId, PgStats> group : cluster.pgMap().pgs().entrySet()) {
             PeeringMap members = PeeringMap.of(cluster.osdMap(), group.getKey());

@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * A write, a call of an object class or a guard within a {@link ModelOp.Compound} request, as it is sent and as a
- * model. As in Ceph, a part sees whether earlier parts have created the object or changed its size, but it reads the
- * data, attributes and omap from before the request.
+ * A write, a call of an object class or a guard (a comparison) within a {@link ModelOp.Compound} request, as it is sent
+ * and as a model. As in Ceph, a part sees whether earlier parts have created the object or changed its size, but it
+ * reads the data, attributes and omap from before the request.
  */
 public sealed interface RequestPart {
     /** The omap key of the number that the class {@code numops} changes. */
@@ -50,14 +50,16 @@ public sealed interface RequestPart {
 
     record IfExists() implements RequestPart {}
 
-    /** Requires an attribute to be less than a text, or to be not less. A missing attribute is empty. */
+    /**
+     * A cmpxattr guard: requires an xattr to be less than {@code text}, or not less. A missing xattr counts as empty.
+     */
     record IfAttribute(Bytes name, boolean less, Bytes text) implements RequestPart {}
 
-    /** Requires the counter in the omap to have a value. A missing counter is empty. */
+    /** An omap_cmp guard: requires the omap key {@link #COUNTER} to have a value. A missing key counts as empty. */
     record IfCounter(Bytes value) implements RequestPart {}
 
     /**
-     * Returns the part's effect.
+     * Returns the modeled effect of this sub-operation on an object.
      *
      * @param stored the object before the request
      * @param now the object after the earlier parts

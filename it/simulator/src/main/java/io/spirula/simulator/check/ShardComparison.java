@@ -37,7 +37,11 @@ record ShardComparison(SimCluster cluster, PgId pg, StripeLayout layout, List<In
         return cluster.osds().get(acting.get(shard)).objects(collection(shard));
     }
 
-    /** Throws SimulationFailure with the first difference. */
+    /**
+     * Compares the shards of all objects of the PG.
+     *
+     * @throws SimulationFailure with the first difference
+     */
     void compare() {
         List<ObjectId> objects = objects(0);
         for (int shard = 1; shard < acting.size(); shard++) {

@@ -34,15 +34,15 @@ public final class WatchHistory {
     /** The timeout of a watch whose client does not give one. */
     private static final int USUAL_SECONDS = 30;
 
-    /** The watch of one process. */
+    /** The state of one client process's watch on the object, as the checker tracks it. */
     public final class OneWatch {
         private final String process;
         private final long client;
         private final int seconds;
         private final long begunNanos;
-        /** The time until which the watch is known to have missed nothing. */
+        /** The last time at which the OSD is known to have confirmed the watch. */
         private long confirmedNanos;
-        /** The number of the last registration. */
+        /** The generation in the last reconnect of the watch that the client has sent. */
         private int generation;
 
         private final Map<Long, Integer> heard = new LinkedHashMap<>();
@@ -58,7 +58,7 @@ public final class WatchHistory {
             confirmedNanos = begunNanos;
         }
 
-        /** Notes that the watch is registered. */
+        /** Records that the watch is registered. */
         public void established(Watch registered) {
             watch = registered;
             note(this + " is established");
@@ -73,7 +73,9 @@ public final class WatchHistory {
             return watch != null && !over;
         }
 
-        /** Notes how long the client has heard nothing of the watch. Called after each event of its process. */
+        /**
+         * Updates the time at which the OSD last confirmed the watch. Called after each event of the client's process.
+         */
         public void look() {
             if (isEstablished()) {
                 try {
@@ -85,7 +87,7 @@ public final class WatchHistory {
             }
         }
 
-        /** Notes an operation that the client sends, which may register the watch again. */
+        /** Records the generation if a request that the client sends reconnects this watch. */
         public void sent(OsdOp message) {
             for (ObjectOp op : message.ops()) {
                 if (isEstablished()
@@ -97,7 +99,10 @@ public final class WatchHistory {
             }
         }
 
-        /** Notes that the registration was refused. That is allowed only if it took longer than its timeout. */
+        /**
+         * Records that the watch registration failed. Fails the run unless the watch's timeout has passed since the
+         * registration began.
+         */
         public void refused(Throwable error) {
             over = true;
             note(this + " is refused: " + error);
@@ -109,13 +114,13 @@ public final class WatchHistory {
         public void heard(Notification notification) {
             note(this + " hears " + notification.id() + " " + notification.payload());
             if (over) {
-                fail(this + " hears of a notification after its end");
+                fail(this + " gets a notification after its end");
             }
             // While the watch is being registered, the OSD may get further registrations.
             int registration = watch == null ? -1 : generation;
             Integer before = heard.put(notification.id(), registration);
             if (before != null && watch != null && before == registration) {
-                fail(this + " hears the same notification twice: " + notification.id());
+                fail(this + " gets the same notification twice: " + notification.id());
             }
             texts.add(notification.payload());
         }
@@ -125,7 +130,7 @@ public final class WatchHistory {
             String age = Duration.ofNanos(silentNanos()).toMillis() + " ms";
             note(this + " is lost with " + errno + " after " + age);
             if (silentNanos() < seconds * 1_000_000_000L) {
-                fail(this + " is lost with " + errno + ", and its OSD heard of it " + age + " ago");
+                fail(this + " is lost with " + errno + ", but its OSD confirmed it " + age + " ago");
             }
         }
 
@@ -133,13 +138,16 @@ public final class WatchHistory {
             return simulation.nowNanos() - confirmedNanos;
         }
 
-        /** Notes that the client ends the watch, or has crashed. */
+        /** Records that the client ends the watch, or has crashed. */
         public void ends() {
             over = true;
             note(this + " ends");
         }
 
-        /** Returns whether the OSD cannot have ended the watch yet. */
+        /**
+         * Returns whether the watch is established and was confirmed so recently that it cannot have timed out on the
+         * OSD.
+         */
         private boolean isFresh() {
             return isEstablished() && silentNanos() < seconds * 1_000_000_000L;
         }
@@ -179,12 +187,15 @@ public final class WatchHistory {
         return watch;
     }
 
-    /** Returns the current watches. */
+    /** Returns the watches on the object that are established and have not ended. */
     public List<OneWatch> established() {
         return watches.stream().filter(OneWatch::isEstablished).toList();
     }
 
-    /** Checks a completed notification. {@code before} contains the watches at its begin. */
+    /**
+     * Checks that a completed notify has reached each live watcher, or reports it as missed. {@code before} contains
+     * the watches at the start of the notify.
+     */
     public void completed(String process, Bytes asked, List<OneWatch> before, NotifyReplies replies) {
         note(process + "'s notification " + asked + " is complete: " + replies);
         for (NotifyReplies.Reply reply : replies.replies()) {
@@ -195,7 +206,7 @@ public final class WatchHistory {
         for (OneWatch watch : before) {
             boolean answered = replies.replies().stream().anyMatch(r -> watch.is(r.watcher()));
             if (answered && !watch.texts.contains(asked)) {
-                fail(watch + " answered " + asked + " and never heard it");
+                fail(watch + " answered " + asked + " without receiving it");
             }
             if (watch.isFresh() && !answered && replies.missed().stream().noneMatch(watch::is)) {
                 fail("the notification " + asked + " of " + process + " ended without " + watch);
@@ -213,7 +224,7 @@ public final class WatchHistory {
         }
     }
 
-    /** Checks the object's list after an OSD has confirmed the end of a watch. */
+    /** Checks that a watch is no longer listed after an OSD has acknowledged its unwatch. */
     public void listedAfterEnd(OneWatch ended, List<ListWatchersResponse.Watcher> list) {
         if (ended.isIn(list)) {
             fail(ended + " has been ended and is in " + list);
@@ -234,6 +245,6 @@ public final class WatchHistory {
     }
 
     private void fail(String what) {
-        throw new SimulationFailure(what + "\nLately with " + object + ":\n  " + String.join("\n  ", log));
+        throw new SimulationFailure(what + "\nRecent events of " + object + ":\n  " + String.join("\n  ", log));
     }
 }

@@ -38,7 +38,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** The inodes and names that a model client caches, and its side of capabilities and leases. It follows Client.cc. */
+/**
+ * The inode and dentry cache of a simulated CephFS client, with the client's side of the capability and lease
+ * protocols. It follows Client.cc.
+ */
 final class ClientCache {
     /** A cached inode. */
     static final class Node {
@@ -50,10 +53,13 @@ final class ClientCache {
 
         int migrateSeq;
 
-        /** The number of the last truncation that came together with bits for the data. */
+        /** The last truncate_seq that arrived together with file capabilities. */
         private int truncateSeq;
 
-        /** The capabilities of ranks that have served the inode before. They have no bits. */
+        /**
+         * The non-auth capabilities by rank, left from ranks that were authoritative for the inode before. They grant
+         * nothing.
+         */
         private final Map<Integer, Remnant> remnants = new TreeMap<>();
 
         long capId;
@@ -103,7 +109,7 @@ final class ClientCache {
     /** Whether a migration may end the capabilities of open files, because they exceed a limit. */
     boolean mayLoseOpenFiles;
 
-    /** Whether the client has the habits of Linux's fs/ceph. */
+    /** Whether the client behaves like the kernel client (Linux's fs/ceph) instead of libcephfs. */
     boolean isKernel;
 
     private final Map<Key, Name> names = new LinkedHashMap<>();
@@ -121,7 +127,9 @@ final class ClientCache {
         this.send = send;
     }
 
-    /** Returns the inode of a name if the client may rely on it, or null. */
+    /**
+     * Returns the cached inode of a dentry if a lease or the directory's Fs capability still covers it, or else null.
+     */
     @Nullable
     Node find(long directory, Bytes name, long nowNanos, IntPredicate isValid) {
         Name known = names.get(new Key(directory, name));
@@ -177,7 +185,7 @@ final class ClientCache {
         expect(old == null || old.id == cap.id || old.seq < cap.seq, "a capability changes its id", node);
         if (node.rank >= 0 && node.rank != rank) {
             boolean isNewer = migrateSeq > node.migrateSeq;
-            expect((isNewer ? node.caps : bits) <= PIN, "two ranks have issued bits", node);
+            expect((isNewer ? node.caps : bits) <= PIN, "two ranks have issued capabilities", node);
             if (!isNewer) {
                 node.remnants.put(rank, cap);
                 return false;
@@ -213,7 +221,7 @@ final class ClientCache {
             node.owner = owner;
         }
         if ((caps & ANY_FILE) != 0 && size.truncateSeq() > node.truncateSeq) {
-            expect((node.caps & (FILE_READ | FILE_LAZY)) == 0, "a reader learns of a truncation", node);
+            expect((node.caps & (FILE_READ | FILE_LAZY)) == 0, "a truncation arrives while Fr or Fl is held", node);
             node.truncateSeq = size.truncateSeq();
         }
         boolean isCut = size.truncateSeq() > node.size.truncateSeq();
@@ -275,7 +283,7 @@ final class ClientCache {
         node.remnants.computeIfPresent(rank, (r, old) -> old.id == id ? null : old);
         if (node.rank == rank && node.capId == id) {
             expect(mayLoseOpenFiles || move.id() != 0 || isUnused(node), "a capability ends that is in use", node);
-            expect(node.caps <= PIN || move.id() == 0, "bits move to another rank", node);
+            expect(node.caps <= PIN || move.id() == 0, "issued capabilities move to another rank", node);
             if (move.id() != 0) {
                 node.remnants.putIfAbsent(move.rank(), new Remnant(move.id(), 0));
             }
@@ -309,7 +317,10 @@ final class ClientCache {
         send.accept(rank, new ClientLease(ClientLease.RELEASE, message.directory(), message.seq(), 0, message.name()));
     }
 
-    /** The kernel gives Fs on a directory up with a request that changes it, unless it has Fx. */
+    /**
+     * Returns the capability releases to embed in a request. The kernel client releases Fs on a directory with a
+     * request that changes it, unless it has Fx.
+     */
     List<ClientRequest.Release> releaseFor(int rank, ClientRequest request) {
         Node node = nodes.get(request.path().ino());
         boolean changesNames = request.op() == MdsOp.CREATE || request.op() == MdsOp.RENAME;
@@ -325,7 +336,7 @@ final class ClientCache {
                 node.ino, node.capId, node.caps, node.wanted, node.seq, node.replySeq, 0, Bytes.EMPTY));
     }
 
-    /** Tells the server the bits that the client holds and wants, and flushes what is dirty. */
+    /** Sends the MDS a cap update with the held and wanted capabilities of an inode, and flushes its dirty metadata. */
     void update(Node node) {
         FileTimes times = FileTimes.at(Instant.EPOCH);
         FileSize size = isKernel ? new FileSize(node.size.bytes(), 0, 0) : node.size;
@@ -373,7 +384,7 @@ final class ClientCache {
                 new ClientCaps(old.tid(), old.op(), state, 0, old.inode(), 0, 0, flushes.firstKey(), Caller.ROOT, 0));
     }
 
-    /** Sends the unconfirmed flushes and all capabilities to a daemon that takes a rank over. */
+    /** Sends the unacknowledged cap flushes and all capabilities to an MDS that takes over a rank. */
     void reconnect(int rank) {
         List<ClientReconnect.Held> held = new ArrayList<>();
         for (Node node : nodes.values()) {

@@ -20,10 +20,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One simulated run: users work while metadata servers, clients and OSDs crash, stall and lose their links. After each
- * event of a client, no two clients may hold conflicting capabilities. At the end all operations must complete, and a
- * new client must read from a new daemon everything that was written. Two runs of three have several ranks, between
- * which subtrees move; their faults mostly strike during a migration.
+ * One simulated run of CephFS: applications use files while metadata servers, clients and OSDs crash, stall and lose
+ * their links. After each event of a client, no two clients may hold conflicting capabilities. At the end all
+ * operations must complete, and a new client must read from a new daemon everything that was written. Two runs of three
+ * have several ranks, between which subtrees move; their faults are mostly injected during a migration.
  */
 public final class FileSystemRun {
     private static final Duration PATIENCE = Duration.ofMinutes(15);
@@ -31,7 +31,7 @@ public final class FileSystemRun {
     private static final int FAULTS = 8;
 
     /**
-     * The totals of a run.
+     * The totals of a file system simulation.
      *
      * @param imports the number of capabilities that have moved to another rank
      */
@@ -52,14 +52,23 @@ public final class FileSystemRun {
         cluster = new SimCluster(simulation, 2, new TreeMap<>(Map.of("osd pool default pg num", "2")));
     }
 
-    /** Runs a seed. Throws SimulationFailure. */
+    /**
+     * Runs the file system simulation for one seed.
+     *
+     * @throws SimulationFailure if a check fails
+     */
     public static Summary of(long seed) {
         var run = new FileSystemRun(seed);
         run.createFileSystem();
         return run.run(() -> {});
     }
 
-    /** Runs a seed with a {@link QuiesceOperator}. Returns the number of releases. Throws SimulationFailure. */
+    /**
+     * Runs the file system simulation for one seed with a {@link QuiesceOperator}. Returns the number of released
+     * quiesce sets.
+     *
+     * @throws SimulationFailure if a check fails
+     */
     public static int withQuiesce(long seed) {
         var run = new FileSystemRun(seed);
         run.createFileSystem();
@@ -203,7 +212,7 @@ public final class FileSystemRun {
 
     private void await(String what, BooleanSupplier condition) {
         if (!simulation.runUntil(condition, PATIENCE)) {
-            throw new SimulationFailure("waited in vain until " + what + "; " + cluster.state());
+            throw new SimulationFailure("timed out waiting until " + what + "; " + cluster.state());
         }
     }
 

@@ -12,7 +12,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** The conditions that the kernel's client sets for a reply. Source: mds_client.c and inode.c in Linux's fs/ceph. */
+/**
+ * Checks an MDS reply against the requirements of the Linux kernel client. Source: mds_client.c and inode.c in Linux's
+ * fs/ceph.
+ */
 final class KernelRules {
     private static final Set<MdsOp> WITH_EXTRA =
             EnumSet.of(MdsOp.GETFILELOCK, MdsOp.READDIR, MdsOp.LSSNAP, MdsOp.CREATE, MdsOp.GETVXATTR);

@@ -50,8 +50,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions and the requests of a client that behaves as libcephfs does, in failovers too, or with the habits of the
- * kernel's client. Each one checks the replies by the {@link KernelRules}.
+ * A simulated CephFS client: its MDS sessions and requests. It behaves like libcephfs, including failover, or like the
+ * kernel client. It checks all replies with {@link KernelRules}.
  */
 final class ModelClient implements Dispatcher, MonClientListener {
     static final Duration SESSION_TIMEOUT = Duration.ofSeconds(30);
@@ -60,7 +60,7 @@ final class ModelClient implements Dispatcher, MonClientListener {
     private static final int MAX_FORWARDS = 128;
     private static final Duration RENEWAL = Duration.ofSeconds(10);
 
-    /** A request without its final reply. */
+    /** An MDS request that has not got its safe reply yet. */
     private static final class Call {
         final ClientRequest request;
         final Consumer<ClientReply> answered;
@@ -101,7 +101,7 @@ final class ModelClient implements Dispatcher, MonClientListener {
     boolean ignoresRecalls;
     long lastTid;
 
-    /** The rules from the last confirmation of a session. */
+    /** The MDS auth caps from the last message that opened a session. */
     List<CapAuth> capAuths = List.of();
 
     private final SimCluster cluster;
@@ -139,7 +139,7 @@ final class ModelClient implements Dispatcher, MonClientListener {
         });
     }
 
-    /** Gives a client that has no session yet the habits of the kernel's client. */
+    /** Makes this client behave like the kernel client. Must be called before it opens a session. */
     ModelClient asKernel() {
         metadata.put("kernel_version", "6.1.0");
         cache.isKernel = true;
@@ -170,7 +170,7 @@ final class ModelClient implements Dispatcher, MonClientListener {
         start(request, answered, durable);
     }
 
-    /** Sends a request of root with a text in its data segment. */
+    /** Sends an MDS request as the user root, with {@code data} in the message's data segment. */
     CompletableFuture<ClientReply> call(MdsOp op, RequestArgs args, String path, String path2, String data) {
         CompletableFuture<ClientReply> reply = new CompletableFuture<>();
         FilePath first = FilePath.of(FilePath.ROOT_INO, path);
@@ -271,7 +271,7 @@ final class ModelClient implements Dispatcher, MonClientListener {
         host.schedule(RENEWAL, this::renewRegularly);
     }
 
-    /** The sequence number of a renewal is the time at which it was sent. */
+    /** Sends a request to renew the session's capabilities. Its sequence number is the time of sending. */
     private void renew(int rank, Session session) {
         if (session.isOpen) {
             send(rank, ClientSession.of(ClientSession.REQUEST_RENEWCAPS, host.nanoTime()));
@@ -344,12 +344,15 @@ final class ModelClient implements Dispatcher, MonClientListener {
         }
     }
 
-    /** Returns whether a rank without a daemon counts as stopped. libcephfs tells that from max_mds. */
+    /** Returns whether a rank without a daemon counts as stopped. libcephfs infers that from max_mds. */
     private boolean hasStopped(int rank) {
         return rank >= map.maxMds() || !map.in().contains(rank);
     }
 
-    /** Forgets a session. Returns whether that does no harm: it was not open yet, or its rank has stopped. */
+    /**
+     * Drops the session with a rank. Returns whether no state is lost: the session was not open yet, or its rank has
+     * stopped.
+     */
     private boolean close(int rank) {
         Session session = requireNonNull(sessions.remove(rank));
         if (session.connection != null) {

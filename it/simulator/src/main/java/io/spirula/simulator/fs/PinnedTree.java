@@ -17,16 +17,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/** The directories of a run with several ranks, and the operator who keeps changing what the ranks serve. */
+/**
+ * The directory tree of a simulation with several MDS ranks. It keeps changing export pins and max_mds, so that
+ * subtrees migrate.
+ */
 final class PinnedTree {
     static final int MOST_RANKS = 3;
 
     private static final List<String> PATHS = List.of("a", "b", "a/inner", "spread", "spread/x", "spread/y");
 
-    /** The numbers of the root and of all directories. */
+    /** The inode numbers of the root and of all directories. */
     final List<Long> directories = new ArrayList<>(List.of(FilePath.ROOT_INO));
 
-    /** The file that all users extend. It has a link in two subtrees. */
+    /** The size of the file that all simulated users extend. The file has hard links in two subtrees. */
     final Register size;
 
     private final Simulation simulation;
@@ -52,7 +55,7 @@ final class PinnedTree {
         set(client, "spread/x", "ceph.quota.max_files", 100_000);
     }
 
-    /** Begins a change that makes subtrees move. It may fail, for example if a directory has been renamed. */
+    /** Begins a change that makes subtrees migrate. It may fail, for example if a directory has been renamed. */
     void rearrange(ModelClient client) {
         String path = PATHS.get(random.nextInt(PATHS.size()));
         boolean forth = random.nextBoolean();
@@ -76,7 +79,7 @@ final class PinnedTree {
         });
     }
 
-    /** Checks that the statistics of the root are those of the files in all subtrees. */
+    /** Checks that the recursive statistics (rstats) of the root are those of the files in all subtrees. */
     void checkStatistics(ModelClient client) {
         TreeStats stats = requireNonNull(call(client, MdsOp.GETATTR, new RequestArgs.Getattr(0), "", "")
                         .target())

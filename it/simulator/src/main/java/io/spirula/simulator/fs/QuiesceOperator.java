@@ -24,9 +24,9 @@ import java.util.stream.Stream;
 
 /**
  * Quiesces directories again and again, as a backup program does, and checks each release that succeeds: since the set
- * was reported as quiesced, no client has held a capability for changes below its members, and a reader has found the
- * same tree at both ends. It also talks to daemons that have been replaced and do not know that yet. Some sets are left
- * to expire, so the users finish only if the expiration frees them.
+ * was reported as quiesced, no client has held a write capability below its roots, and a reader has found the same tree
+ * at the start and at the end. It also sends commands to MDS daemons that have been replaced and do not know that yet.
+ * Some sets are left to expire, so the users finish only if the expiration frees them.
  */
 final class QuiesceOperator {
     private static final List<String> PINNED = List.of("a", "b", "a/inner", "spread", "spread/x");
@@ -59,7 +59,7 @@ final class QuiesceOperator {
         cluster.later(Duration.ZERO, round::quiesce);
     }
 
-    /** Returns the number of releases that have been checked. */
+    /** Returns the number of successful releases of quiesce sets that have been checked. */
     int releases() {
         return releases;
     }
@@ -68,7 +68,10 @@ final class QuiesceOperator {
         stopping = true;
     }
 
-    /** Notes what the user on a host may change. Called after each event. */
+    /**
+     * Records the inodes on which a host's client holds write capabilities while a set is quiesced. Called after each
+     * event.
+     */
     void observe(SimHost host) {
         if (round.isQuiesced) {
             users.stream().filter(user -> user.client.host == host).forEach(round::observe);
@@ -118,7 +121,10 @@ final class QuiesceOperator {
             });
         }
 
-        /** Names the members again, as ceph-csi does, which must not revive a set that has had a gap. */
+        /**
+         * Includes the set's roots again, as ceph-csi does, and then releases the set. The inclusion must not revive a
+         * set whose quiesce was interrupted.
+         */
         void release(Map<String, File> first) {
             tell(
                     inclusion(),
@@ -151,7 +157,7 @@ final class QuiesceOperator {
             }
         }
 
-        /** Continues in a task of the operator, unless the next round has begun. */
+        /** Runs a task on the operator's host, unless the next quiesce round has begun. */
         void proceed(Runnable next) {
             cluster.later(Duration.ZERO, () -> {
                 if (round == this) {

@@ -12,7 +12,7 @@ import java.util.function.LongConsumer;
  * its client, and only if it was neither confirmed as durable nor read by another client.
  */
 final class Register {
-    /** The directories in which the file has its name. The first one is the usual one. */
+    /** The inode numbers of the directories that have a link to the file. The first one is used most often. */
     final List<Long> directories;
 
     final String name;
@@ -25,7 +25,7 @@ final class Register {
         this.name = name;
     }
 
-    /** Returns the value for a write that begins. */
+    /** Returns the next higher value, which a new write will store. */
     long next() {
         return ++newest;
     }
@@ -38,7 +38,7 @@ final class Register {
         certain = Math.max(certain, value);
     }
 
-    /** Begins a read. The result takes the value that the read returns. */
+    /** Records the start of a read. Returns a callback that checks the value that the read returns. */
     LongConsumer read(ModelClient reader) {
         long certainAtStart = certain;
         Map<ModelClient, Long> writtenAtStart = new LinkedHashMap<>(written);

@@ -44,7 +44,10 @@ final class SimFileSystem {
         servers.forEach(SimMds::restart);
     }
 
-    /** Follows the steps of docs/internals/mds.md for a rank that cannot start. */
+    /**
+     * Removes the file system and the metadata objects that match {@code removed}, and creates it again on the same
+     * pools. These are the steps of docs/internals/mds.md for a rank that cannot start.
+     */
     void createAnew(String removed) {
         command(fsCommand("fs fail"), "");
         command(fsCommand("fs rm").put("yes_i_really_mean_it", true), "");

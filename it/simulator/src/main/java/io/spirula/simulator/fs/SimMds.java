@@ -29,11 +29,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** A simulated metadata server. It starts anew when it loses its rank, as the real program does. */
+/** A simulated metadata server. It respawns when it loses its rank, as the real program does. */
 final class SimMds {
     final SimHost host;
 
-    /** The size of the heap, as the next process is told. */
+    /** The heap size that the next MDS process is configured with. */
     long heapBytes = Long.MAX_VALUE;
 
     private final SimCluster cluster;
@@ -116,7 +116,7 @@ final class SimMds {
         if (why.restarts() && !String.valueOf(why.getMessage()).contains("damaged")) {
             cluster.simulation().after(0, cluster.operator(), this::restart);
         } else {
-            cluster.simulation().fail(new SimulationFailure(host + " gives up: " + why.getMessage(), why));
+            cluster.simulation().fail(new SimulationFailure(host + " has failed: " + why.getMessage(), why));
         }
     }
 }

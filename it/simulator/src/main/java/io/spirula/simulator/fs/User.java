@@ -23,9 +23,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The program on a model client, which does one thing at a time. It publishes rising numbers as the owner of a file, by
- * chown or by renaming a new file over it, and reads those of all users. All users also extend one file. Now and then
- * the new file is in another directory, the shared file is reached by a second link, or a user truncates its own file.
+ * A simulated application on a CephFS client, which runs one file operation at a time. It publishes rising numbers as
+ * the owner of a file, by chown or by renaming a new file over it, and reads those of all users. All users also extend
+ * one file. Now and then the new file is in another directory, the shared file is reached by a second link, or a user
+ * truncates its own file.
  */
 final class User {
     private static final RequestArgs.Open CREATE = open(RequestArgs.Open.CREATE | RequestArgs.Open.EXCLUSIVE);
@@ -86,7 +87,10 @@ final class User {
         }
     }
 
-    /** Reads all registers, and then runs a task. */
+    /**
+     * Reads and checks the owners of all users' files from index {@code from} on, and the shared file's size. Then runs
+     * {@code then}.
+     */
     void readAll(int from, Runnable then) {
         if (from < owners.size()) {
             readOwner(owners.get(from), () -> readAll(from + 1, then));

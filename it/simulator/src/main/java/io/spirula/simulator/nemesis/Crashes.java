@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** The faults that end processes. */
+/** The faults that crash OSDs, monitors and clients. */
 final class Crashes {
     private static final int MOST_WRITES = 12;
     private static final List<String> STATES = List.of(
@@ -31,7 +31,7 @@ final class Crashes {
 
     private Crashes() {}
 
-    /** Crashes one OSD at any moment. It returns at once, or so late that the others continue without it. */
+    /** Crashes one OSD at any moment. It restarts immediately, or so late that it is marked down. */
     static void osd(Stage stage, RandomGenerator random) {
         SimOsd osd = stage.anyOsd(random);
         stage.note("osd." + osd.id() + " crashes");
@@ -128,8 +128,8 @@ final class Crashes {
     }
 
     /**
-     * Crashes an OSD while one of its groups is in a short-lived state, such as peering or recovering, after something
-     * has disturbed the group.
+     * Crashes an OSD while one of its PGs is in a short-lived state, such as peering or recovering, after an OSD was
+     * marked down.
      */
     static void inState(Stage stage, RandomGenerator random) {
         String state = STATES.get(random.nextInt(STATES.size()));
@@ -160,8 +160,9 @@ final class Crashes {
     }
 
     /**
-     * Crashes a group's members in turns: first one, while the others continue; then the others, while the first one
-     * returns alone, or with OSDs that replace the others. The first one must not treat its own data as complete.
+     * Crashes the OSDs of a PG alternately: first one, while the others accept writes; then the others, while the first
+     * one restarts alone, or with OSDs that replace the others. The first one must not treat its stale data as
+     * complete.
      */
     static void inTurns(Stage stage, RandomGenerator random) {
         OsdMap map = stage.cluster().osdMap();

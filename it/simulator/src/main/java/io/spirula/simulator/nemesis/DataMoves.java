@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The operator's commands that move data to other OSDs. */
+/** The faults that move data to other OSDs by administrator commands. */
 final class DataMoves {
     private static final String[] WEIGHTS = {"0.2", "0.5", "0.8"};
     private static final int MOST_GROUPS = 12;
@@ -38,7 +38,7 @@ final class DataMoves {
         stage.trouble(span, () -> stage.command("osd in", "ids", ids));
     }
 
-    /** Changes an OSD's weight, in the OSD map or in the CRUSH map, so that some groups move. */
+    /** Changes an OSD's weight, in the OSD map or in the CRUSH map, so that some PGs move. */
     static void reweight(Stage stage, RandomGenerator random) {
         int id = stage.anyOsd(random).id();
         String weight = WEIGHTS[random.nextInt(WEIGHTS.length)];
@@ -55,7 +55,7 @@ final class DataMoves {
         }
     }
 
-    /** Moves a group, as a whole or in part, to other OSDs by an upmap, and back. */
+    /** Moves a PG, as a whole or in part, to other OSDs by an upmap, and back. */
     static void upmap(Stage stage, RandomGenerator random) {
         OsdMap map = stage.cluster().osdMap();
         PgId pg = stage.anyGroup(random);
@@ -85,7 +85,7 @@ final class DataMoves {
                 IntStream.range(0, map.maxOsd()).filter(map::exists).boxed().toList());
     }
 
-    /** Splits or merges a pool's groups, or moves them by changing pgp_num. */
+    /** Splits or merges a pool's PGs, or moves them by changing pgp_num. */
     static void resizePool(Stage stage, RandomGenerator random) {
         List<String> pools = List.copyOf(stage.cluster().osdMap().poolNames().values());
         if (pools.isEmpty()) {
@@ -100,7 +100,7 @@ final class DataMoves {
     }
 
     /**
-     * Maps some groups to arbitrary OSDs, in whole or in part, whether the pool's rule permits that or not. Does not
+     * Maps some PGs to arbitrary OSDs, in whole or in part, whether the pool's rule permits that or not. Does not
      * revert the mappings: the monitors have to remove them when they become invalid.
      */
     static void mapByHand(Stage stage, RandomGenerator random) {
@@ -151,8 +151,7 @@ final class DataMoves {
     }
 
     /**
-     * Moves all groups away from an OSD for a while: sets its CRUSH weight to 0, or removes it from the CRUSH
-     * hierarchy.
+     * Moves all PGs away from an OSD for a while: sets its CRUSH weight to 0, or removes it from the CRUSH hierarchy.
      */
     static void drainOsd(Stage stage, RandomGenerator random) {
         var osd = stage.anyOsd(random);
@@ -166,8 +165,8 @@ final class DataMoves {
     }
 
     /**
-     * Gives a pool another CRUSH rule for a while: one that separates copies by OSDs instead of hosts, or one that uses
-     * OSDs of one device class only.
+     * Gives a pool another CRUSH rule for a while: one that separates replicas by OSDs instead of hosts, or one that
+     * uses OSDs of one device class only.
      */
     static void changeRule(Stage stage, RandomGenerator random) {
         OsdMap map = stage.cluster().osdMap();
@@ -192,7 +191,7 @@ final class DataMoves {
         stage.command("osd pool set", "pool", pool, "var", "crush_rule", "val", rule);
     }
 
-    /** Runs the balancer every second for a while, with settings that distribute the groups as evenly as possible. */
+    /** Runs the balancer every second for a while, with settings that distribute the PGs as evenly as possible. */
     static void balance(Stage stage, RandomGenerator random) {
         for (String option : List.of(
                 "mgr/balancer/sleep_interval", "mgr/balancer/upmap_max_deviation", "target_max_misplaced_ratio")) {

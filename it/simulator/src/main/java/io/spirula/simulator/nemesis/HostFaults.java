@@ -17,8 +17,8 @@ final class HostFaults {
 
     /**
      * Crashes an OSD and replaces its disk by an empty one; sometimes the OSD has been declared lost. Half of the
-     * strikes only remove some records, as the rebuild of a damaged database does. The other copies are complete when
-     * it happens.
+     * injections only remove some records, as the rebuild of a damaged database does. The other replicas are complete
+     * when it happens.
      */
     static void loseDisk(Stage stage, RandomGenerator random) {
         SimOsd osd = stage.anyOsd(random);
@@ -42,7 +42,7 @@ final class HostFaults {
         });
     }
 
-    /** Fills an OSD's disk nearly, too much for backfill, or completely, and enlarges it again. */
+    /** Shrinks an OSD's disk for a while, so that it is nearfull, backfillfull or full. */
     static void fillDisk(Stage stage, RandomGenerator random) {
         SimOsd osd = stage.anyOsd(random);
         ObjectStore.Usage usage = osd.usage();
@@ -84,10 +84,10 @@ final class HostFaults {
     static void failDisk(Stage stage, RandomGenerator random) {
         SimOsd osd = stage.anyOsd(random);
         StoreException.Kind why = random.nextBoolean() ? StoreException.Kind.IO : StoreException.Kind.NO_SPACE;
-        stage.note("osd." + osd.id() + "'s disk takes no writes any more: " + why);
+        stage.note("osd." + osd.id() + "'s disk fails all writes: " + why);
         osd.failDisk(new StoreException(why, "a write failed"));
         stage.trouble(Stage.aWhile(random, 40), () -> {
-            osd.crash(); // in case that it is still about to leave
+            osd.crash(); // in case it has not shut down yet
             osd.restart();
         });
     }
@@ -103,12 +103,12 @@ final class HostFaults {
             stage.note("osd." + osd.id() + " is suspended for " + span);
             osd.host().suspend(span);
         } else {
-            stage.note("osd." + osd.id() + " stands still for " + span);
+            stage.note("osd." + osd.id() + " is paused for " + span);
             osd.host().stall(span);
         }
     }
 
-    /** Sets a host's clock wrong by up to half a minute. */
+    /** Skews a host's wall clock by up to 30 seconds for a while. */
     static void skewClock(Stage stage, RandomGenerator random) {
         List<SimHost> hosts = stage.daemonHosts();
         SimHost host = hosts.get(random.nextInt(hosts.size()));

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** All nemeses, and their names on the command line. */
+/**
+ * The catalog of all kinds of faults (nemeses, in Jepsen's term) that the simulator injects, with their command-line
+ * names.
+ */
 public final class Nemeses {
     public static final List<Nemesis> ALL = List.of(
             new Nemesis("crash-osd", PASSING, 3, Crashes::osd),
@@ -60,8 +63,9 @@ public final class Nemeses {
             new Nemesis("balancer", MOVES_DATA, 1, DataMoves::balance));
 
     /**
-     * The additional nemeses for erasure-coded pools. The size of a shard follows from the object's, while nobody can
-     * tell which of several copies has the right size, and each shard has a position. Settled writes cannot be undone.
+     * The additional kinds of faults for erasure-coded pools. Only there can they be detected: a shard has a known size
+     * and position, whereas replicas of different sizes do not show which one is right, and settled writes cannot be
+     * rolled back.
      */
     public static final List<Nemesis> OF_ERASURE_CODES = List.of(
             new Nemesis("wrong-size", DAMAGES_COPIES, 1, Rot.of(MemoryStore.Part.LAST_BYTE, MemoryStore.Part.END)),
@@ -73,8 +77,9 @@ public final class Nemeses {
     private Nemeses() {}
 
     /**
-     * Returns the nemeses in a list of names like {@code crash-osd,upmap}, or {@link #ALL} for {@code all}. Throws
-     * IllegalArgumentException for an unknown name.
+     * Returns the kinds of faults in a list of names like {@code crash-osd,upmap}, or {@link #ALL} for {@code all}.
+     *
+     * @throws IllegalArgumentException for an unknown name
      */
     public static List<Nemesis> named(String names) {
         if (names.equals("all")) {

@@ -3,35 +3,39 @@ package io.spirula.simulator.nemesis;
 import java.util.random.RandomGenerator;
 
 /**
- * One kind of fault. It strikes at some moment of a run, uses only the random numbers of that strike, and ends by
- * itself after a while, or when all faults are ended.
+ * One kind of fault. It is injected at some moment of a run, uses only the random numbers of that injection, and ends
+ * by itself after a while, or when all faults are healed.
  *
  * @param name the name on the command line
- * @param weight how often the fault is chosen. Faults that make others' consequences likelier have a higher weight.
+ * @param weight the relative frequency of the fault. Faults that help to expose the effects of others have a higher
+ *     weight.
  */
 public record Nemesis(String name, Kind kind, int weight, Fault fault) {
     /**
-     * The effect of a strike on the copies of the data, which determines the strikes that it can be combined with
-     * without a loss of data.
+     * The effect of a fault on the replicas, which determines the faults that it can be combined with without data
+     * loss.
      */
     public enum Kind {
-        /** Durable data remains where it is. */
+        /** A transient fault that neither moves nor damages durable data. */
         PASSING,
-        /** Durable data remains where it is, but OSDs drop requests, so that a client's later ones overtake them. */
+        /**
+         * A fault that leaves durable data intact, but makes OSDs drop requests, so that a client's later requests
+         * overtake them.
+         */
         DROPS_REQUESTS,
         /**
-         * Data moves to other OSDs. Not allowed while a copy is damaged, because the remaining copies are needed where
-         * they are.
+         * A fault that moves data to other OSDs. Not allowed while a replica is damaged, because the remaining replicas
+         * are needed where they are.
          */
         MOVES_DATA,
         /**
-         * One OSD's copies are lost, old or damaged. All others must be complete, which is certain only when the
-         * cluster is clean, and no other OSD may be affected until it is clean again.
+         * A fault after which one OSD's replicas are lost, old or damaged. All others must be complete, which is
+         * certain only when the cluster is clean, and no other OSD may be affected until it is clean again.
          */
         DAMAGES_COPIES
     }
 
-    /** Carries out one strike. */
+    /** Injects one fault into a simulated cluster. */
     public interface Fault {
         void strike(Stage stage, RandomGenerator random);
     }

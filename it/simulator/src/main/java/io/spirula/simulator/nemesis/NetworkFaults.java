@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
 
 /** The faults that lose or delay messages. */
 final class NetworkFaults {
-    /** The time after which the other OSDs have noticed a split and serve without the OSD. */
+    /** The time after which the other OSDs have detected a network partition and serve without the isolated OSD. */
     private static final Duration NOTICED = Duration.ofSeconds(14);
 
     private static final int BURSTS = 4;
@@ -57,16 +57,16 @@ final class NetworkFaults {
     }
 
     /**
-     * Breaks a client's connections to all OSDs, with the requests and replies on their way, and keeps it from
-     * reconnecting for a while in which the others continue: the requests that it repeats then may have been done long
-     * ago.
+     * Breaks a client's connections to all OSDs, with the requests and replies in flight, and keeps it from
+     * reconnecting for a while in which the others continue: the requests that it then resends may have been executed
+     * long ago.
      */
     static void loseLink(Stage stage, RandomGenerator random) {
         Stage.Client client = stage.anyClient(random);
         SimHost host = client.host();
         List<SimHost> osds = stage.osds().stream().map(osd -> osd.host()).toList();
         Duration lasts = Duration.ofMillis(random.nextInt(3_000));
-        stage.note(host + " loses its links to all OSDs, and finds none for " + lasts);
+        stage.note(host + " is disconnected from all OSDs for " + lasts);
         SimNetwork network = stage.cluster().network();
         network.isolate(host, osds);
         osds.forEach(osd -> network.breakLinks(host, osd));
@@ -77,8 +77,8 @@ final class NetworkFaults {
     }
 
     /**
-     * Ends an OSD's sessions with another OSD, although both keep running and the map does not change. Messages on
-     * their way between them are lost, in both directions.
+     * Ends an OSD's sessions with another OSD, although both keep running and the map does not change. Messages in
+     * flight between them are lost, in both directions.
      */
     static void forgetSession(Stage stage, RandomGenerator random) {
         SimOsd osd = stage.anyOsd(random);

@@ -19,16 +19,16 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores an OSD's disk to an earlier state, as from a backup or a snapshot. Ceph promises that the other copies' logs
- * win then, so they are complete when it happens.
+ * Restores an OSD's disk to an earlier state, as from a backup or a snapshot. Ceph then treats the PG logs of the other
+ * replicas as authoritative, so the fault is injected only while those are complete.
  *
- * @param ofSettledWrites whether the fault waits until, in each erasure-coded group, the first write that the disk
- *     loses has settled. Then no acknowledged write may be lost, whichever members are down.
+ * @param ofSettledWrites whether the fault waits until, in each erasure-coded PG, the first write that the disk loses
+ *     has settled (can no longer be rolled back). Then no acknowledged write may be lost, whichever OSDs are down.
  */
 record OldDisk(boolean ofSettledWrites) implements Nemesis.Fault {
     private static final Duration AGAIN = Duration.ofMillis(200);
     private static final int ATTEMPTS = 50;
-    /** The time within which a write settles. */
+    /** The time within which an erasure-coded write settles, that is, can no longer be rolled back. */
     private static final Duration SETTLING = Duration.ofSeconds(3);
 
     @Override
@@ -46,15 +46,15 @@ record OldDisk(boolean ofSettledWrites) implements Nemesis.Fault {
         }
         attempt(stage, age, ofSettledWrites ? ATTEMPTS : 1, () -> {
             if (!stage.cluster().isClean() || ofSettledWrites && !hasSettled(stage, osd, heads)) {
-                return false; // another copy may lack the writes that this one would lose
+                return false; // another replica may lack the writes that this one would lose
             }
-            stage.note("osd." + osd.id() + " goes back by at least " + age);
+            stage.note("osd." + osd.id() + " is rolled back by at least " + age);
             osd.crash();
             disk.restore(backup);
             osd.contentsChanged();
             stage.damage(away, osd::restart);
             if (ofSettledWrites && random.nextBoolean()) {
-                // Otherwise the groups are likely to become active without the OSD, and then they ignore its log.
+                // Otherwise the PGs are likely to become active without the OSD, and then they ignore its log.
                 for (SimOsd other : stage.osds()) {
                     stage.crashFor(other, Stage.aWhile(random, 10));
                 }
@@ -75,7 +75,7 @@ record OldDisk(boolean ofSettledWrites) implements Nemesis.Fault {
         return osd.isUp() && osd.groups().stream().allMatch(pg -> hasSettled(stage, pg, heads.get(pg.id())));
     }
 
-    /** @param then the group's head when the backup was made, or null if the OSD did not have the group */
+    /** @param then the head of the PG log when the backup was made, or null if the OSD did not have the PG */
     private static boolean hasSettled(Stage stage, PlacementGroup pg, @Nullable EVersion then) {
         PgLog log = pg.members().log();
         EVersion lacked = then == null || then.compareTo(log.tail()) < 0

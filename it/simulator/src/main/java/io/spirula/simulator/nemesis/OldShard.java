@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes an OSD lose the latest writes to some shards, although its log has them. A stale shard is an earlier version as
- * a whole. A torn one has the record of one version and the data of another.
+ * a whole. A torn one has the onode of one version and the data of another.
  *
  * <p>A primary that reads its own shard alone has only the log to tell it that the shard is old. So the log must keep
- * the object's last entry: runs with this nemesis have long logs, and it does not strike while groups merge. Nor does
- * it take the newest clones out of the first shard's snap set, because the primary would not find them when it trims.
+ * the object's last entry: runs with this nemesis have long logs, and it is not injected while PGs merge. Nor does it
+ * take the newest clones out of the first shard's snap set, because the primary would not find them when it trims.
  */
 public record OldShard(boolean tears) implements Nemesis.Fault {
     @Override

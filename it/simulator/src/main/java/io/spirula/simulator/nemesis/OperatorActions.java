@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** The operator's commands that disturb the cluster, but leave the data where it is. */
+/** The faults that disturb the cluster by administrator commands, but move no data. */
 final class OperatorActions {
     private static final String[] SCRUBS = {"pg scrub", "pg deep-scrub", "pg repair"};
     private static final List<String> FLAGS =
@@ -16,7 +16,7 @@ final class OperatorActions {
 
     private OperatorActions() {}
 
-    /** Scrubs a group, or repairs it without need, while clients write. */
+    /** Scrubs a PG, or repairs it without need, while clients write. */
     static void scrub(Stage stage, RandomGenerator random) {
         PgId pg = stage.anyGroup(random);
         if (pg != null) {
@@ -24,13 +24,13 @@ final class OperatorActions {
         }
     }
 
-    /** Marks an OSD down that is running. It reports that it is. */
+    /** Marks a running OSD down. The OSD then reports to the monitors that it is alive. */
     static void markDown(Stage stage, RandomGenerator random) {
         stage.command(
                 "osd down", "ids", List.of(Integer.toString(stage.anyOsd(random).id())));
     }
 
-    /** Sets one of the cluster's flags for a while. */
+    /** Sets an OSD map flag, such as noout or pause, for a while. */
     static void setFlag(Stage stage, RandomGenerator random) {
         String flag = FLAGS.get(random.nextInt(FLAGS.size()));
         stage.command("osd set", "key", flag);
@@ -47,7 +47,7 @@ final class OperatorActions {
                         "osd pool delete", "pool", pool, "pool2", pool, "yes_i_really_really_mean_it", true));
     }
 
-    /** Changes a group's primary by affinity, by primary-temp, or by a pg-temp in another order. */
+    /** Changes a PG's primary by affinity, by primary-temp, or by a pg-temp in another order. */
     static void changePrimary(Stage stage, RandomGenerator random) {
         switch (random.nextInt(3)) {
             case 0 -> affinity(stage, random);

@@ -26,7 +26,7 @@ record Rot(Damage damage) implements Nemesis.Fault {
     /** The attribute with an object's version. Ceph: OI_ATTR. */
     static final Bytes INFO = Bytes.of("_");
 
-    /** An object on an OSD. */
+    /** The location of an object in an OSD's store. */
     record Place(CollectionId collection, ObjectId object) {
         boolean isIn(CollectionId other) {
             return other.pg() != null
@@ -78,7 +78,7 @@ record Rot(Damage damage) implements Nemesis.Fault {
         strike(stage, stage.anyOsd(random), place -> true, random);
     }
 
-    /** Damages some of the suitable objects on an OSD. */
+    /** Damages a few random objects on an OSD, among those that match {@code suitable} and are not being written. */
     void strike(Stage stage, SimOsd osd, Predicate<Place> suitable, RandomGenerator random) {
         List<Place> places = places(osd);
         places.removeIf(place -> !suitable.test(place) || isBeingWritten(stage, osd, place));
@@ -94,8 +94,8 @@ record Rot(Damage damage) implements Nemesis.Fault {
     }
 
     /**
-     * Returns whether another copy has another version: a write in progress may exist nowhere else yet, so that no copy
-     * could repair it.
+     * Returns whether another OSD has a different version of the object. A write in flight may exist nowhere else yet,
+     * so no replica could repair it.
      */
     private static boolean isBeingWritten(Stage stage, SimOsd osd, Place place) {
         Bytes version = osd.store().attribute(place.collection, place.object, INFO);
@@ -107,7 +107,7 @@ record Rot(Damage damage) implements Nemesis.Fault {
                                 there -> !Objects.equals(version, other.store().attribute(there, place.object, INFO))));
     }
 
-    /** Keeps writes from an OSD for a while. The OSD must recover them, and not from the damaged copy. */
+    /** Crashes an OSD for a while, so that it misses writes. It must recover them, and not from the damaged replica. */
     private static void fallBehind(Stage stage, SimOsd osd, Duration away) {
         stage.note("osd." + osd.id() + " crashes");
         osd.crash();
@@ -141,7 +141,7 @@ record Rot(Damage damage) implements Nemesis.Fault {
     }
 
     /**
-     * Returns the group that contains the damaged copy now, after splits and merges, or null if it is not damaged any
+     * Returns the PG that contains the damaged replica now, after splits and merges, or null if it is not damaged any
      * more.
      */
     private static @Nullable ShardPgId groupOf(SimOsd osd, ObjectId object) {

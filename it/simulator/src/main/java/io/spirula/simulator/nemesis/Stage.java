@@ -19,15 +19,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The target of the faults: the cluster, its clients, and an operator who gives commands. Keeps the current faults,
- * each with the task that ends it.
+ * The context in which faults are injected: the cluster, its clients, and an administrator's connection for commands.
+ * Tracks the active faults, each with the task that heals it.
  */
 public final class Stage {
     /** A client process that may crash. */
     public interface Client {
         SimHost host();
 
-        /** Starts several operations at once, because something is about to happen to them. */
+        /** Starts a burst of operations, so that some are in flight when the next fault is injected. */
         void hurry();
 
         void crash();
@@ -35,7 +35,11 @@ public final class Stage {
         void restart();
     }
 
-    /** @param number tells two faults with the same task apart */
+    /**
+     * An active fault with the task that heals it.
+     *
+     * @param number distinguishes two faults with the same task
+     */
     private record Trouble(int number, Runnable mending, boolean damages) {}
 
     private final SimCluster cluster;
@@ -74,7 +78,7 @@ public final class Stage {
         log.accept(what);
     }
 
-    /** Makes all clients start their next operation now. */
+    /** Makes all clients start a burst of operations, so that some are in flight during a fault. */
     public void hurry() {
         clients().forEach(Client::hurry);
     }
@@ -126,12 +130,15 @@ public final class Stage {
         cluster.later(delay, task);
     }
 
-    /** Begins a fault that ends after a while, or together with all others. */
+    /** Registers an active fault. The task heals it after {@code lasts}, or earlier if all faults are healed. */
     void trouble(Duration lasts, Runnable mending) {
         trouble(lasts, new Trouble(++lastTrouble, mending, false));
     }
 
-    /** Begins a fault that damages copies. They count as damaged until the cluster is clean after its end. */
+    /**
+     * Registers an active fault that damages replicas. They count as damaged until the cluster is clean after the fault
+     * was healed.
+     */
     void damage(Duration lasts, Runnable mending) {
         damaged = true;
         trouble(lasts, new Trouble(++lastTrouble, mending, true));
@@ -148,30 +155,33 @@ public final class Stage {
         }
     }
 
-    /** Delays the end of all faults, so that the consequences of this one become visible. Further faults may begin. */
+    /**
+     * Postpones the healing of all faults for at least {@code span}, so that the effects of the current fault can show.
+     * Further faults may begin.
+     */
     void letLast(Duration span) {
         undisturbedUntil = Math.max(undisturbedUntil, cluster.simulation().nowNanos() + span.toNanos());
     }
 
-    /** Returns how long the end of all faults is delayed. */
+    /** Returns the remaining time for which {@link #letLast} has postponed the healing of all faults. */
     public Duration lasting() {
         return Duration.ofNanos(
                 Math.max(0, undisturbedUntil - cluster.simulation().nowNanos()));
     }
 
-    /** Ends all faults now. */
+    /** Heals all active faults now. */
     public void mendAll() {
         while (!troubles.isEmpty()) {
             mend(troubles.iterator().next());
         }
     }
 
-    /** Marks a copy as damaged until {@code cured} holds. The cluster repairs it by itself. */
+    /** Counts a replica as damaged until {@code cured} holds. The cluster repairs it by itself. */
     void cure(BooleanSupplier cured) {
         cures.add(cured);
     }
 
-    /** Returns whether the cluster has repaired all copies. */
+    /** Returns whether the cluster has repaired all damaged replicas. */
     public boolean isCured() {
         cures.removeIf(BooleanSupplier::getAsBoolean);
         return cures.isEmpty();
@@ -181,12 +191,15 @@ public final class Stage {
         return damaged;
     }
 
-    /** Notes that the cluster is clean: all copies are good, unless one is about to be damaged. */
+    /**
+     * Records that the cluster is clean: no replica counts as damaged, unless a repair or a damaging fault is still
+     * pending.
+     */
     public void allIsClean() {
         damaged = !isCured() || troubles.stream().anyMatch(t -> t.damages);
     }
 
-    /** Gives a command after all earlier ones have been answered. Refusals by the monitors are ignored. */
+    /** Sends a monitor command after all earlier ones have been answered. Error replies are logged and ignored. */
     void command(String prefix, Object... arguments) {
         commands.add(Commands.json(prefix, arguments));
         next();

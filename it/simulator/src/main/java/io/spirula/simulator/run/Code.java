@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The erasure code of a run's pool.
+ * The erasure code profile of a simulated pool.
  *
  * @param codingShards the profile's m, which does not count the local coding shards of lrc
  * @param overwrites whether most changes are small overwrites, which skip shards
@@ -23,7 +23,7 @@ record Code(Plugin plugin, int dataShards, int codingShards, boolean overwrites)
         }
     }
 
-    /** The codes of half of the runs. The others have jerasure with 2+2 or 4+2 shards. */
+    /** The profiles that half of the runs use. The other runs use jerasure with 2+2 or 4+2 shards. */
     static final List<Code> OTHERS = List.of(
             new Code(Plugin.JERASURE, 2, 1, false),
             new Code(Plugin.JERASURE, 3, 2, false),
@@ -32,7 +32,9 @@ record Code(Plugin plugin, int dataShards, int codingShards, boolean overwrites)
             new Code(Plugin.SHEC, 3, 3, false),
             new Code(Plugin.CLAY, 2, 2, false));
 
-    /** Draws a code, as far as the settings do not determine it. Its plugin is jerasure if only a size is given. */
+    /**
+     * Draws a random profile, keeping the values that the settings fix. The plugin is jerasure if they fix only k or m.
+     */
     static Code of(RandomGenerator random, Settings settings) {
         int usualShards = random.nextInt(3) == 0 ? 4 : 2;
         int overwriting = random.nextInt(4);
@@ -68,7 +70,7 @@ record Code(Plugin plugin, int dataShards, int codingShards, boolean overwrites)
     }
 
     /**
-     * Returns the profile.
+     * Returns the key=value pairs of the erasure code profile.
      *
      * @param isForLargeObjects whether stripe units have 4 KiB. Otherwise they are as small as the code allows, so that
      *     small objects have several

@@ -80,7 +80,7 @@ final class EventSession extends SimClient {
         expect(host + ": acknowledge events", connected().async().acknowledgeEvents(position), done -> reading = false);
     }
 
-    /** Reads the remaining events of a stopped and idle client. */
+    /** Reads the pool's remaining events. The client must be stopped and idle. */
     void readToTheEnd() {
         atTheEnd = false;
         read();

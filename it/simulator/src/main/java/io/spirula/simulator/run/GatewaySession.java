@@ -38,19 +38,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class GatewaySession extends SimClient implements Stage.Client {
     private static final int MOST_IN_PROGRESS = 4;
-    /** The limit of requests in progress that concern one history, which limits what may have happened. */
+    /** The maximum number of requests in flight on one object, which bounds the linearizability search. */
     private static final int MOST_ON_AN_OBJECT = 4;
-    /** The time for which the data of deleted objects stays. */
+    /** The time after which garbage collection may remove the data of deleted objects. */
     private static final Duration GARBAGE_DELAY = Duration.ofSeconds(5);
 
     private static final int COLLECTION_MILLIS = 4_000;
     private static final int PAUSE_MILLIS = 150;
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    /** One of this many steps is the process's last one. */
+    /** The gateway crashes at one in this many steps, on average, if it has requests in flight. */
     private static final int STEPS_OF_A_PROCESS = 150;
 
-    /** Services of a connected process. */
+    /** The gateway and its S3 client in a process that has connected to the cluster. */
     private record Running(ObjectGateway gateway, S3Client client) {}
 
     private record Begun(ObjectHistory history, BucketOp op) {}
@@ -69,7 +69,7 @@ final class GatewaySession extends SimClient implements Stage.Client {
         this.settings = settings;
     }
 
-    /** Starts a process. It serves when the future completes. */
+    /** Connects to the cluster and opens the gateway. It accepts requests once the future completes. */
     CompletableFuture<Void> open() {
         RadosEnvironment environment = cluster.network().environment(host);
         return cluster.client(host)
@@ -177,7 +177,7 @@ final class GatewaySession extends SimClient implements Stage.Client {
         }
     }
 
-    /** Counts something as in progress until it ends. */
+    /** Counts a request as in flight until its future completes. Fails the run if the future fails. */
     private void run(CompletableFuture<?> task) {
         inProgress++;
         cluster.simulation().whenDone(task, (x, error) -> {
@@ -240,7 +240,7 @@ final class GatewaySession extends SimClient implements Stage.Client {
         run(client().send("GET", target.path()).thenAccept(answer -> end(id, answer, a -> work.found(target, a))));
     }
 
-    /** Uploads an object in parts, some of which are not used, and sometimes gives up. */
+    /** Runs a multipart upload, which may leave a part unused and is sometimes aborted. */
     private void upload(Target target) {
         String path = target.path();
         run(client().send("POST", path + "?uploads").thenCompose(started -> {
@@ -272,7 +272,7 @@ final class GatewaySession extends SimClient implements Stage.Client {
         }));
     }
 
-    /** Lists a bucket, which reads all of its objects, each at some moment. */
+    /** Lists a bucket. For the linearizability check, the listing counts as a separate read of each key. */
     private void list(String bucket, boolean withDelimiter) {
         List<Target> targets = work.targets(bucket);
         if (targets.stream().anyMatch(target -> target.history().underWay() >= MOST_ON_AN_OBJECT)) {

@@ -58,14 +58,14 @@ final class GatewayWorkload {
     final Board board;
     final List<GatewaySession> sessions = new ArrayList<>();
     final List<Target> targets = new ArrayList<>();
-    /** Deletions of the bucket {@link #FLEETING} without a result. */
+    /** The IDs of the DeleteBucket operations on {@link #FLEETING} whose outcome is unknown. */
     private final List<Integer> interrupted = new ArrayList<>();
 
     /** All objects that clients have sent, by ETag. */
     private final Map<String, Content> contents = new HashMap<>();
 
     /**
-     * An object that clients use.
+     * An S3 object that the workload reads and writes.
      *
      * @param bucket the bucket's path
      * @param history the history of this object, or of the whole bucket if clients also create and delete it
@@ -114,8 +114,8 @@ final class GatewayWorkload {
     }
 
     /**
-     * Notes that the result of an operation is unknown. If a gateway dies while it deletes a bucket, the next write to
-     * the bucket may complete the deletion, at any time.
+     * Records that the result of an operation is unknown. If a gateway dies while it deletes a bucket, the next write
+     * to the bucket may complete the deletion, at any time.
      */
     void orphaned(int id, ObjectHistory history, BucketOp op, ClientProcess client) {
         if (op instanceof BucketOp.DeleteBucket) {
@@ -156,7 +156,7 @@ final class GatewayWorkload {
     }
 
     /**
-     * An object's data.
+     * The data and the ETag of an S3 object that the workload uploads.
      *
      * @param inParts whether it is uploaded in these parts, with numbers from 2 on, or in one request
      */
@@ -177,7 +177,7 @@ final class GatewayWorkload {
                             .sum();
         }
 
-        /** Returns the document that completes the upload. */
+        /** Returns the XML body of the CompleteMultipartUpload request. */
         Bytes partList() {
             StringBuilder xml = new StringBuilder("<CompleteMultipartUpload>");
             for (int i = 0; i < parts.size(); i++) {
@@ -226,7 +226,9 @@ final class GatewayWorkload {
     }
 
     /**
-     * Returns the result of a GET. Throws SimulationFailure if the body is not the one that was sent with this ETag.
+     * Converts the response to a GET into a result for the linearizability check.
+     *
+     * @throws SimulationFailure if the body is not the one that was uploaded with this ETag
      */
     Operation.Result found(Target target, S3Client.Answer answer) {
         if (answer.status() == 404) {
@@ -241,14 +243,14 @@ final class GatewayWorkload {
     }
 
     /**
-     * A list of the bucket.
+     * The result of listing a bucket.
      *
      * @param etags the ETags of the listed objects by key
      */
     record Listing(Map<String, String> etags, Set<String> prefixes) {
         private static final Listing NO_BUCKET = new Listing(Map.of(), Set.of("there is no bucket"));
 
-        /** Returns the list's result for an object, or null if the object is in a folder that is listed. */
+        /** Returns the list's result for an object, or null if the object is hidden below a common prefix. */
         Operation.@Nullable Result found(Target target) {
             if (this == NO_BUCKET) {
                 return BucketOp.NO_BUCKET;
@@ -378,7 +380,7 @@ final class GatewayWorkload {
             return list(client, bucket, false, 3)
                     .thenAccept(found -> expect("the whole list of " + bucket, all, found))
                     .thenCompose(x -> list(client, bucket, true, 2))
-                    .thenAccept(found -> expect("the list of folders of " + bucket, top, found));
+                    .thenAccept(found -> expect("the delimited list of " + bucket, top, found));
         });
     }
 
@@ -395,7 +397,10 @@ final class GatewayWorkload {
         });
     }
 
-    /** Checks that a pool has as many objects as these need. That all of them are there is known from reading them. */
+    /**
+     * Checks that a pool has exactly as many RADOS objects as the given S3 objects need, so that none has leaked.
+     * Earlier reads have shown that none is missing.
+     */
     private static CompletableFuture<Void> comparePool(Rados operator, String pool, Map<Target, Content> objects) {
         long expected = objects.values().stream().mapToLong(Content::pieces).sum();
         return operator.async()

@@ -41,10 +41,14 @@ public final class LargeRun {
      * @param groups the replicated pool's number of placement groups before the split; the other pool has a quarter
      */
     public record Size(int racks, int hosts, int disks, int groups) {
-        /** Throws IllegalArgumentException if the pools do not fit. */
+        /**
+         * Checks the size.
+         *
+         * @throws IllegalArgumentException if the cluster is too small for the pools
+         */
         public Size {
             if (racks < 5 || hosts < 1 || disks < 1 || groups < 4) {
-                throw new IllegalArgumentException("the cluster needs at least 5 racks with OSDs, and 4 groups");
+                throw new IllegalArgumentException("the cluster needs at least 5 racks with OSDs, and 4 PGs");
             }
         }
     }
@@ -92,9 +96,10 @@ public final class LargeRun {
     }
 
     /**
-     * Runs a seed, and returns its summary. Throws {@link SimulationFailure} if a check fails.
+     * Runs the simulation of a large cluster for one seed, and returns its summary line.
      *
      * @param report gets a line after each step
+     * @throws SimulationFailure if a check fails
      */
     public static String of(long seed, Size size, Consumer<String> report) {
         return new LargeRun(seed, size, report).run();
@@ -108,12 +113,12 @@ public final class LargeRun {
         List<SimOsd> lost = osdsOf(host -> host % size.racks == rack);
         step("loss of a rack", () -> lose(lost));
         step("new disks for the rack", () -> replace(lost));
-        step("split of all groups", this::split);
+        step("split of all PGs", this::split);
         step("rolling restart", this::restartAll);
         step("last checks", this::check);
         return String.format(
                 Locale.ROOT,
-                "seed %d: %d OSDs, %d groups, %d events, trace %016x",
+                "seed %d: %d OSDs, %d PGs, %d events, trace %016x",
                 simulation.seed(),
                 cluster.osds().size(),
                 cluster.pgMap().pgs().size(),
@@ -186,7 +191,7 @@ public final class LargeRun {
                 "the rack's OSDs are down",
                 () -> rack.stream().noneMatch(osd -> cluster.osdMap().isUp(osd.id())));
         command("osd out", "ids", ids(rack));
-        await("the data has all its copies in the other racks", () -> isCleanWithout(rack));
+        await("the data has all its replicas in the other racks", () -> isCleanWithout(rack));
     }
 
     private boolean isCleanWithout(List<SimOsd> rack) {
@@ -210,7 +215,7 @@ public final class LargeRun {
             int groups = 2 * Objects.requireNonNull(map.pool(id)).pgNum();
             command("osd pool set", "pool", name, "var", "pg_num", "val", Integer.toString(groups));
         });
-        await("the groups are split and have moved", cluster::isSettled);
+        await("the PGs are split and have moved", cluster::isSettled);
     }
 
     /** Restarts the monitors one by one, and then the OSDs host by host, as an upgrade does. */

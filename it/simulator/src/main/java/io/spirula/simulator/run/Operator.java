@@ -16,22 +16,22 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's administrator after all faults are over. If a copy was damaged, and a group has long had unfound
- * objects, the administrator has them revert to the newest existing version. The group's primary refuses that as long
- * as an OSD that may have a newer one was not queried, and no acknowledged write may be given up in this way.
+ * Simulates an administrator who runs {@code mark_unfound_lost} after all faults are healed, if a replica was damaged
+ * and a PG has long had unfound objects. The primary refuses the command until it has queried all OSDs that might have
+ * the objects, and no acknowledged write may be lost in this way.
  */
 final class Operator {
-    /** The time after which a group does not find missing objects by itself any more. */
+    /** The time for which a PG must have unfound objects before they are marked lost. */
     static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final SimCluster cluster;
     private final CompletableFuture<Rados> rados;
     private final Stage stage;
     private final Runnable givingUp;
-    /** The time since when each group has had unfound objects, or was last told to give them up. */
+    /** The time since when each PG has had unfound objects, or since they were last marked lost. */
     private final TreeMap<PgId, Long> lacking = new TreeMap<>();
 
-    /** @param givingUp called each time that objects are given up */
+    /** @param givingUp called each time that unfound objects are marked lost */
     Operator(CompletableFuture<Rados> rados, Stage stage, Runnable givingUp) {
         cluster = stage.cluster();
         this.rados = rados;
@@ -43,7 +43,7 @@ final class Operator {
         Map<PgId, PgStats> groups = cluster.pgMap().pgs();
         lacking.keySet().removeIf(pg -> !stage.hasDamagedCopies() || !hasUnfoundObjects(groups.get(pg)));
         if (!stage.hasDamagedCopies()) {
-            return; // objects that are unfound although all copies were good must not be given up
+            return; // objects that are unfound although all replicas were good must not be marked lost
         }
         long now = cluster.simulation().nowNanos();
         for (Map.Entry<PgId, PgStats> e : groups.entrySet()) {

@@ -13,19 +13,19 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * The plan of a run, which follows from its seed: the size of the cluster and of the workload, and the strikes of the
- * nemeses. All of it is drawn before the run. Each strike has its own random numbers, so that leaving out a strike does
- * not change the others.
+ * The plan of a run, which follows from its seed: the size of the cluster and of the workload, and the fault
+ * injections. All of it is drawn before the run. Each injection has its own random numbers, so that leaving one out
+ * does not change the others.
  */
 final class Plan {
     /**
-     * One strike of a nemesis.
+     * One planned injection of a fault.
      *
-     * @param number the strike's number in the whole plan
-     * @param after the time since the strike before, or since the cluster became clean after it
-     * @param whenClean whether all faults have to end, and the cluster has to become clean, before the strike
-     * @param hurryMillis the time before the strike at which the clients start several operations at once
-     * @param seed the seed of the strike's random numbers
+     * @param number the injection's number in the whole plan
+     * @param after the time since the previous injection, or since the cluster became clean after it
+     * @param whenClean whether all faults must be healed, and the cluster must be clean, before the injection
+     * @param hurryMillis the time before the injection at which the clients start a burst of operations
+     * @param seed the seed of the injection's random numbers
      */
     record Strike(int number, Duration after, boolean whenClean, Nemesis nemesis, int hurryMillis, long seed) {
         Strike by(Nemesis other) {
@@ -37,7 +37,7 @@ final class Plan {
         }
     }
 
-    /** The distribution of OSDs over hosts, and the strikes that need shared hosts. Uses a random source of its own. */
+    /** The distribution of OSDs over hosts, and the faults that need shared hosts. Uses a random source of its own. */
     private record Hosts(int count, int moreOsds, SplittableRandom random, boolean strikes) {
         private static final int LEAST = 3;
 
@@ -50,7 +50,10 @@ final class Plan {
             return new Hosts(count, count == 0 ? 0 : more, random, count > 0 && all);
         }
 
-        /** Returns the strike, or in half of the cases one of a nemesis that needs shared hosts. */
+        /**
+         * Returns the given injection or, in half of the cases if OSDs share hosts, one of a fault that needs shared
+         * hosts.
+         */
         Strike strike(Strike strike) {
             List<Nemesis> own = Nemeses.OF_SHARED_HOSTS;
             Nemesis nemesis = own.get(random.nextInt(own.size()));
@@ -70,13 +73,13 @@ final class Plan {
     final RandomChange changes;
     final List<Strike> strikes = new ArrayList<>();
     /**
-     * The number of hosts that the OSDs share in the CRUSH map, whose rule then separates copies by hosts; 0 if each
-     * OSD has its own host and copies are separated by OSDs.
+     * The number of hosts that the OSDs share in the CRUSH map, whose rule then separates replicas by hosts; 0 if each
+     * OSD has its own host and replicas are separated by OSDs.
      */
     final int hosts;
     /** The number of additional objects, which no client uses; they make recovery and backfill take longer. */
     final int filling;
-    /** The number of clients that give up operations after a few seconds, counted from the last client. */
+    /** The number of clients whose operations time out after a few seconds, counted from the last client. */
     final int hasty;
     /** The number of clients that watch objects and notify each other. */
     final int watchers;
@@ -89,17 +92,22 @@ final class Plan {
     /** Whether the OSDs run the real object store. Writes are large then, and stripe units have their usual size. */
     final boolean realStores;
 
-    /** The code of an erasure-coded pool. */
+    /** The erasure code profile, used if the pool is erasure-coded. */
     final Code code;
     /**
-     * The maximum length of the groups' logs; 0 for the default. A short log makes an OSD that was down need backfill.
-     * With a very short log, a moment is enough for that, and a client may repeat a request whose entry has been
-     * trimmed.
+     * The maximum length of the PG logs; 0 for the default. A short log makes an OSD that was down need backfill. With
+     * a very short log, a moment is enough for that, and a client may repeat a request whose entry has been trimmed.
      */
     final int logEntries;
-    /** The most bytes in a piece of recovery; 0 for the default, with which each object of a run takes one piece. */
+    /**
+     * The value of {@code osd_recovery_max_chunk} in bytes; 0 for the default, with which each object is recovered in
+     * one push.
+     */
     final int recoveryChunk;
-    /** The numbers of missing objects above which an OSD does not act: a few, or the defaults, which no run reaches. */
+    /**
+     * The numbers of missing objects above which an OSD is not chosen as primary, or is recovered asynchronously: a
+     * few, or the defaults, which no run reaches.
+     */
     final ActingCosts actingCosts;
     /** The greatest delay of messages while there are no faults. */
     final Duration messageDelay;
@@ -128,7 +136,7 @@ final class Plan {
         filling = random.nextBoolean() ? 0 : random.nextInt(60);
         int drawnLog = LOGS.get(random.nextInt(LOGS.size()));
         messageDelay = Duration.ofNanos(500_000L << random.nextInt(6));
-        // Each run uses few kinds of nemeses, so that the same kinds strike together more often than if it used all.
+        // Each run uses few kinds of nemeses, so that the same kinds coincide more often than if it used all.
         List<Nemesis> candidates = new ArrayList<>();
         settings.nemeses().forEach(n -> candidates.addAll(Collections.nCopies(n.weight(), n)));
         if (erasure && settings.nemeses().equals(Nemeses.ALL)) {
@@ -170,14 +178,12 @@ final class Plan {
         return random.nextBoolean() ? 0 : random.nextInt(2, 5);
     }
 
-    /**
-     * Returns whether each client's operations take effect in order. They do not if a strike makes OSDs drop writes.
-     */
+    /** Returns whether each client's operations take effect in order. They do not if a fault makes OSDs drop writes. */
     boolean keepsClientsOrder() {
         return strikes.stream().noneMatch(s -> s.nemesis().kind() == Nemesis.Kind.DROPS_REQUESTS);
     }
 
-    /** Returns whether a strike may damage copies. */
+    /** Returns whether a planned fault may damage replicas. */
     boolean damagesCopies() {
         return strikes.stream().anyMatch(s -> s.nemesis().kind() == Nemesis.Kind.DAMAGES_COPIES);
     }

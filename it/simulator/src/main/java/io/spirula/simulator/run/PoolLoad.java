@@ -73,7 +73,11 @@ final class PoolLoad implements Session.Board {
         simulation.await(CompletableFuture.allOf(all), PATIENCE);
     }
 
-    /** Reads all objects. Throws SimulationFailure if one is wrong. */
+    /**
+     * Reads and verifies all objects of the pool.
+     *
+     * @throws SimulationFailure if an object has wrong contents
+     */
     void readAll() {
         Session reader = sessions.getFirst();
         for (int i = 0; i < objects.size(); i++) {
@@ -89,7 +93,10 @@ final class PoolLoad implements Session.Board {
         }));
     }
 
-    /** Returns the waits since the last call, including those that have not ended. */
+    /**
+     * Returns the number of operations and the longest latency since the last call. The latency includes operations
+     * still in flight.
+     */
     Waits takeWaits() {
         long oldest = begun.values().stream().min(Long::compare).orElse(simulation.nowNanos());
         Waits taken = new Waits(waits.operations, Math.max(waits.longestNanos, simulation.nowNanos() - oldest));
@@ -111,6 +118,6 @@ final class PoolLoad implements Session.Board {
 
     @Override
     public void orphaned(int operation, ObjectHistory object, SimClient.ClientProcess client) {
-        throw new SimulationFailure(client.host() + " has no deadline, and gives up operation " + operation);
+        throw new SimulationFailure(client.host() + " has no deadline, but abandons operation " + operation);
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Draws changes of objects.
+ * Generates random write operations for the simulator's clients.
  *
  * @param coded whether the pool is erasure-coded: it has no omaps, classes cannot read its data, and the changes spread
  *     over several stripes
@@ -25,7 +25,7 @@ record RandomChange(boolean coded, boolean overwrites, boolean calls, boolean la
     private static final int[] LIMITS = {32 << 10, 32 << 10, 64 << 10, 64 << 10, 256 << 10};
 
     /**
-     * Returns a change.
+     * Returns a random operation, nearly always a write.
      *
      * @param name the name of the attribute or the omap key that it may concern
      * @param unique the data, or the value, that it may write
@@ -113,7 +113,7 @@ record RandomChange(boolean coded, boolean overwrites, boolean calls, boolean la
         };
     }
 
-    /** Returns a guard that often holds and often fails. */
+    /** Returns a random guard (an existence check or a comparison), chosen so that both outcomes are common. */
     private RequestPart guard(RandomGenerator random, Bytes name, Bytes unique) {
         return switch (random.nextInt(coded ? 3 : 4)) {
             case 0 -> new RequestPart.IfExists();

@@ -30,16 +30,20 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * One run of the simulator: clients write and read a few objects at random while nemeses strike. {@link ObjectHistory}
- * checks every reply, and {@link Invariants} checks the cluster after every event. At the end all faults are ended.
- * Then the cluster must become clean, answer all operations, and have the same objects on all members.
+ * One run of the simulator: clients write and read a few objects at random while faults are injected.
+ * {@link ObjectHistory} checks every reply, and {@link Invariants} checks the cluster after every event. At the end all
+ * faults are healed. Then the cluster must become clean, answer all operations, and have the same objects on all
+ * members.
  */
 public final class Run implements Session.Board {
-    /** The summary of a run. */
+    /** The trace hash, the counts and the printed summary line of a finished cluster simulation. */
     public record Summary(long traceHash, long events, int operations, Map<String, Integer> strikes, String line) {}
 
     static final String POOL = "data";
-    /** Counts among the strikes how often the operator gave up unfound objects, which may be event objects. */
+    /**
+     * The key, among the counts of injected faults, for how often unfound objects were marked lost. Those may have held
+     * events.
+     */
     private static final String GIVEN_UP = "given-up";
 
     private static final Duration BOOT = Duration.ofMinutes(2);
@@ -123,7 +127,11 @@ public final class Run implements Session.Board {
         return options;
     }
 
-    /** Runs a seed. Throws {@link SimulationFailure}, whose message contains the failure and the latest events. */
+    /**
+     * Runs the cluster simulation for one seed.
+     *
+     * @throws SimulationFailure if a check fails; its message includes the latest events
+     */
     public static Summary of(long seed, Settings settings) {
         Run run = new Run(seed, settings);
         try {
@@ -137,14 +145,14 @@ public final class Run implements Session.Board {
     }
 
     private Summary summary() {
-        String counts = answered + " operations, " + cluster.osdMap().epoch() + " map epochs, strikes " + strikes;
+        String counts = answered + " operations, " + cluster.osdMap().epoch() + " map epochs, faults " + strikes;
         return new Summary(
                 simulation.traceHash(), simulation.executedEvents(), answered, strikes, simulation.summary(counts));
     }
 
     private String story() {
         return "after " + Duration.ofNanos(simulation.nowNanos()) + ", trace "
-                + Long.toHexString(simulation.traceHash()) + "; lately:\n  " + String.join("\n  ", notes) + "\n"
+                + Long.toHexString(simulation.traceHash()) + "; recent events:\n  " + String.join("\n  ", notes) + "\n"
                 + cluster.state() + "\n" + sessions + "\n" + watchers + "\n" + snapshots + events + gateways;
     }
 
@@ -291,7 +299,7 @@ public final class Run implements Session.Board {
             }
         };
         if (!skipped) {
-            note("strike " + strike.number() + ": " + strike.nemesis().name());
+            note("fault " + strike.number() + ": " + strike.nemesis().name());
             strikes.merge(strike.nemesis().name(), 1, Integer::sum);
             stage.hurry();
             watchFor(Duration.ofMillis(strike.hurryMillis()));
@@ -299,7 +307,7 @@ public final class Run implements Session.Board {
         }
     }
 
-    /** Ends all faults, and waits until the cluster is clean. The clients continue. */
+    /** Heals all faults, and waits until the cluster is clean. The clients continue. */
     private void mend() {
         watchFor(stage.lasting());
         note("all faults end");
@@ -371,7 +379,7 @@ public final class Run implements Session.Board {
         }
     }
 
-    /** Runs the simulation for a while, and regularly checks abandoned operations and damaged copies. */
+    /** Runs the simulation for a while, and regularly checks abandoned operations and damaged replicas. */
     private void watchFor(Duration span) {
         long end = simulation.nowNanos() + span.toNanos();
         while (simulation.nowNanos() < end) {

@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
 
 /** Sends signed requests to a gateway on the same host. Long bodies arrive in pieces, with pauses between them. */
 record S3Client(SimHost host, RandomGenerator random, S3Service service) {
-    /** The user whose requests these are. */
+    /** The S3 user whose key signs all requests. */
     static final User USER = new User("anna", "Anna").withKey(new User.AccessKey("anna", "secret", "", true));
 
     private static final int SHORT_BYTES = 4096;
@@ -44,7 +44,11 @@ record S3Client(SimHost host, RandomGenerator random, S3Service service) {
             return XmlElement.parse(body, root);
         }
 
-        /** Returns this response. Throws SimulationFailure if it has another status. */
+        /**
+         * Checks the HTTP status, and returns this response.
+         *
+         * @throws SimulationFailure if the status is not {@code expected}
+         */
         Answer expect(int expected, String what) {
             if (status != expected) {
                 throw new SimulationFailure(what + " was answered " + this + " instead of " + expected);
@@ -52,12 +56,15 @@ record S3Client(SimHost host, RandomGenerator random, S3Service service) {
             return this;
         }
 
-        /** Returns the code of an error's document, or an empty text. */
+        /** Returns the S3 error code in the response's body, or an empty string if there is none. */
         String code() {
             return status < 300 || body.isEmpty() ? "" : xml("Error").required("Code");
         }
 
-        /** Returns whether the gateway could not tell the result, or refused the request because of other ones. */
+        /**
+         * Returns whether the outcome of the request is unknown, or the gateway rejected it because of concurrent
+         * requests.
+         */
         boolean isUndecided() {
             return status == 0
                     || status == 503
@@ -76,10 +83,10 @@ record S3Client(SimHost host, RandomGenerator random, S3Service service) {
     }
 
     /**
-     * Sends a request.
+     * Signs a request and passes it to the gateway.
      *
      * @param target the path, and the query if there is one; all characters are sent as they are
-     * @param headers names and values in turn
+     * @param headers alternating names and values
      */
     CompletableFuture<Answer> send(String method, String target, Bytes body, String... headers) {
         int question = target.indexOf('?');

@@ -17,31 +17,34 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that carries out one operation after the other on random objects, sometimes without waiting for the one
- * before: first a given number at short intervals, and then rarely, until it is stopped. Some clients mostly read, or
- * do nothing else, so that they continue where a writer waits.
+ * A simulated RADOS client that runs random operations on random objects, sometimes several concurrently: first a given
+ * number at short intervals, and then rarely, until it is stopped. Some clients mostly or only read, so that they
+ * continue while writes are blocked.
  */
 final class Session extends SimClient implements Stage.Client {
-    /** A pool, with the histories of objects and the board that all its sessions share. */
+    /**
+     * The state that all clients of a pool share: its name, the generator of writes, the objects' histories and the
+     * operation tracker.
+     */
     record Pool(String name, RandomChange changes, List<ObjectHistory> objects, Board board) {}
 
-    /** Numbers the operations of all sessions, and notes how they end. */
+    /** Assigns IDs to the operations of all clients, and records how they end. */
     interface Board {
         int nextOperation();
 
         void answered(int operation);
 
-        /** Notes that a client crashed or gave up before the reply came. Its operation may still take effect. */
+        /** Records that a client crashed or timed out before the reply came. Its operation may still take effect. */
         void orphaned(int operation, ObjectHistory object, ClientProcess client);
     }
 
     private static final int MOST_IN_FLIGHT = 3;
-    /** The limit of operations in progress on one object, which limits its possible histories. */
+    /** The maximum number of operations in flight on one object, which bounds the linearizability search. */
     private static final int MOST_ON_AN_OBJECT = 6;
-    /** The factor by which pauses are longer after the given number of operations. */
+    /** The factor by which a client's pauses grow once it has run its planned number of operations. */
     private static final int SELDOM = 5;
 
-    /** One of this many operations only reads. */
+    /** The denominator of a client's share of reads: {@code reads} of this many operations are reads. */
     private static final int READS_OF = 20;
 
     private static final List<Integer> READS = List.of(3, 3, 3, 12, READS_OF, READS_OF);
@@ -54,7 +57,7 @@ final class Session extends SimClient implements Stage.Client {
     private final int number;
     private final Pool pool;
     private final Map<Integer, Integer> inFlight = new LinkedHashMap<>();
-    /** The deadline of each operation and connection of a hasty client; otherwise null. */
+    /** The timeout of each operation and connection attempt, or null if the client never times out. */
     private final @Nullable Duration patience;
 
     private final int reads;
@@ -97,7 +100,8 @@ final class Session extends SimClient implements Stage.Client {
     }
 
     /**
-     * An operation may wait for its admission, and as long for its answer. The objecter looks at deadlines at ticks.
+     * Fails the run if an operation has outlived its timeout. It may wait once for the throttle and once for its reply,
+     * and the objecter checks timeouts only at its ticks.
      */
     private void expectInTime(int id, long begunNanos) {
         Duration taken = Duration.ofNanos(host.nanoTime() - begunNanos);
@@ -177,6 +181,6 @@ final class Session extends SimClient implements Stage.Client {
 
     @Override
     public String toString() {
-        return host + " with " + inFlight + " under way and " + left + " to come";
+        return host + " with " + inFlight + " in flight and " + left + " to come";
     }
 }

@@ -11,12 +11,13 @@ enum Setting {
     OBJECTS(false),
     /** The number of operations of each client. */
     OPERATIONS(false),
+    /** The number of fault injections. */
     STRIKES(false),
     /** The number of clients that watch objects and notify each other. */
     WATCHERS(true),
     /** The number of clients with short deadlines. */
     HASTY(true),
-    /** The number of hosts that the OSDs share, and by which copies are separated. 0 means one host for each OSD. */
+    /** The number of hosts that the OSDs share, and by which replicas are separated. 0 means one host for each OSD. */
     HOSTS(true),
     /** The number of clients that take snapshots of objects. */
     SNAPSHOTS(true),
@@ -47,7 +48,7 @@ enum Setting {
         return mayBeZero ? value < 0 : value == 0;
     }
 
-    /** Returns a value as the command line has it. */
+    /** Formats a value of this setting for the command line. */
     String text(int value) {
         return this == STORE ? STORES.get(value) : Integer.toString(value);
     }

@@ -13,11 +13,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a run. The seed determines all values that are not set.
+ * The command-line settings of a cluster simulation. The seed determines all values that are not set.
  *
  * @param numbers the numeric settings
- * @param nemeses the nemeses from which the seed chooses some
- * @param only the numbers of the strikes that are carried out; null for all
+ * @param nemeses the kinds of faults from which the seed chooses some
+ * @param only the numbers of the planned fault injections that are carried out; null for all
  */
 public record Settings(
         SortedMap<Setting, Integer> numbers,
@@ -43,7 +43,10 @@ public record Settings(
         return get(setting, drawn ? 1 : 0) > 0;
     }
 
-    /** Returns the settings with a small workload beside the gateways, if there are any, to have time for them. */
+    /**
+     * Returns settings that, if the run has S3 gateways, default to a minimal RADOS workload, which leaves the time to
+     * the gateways.
+     */
     Settings withoutOthers() {
         TreeMap<Setting, Integer> all = new TreeMap<>(numbers);
         if (get(Setting.GATEWAYS, 0) > 0) {
@@ -56,8 +59,9 @@ public record Settings(
     }
 
     /**
-     * Returns these settings with one option changed. Throws IllegalArgumentException for an unknown option or an
-     * invalid value.
+     * Returns these settings with one command-line option applied.
+     *
+     * @throws IllegalArgumentException for an unknown option or an invalid value
      */
     public Settings with(String option, String value) {
         return switch (option) {

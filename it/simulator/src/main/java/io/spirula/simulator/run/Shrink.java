@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reduces a failing run as long as it fails: to fewer strikes, clients, operations, objects and daemons. Every attempt
- * is a complete run. So the result fails on its own, possibly in another way than the first run.
+ * Reduces a failing run as long as it fails: to fewer fault injections, clients, operations, objects and daemons. Every
+ * attempt is a complete run. So the result fails on its own, possibly in another way than the first run.
  */
 final class Shrink {
     private final long seed;
@@ -82,7 +82,7 @@ final class Shrink {
         return better;
     }
 
-    /** Tries to leave out each series of {@code count} successive strikes. */
+    /** Tries to leave out each series of {@code count} successive fault injections. */
     private boolean dropStrikes(int count) {
         boolean better = false;
         List<Integer> all = List.copyOf(strikesLeft());
@@ -99,7 +99,7 @@ final class Shrink {
         return only == null ? new TreeSet<>() : only;
     }
 
-    /** Tries half of a number, and then the number minus one. */
+    /** Tries to halve a setting, or else to decrement it. Returns whether the run still fails with a smaller value. */
     private boolean halve(Setting option, int least) {
         int now = smallest.get(option, 0);
         int half = Math.max(least, now / 2);

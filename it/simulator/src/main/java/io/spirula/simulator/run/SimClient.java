@@ -21,7 +21,7 @@ abstract class SimClient {
     final SimHost host;
     final RandomGenerator random;
     ClientProcess process;
-    /** Null until the process has opened a pool. */
+    /** The I/O context of the client's pool, or null until the process has opened it. */
     @Nullable
     IoCtx io;
 
@@ -34,10 +34,10 @@ abstract class SimClient {
         process = new ClientProcess(host, 0);
     }
 
-    /** Starts the process. */
+    /** Starts the client's process, which connects to the cluster and begins its workload. */
     abstract void start();
 
-    /** Begins a random operation, if the client has room for one. */
+    /** Begins a random operation, unless the client is at its limit of operations in flight. */
     abstract void act();
 
     /** Returns whether the client is connected, and all its operations have ended. */
@@ -84,7 +84,7 @@ abstract class SimClient {
         });
     }
 
-    /** Acts up to {@code most} times, and at least once, within the next 4 ms. */
+    /** Calls {@link #act} between one and {@code most} times within the next 4 ms. */
     void burst(int most) {
         for (int i = random.nextInt(1, most + 1); i > 0; i--) {
             host.schedule(Duration.ofNanos(random.nextInt(4_000_000)), () -> {

@@ -30,7 +30,9 @@ public final class Simulate {
                 });
     }
 
-    /** Runs the program. Returns the exit code: 1 if a run failed. */
+    /**
+     * Runs the cluster or multisite simulation with the given command line. Returns the exit code: 1 if a seed failed.
+     */
     public static int run(List<String> words) {
         if (words.contains("--zones")) {
             return SimulateZones.run(words);
@@ -58,7 +60,7 @@ public final class Simulate {
                 seed -> shrink ? shrink(seed, all) : "replay: " + replay(seed, all));
         System.out.printf(
                 java.util.Locale.ROOT,
-                "%d runs in %.0f s, %d events, %d operations, strikes %s, failed: %s%n",
+                "%d runs in %.0f s, %d events, %d operations, faults %s, failed: %s%n",
                 result.explored(),
                 (System.nanoTime() - began) / 1e9,
                 events.get(),

@@ -136,7 +136,10 @@ final class SnapshotSession extends SimClient {
         });
     }
 
-    /** Returns the checks of all snapshots. Each runs when the client is idle. */
+    /**
+     * Returns the final tasks, which verify all heads and snapshots and then remove the snapshots. Run each when the
+     * client is idle.
+     */
     List<Runnable> checks() {
         List<Runnable> all = new ArrayList<>();
         for (int i = 0; i < objects.size(); i++) {

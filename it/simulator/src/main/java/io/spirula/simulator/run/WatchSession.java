@@ -67,7 +67,7 @@ final class WatchSession extends SimClient {
         return underWay == 0 && io != null;
     }
 
-    /** Starts a watch unless the client has one. Returns whether the client has a watch. */
+    /** Starts a watch unless the client has one. Returns whether all its watches are established. */
     boolean watches() {
         if (mine.isEmpty()) {
             watch(number % objects.size());
@@ -202,6 +202,6 @@ final class WatchSession extends SimClient {
 
     @Override
     public String toString() {
-        return host + " watches " + new ArrayList<>(mine.values()) + " with " + underWay + " under way";
+        return host + " watches " + new ArrayList<>(mine.values()) + " with " + underWay + " in flight";
     }
 }

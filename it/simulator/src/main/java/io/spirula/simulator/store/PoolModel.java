@@ -161,7 +161,7 @@ final class PoolModel {
     }
 
     private ObjectChange smallWrite(ObjectId object) {
-        // Most of them meet in a few blocks.
+        // Most small writes hit the same few blocks.
         long offset = random.nextInt(random.nextBoolean() ? 8 : reach / 4096) * 4096L;
         return new ObjectChange.Write(object, offset, data(4096));
     }
@@ -201,7 +201,7 @@ final class PoolModel {
         };
     }
 
-    /** Returns bytes that differ from all others in each block. Half of all results compress well. */
+    /** Returns random data in which each block is unique. Half of the results compress well. */
     private Bytes data(int length) {
         byte[] bytes = new byte[length];
         ByteBuffer out = ByteBuffer.wrap(bytes);

@@ -42,12 +42,15 @@ import org.jspecify.annotations.Nullable;
 public final class StoreRun {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** The memory of a check, which is so small that it needs several passes. */
+    /** The memory limit of the store's consistency check, which is so small that the check needs several passes. */
     private static final int CHECK_BYTES = 256;
 
     private static final int LIVES = 5;
 
-    /** A record has at most 64 holes. Objects with fewer extents than this have never had so many. */
+    /**
+     * The number of extents up to which the store must report an object's extents exactly. An onode records at most 64
+     * holes.
+     */
     private static final int EXACT_EXTENTS = 24;
 
     private final Simulation simulation;
@@ -136,7 +139,7 @@ public final class StoreRun {
         return opened;
     }
 
-    /** Works until a fault ends the store, and starts it again. */
+    /** Runs random operations, crashes the store, and restarts it. */
     private void live() {
         if (random.nextInt(3) == 0) {
             devices.disk().failAfter(random.nextInt(200), anyOf(SimulatedDisk.Fault.values()));
@@ -158,7 +161,9 @@ public final class StoreRun {
         restart(crash());
     }
 
-    /** Ends the disk at one of the first operations for small writes, which puts old data at risk. */
+    /**
+     * Cuts the power during one of the first disk operations of a few small overwrites, which puts old data at risk.
+     */
     private void failWhileOverwriting(PoolModel pool) {
         devices.disk().failAfter(random.nextInt(3), SimulatedDisk.Fault.POWER_FAILURE_BEFORE);
         for (int left = 4; left > 0 && failure == null; left--) {
@@ -357,7 +362,9 @@ public final class StoreRun {
         readsInProgress++;
     }
 
-    /** Returns whether the disk may still have writes that are not durable. */
+    /**
+     * Kills or stops the store, or cuts the power. Returns whether the disk may still have writes that are not durable.
+     */
     private boolean crash() {
         host.crash();
         int kind = random.nextInt(4);
@@ -412,7 +419,7 @@ public final class StoreRun {
         }
     }
 
-    /** Does what a rebuild of the database does with the counts. */
+    /** Recomputes the store's space accounting, as a rebuild of its database does. */
     private void recount() {
         JournalReplay.run(devices.journal(), devices.database())
                 .finish(new BlockIo(devices.data(), () -> 0), devices.newIdentifier());

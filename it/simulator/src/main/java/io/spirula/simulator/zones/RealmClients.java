@@ -33,7 +33,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Clients of all zones that change the same few keys, and the record of what the zones have promised them. */
+/**
+ * The S3 workload of a multisite simulation: clients in all zones change the same few keys. Records which writes,
+ * deletions and legal holds were acknowledged.
+ */
 final class RealmClients {
     static final String VERSIONED = "versioned";
     static final String PLAIN = "plain";
@@ -87,7 +90,7 @@ final class RealmClients {
                 .create(new Bucket("", name, "", "anna", Instant.EPOCH, versioning, false, Bytes.EMPTY, Map.of()));
     }
 
-    /** Makes one random request. */
+    /** Sends one random request for a user, a bucket or an object to a gateway. */
     CompletableFuture<?> act(ObjectGateway gateway) {
         if (random.nextInt(30) == 0) {
             return changeUser(gateway);

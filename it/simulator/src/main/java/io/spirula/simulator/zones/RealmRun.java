@@ -37,14 +37,15 @@ import java.util.random.RandomGenerator;
 
 /**
  * One random schedule for a realm. The first zone has objects before the others join. Then clients use all zones while
- * faults strike. After the healing, the run waits until the zones' status says that they have caught up, and checks:
+ * faults are injected. After they are healed, the run waits until the zones' status says that they have caught up, and
+ * checks:
  *
  * <ul>
  *   <li>All zones have the same users, buckets, versions and bytes, and {@code sync verify} agrees.
  *   <li>No acknowledged version is lost, no version under a legal hold is deleted, and no deleted one comes back.
  *   <li>A write wins over all that its zone has seen, whatever the clocks say.
  *   <li>No blob is left that no version uses.
- *   <li>Comparisons between two zones have had nothing to mend, unless the run has destroyed a log.
+ *   <li>Full comparisons between two zones have had nothing to repair, unless the run has destroyed a log.
  * </ul>
  */
 final class RealmRun {
@@ -62,7 +63,11 @@ final class RealmRun {
         clients = new RealmClients(simulation.newRandom());
     }
 
-    /** Runs a seed, and returns how often each thing has happened. Throws SimulationFailure if a check fails. */
+    /**
+     * Runs the multisite simulation for one seed, and returns the counts of requests, faults and events by name.
+     *
+     * @throws SimulationFailure if a check fails
+     */
     static SortedMap<String, Integer> of(long seed, int zones, boolean onClusters) {
         try {
             return new RealmRun(seed, zones, onClusters).run();
@@ -137,7 +142,7 @@ final class RealmRun {
                 });
     }
 
-    /** Ends a fault after a while. */
+    /** Runs the task that heals a fault after a random delay, unless all faults have been healed by then. */
     private void later(Runnable end) {
         realm.operator.schedule(Duration.ofMillis(random.nextInt(random.nextInt(3) == 0 ? 40_000 : 6_000)), () -> {
             if (!isOver) {
@@ -161,7 +166,7 @@ final class RealmRun {
                 "crash",
                 "wrong clock",
                 "full disk",
-                "ill store",
+                "flaky store",
                 "promotion",
                 "lost log"));
         count(fault);
@@ -187,7 +192,7 @@ final class RealmRun {
                 zone.isFull = true;
                 later(() -> zone.isFull = false);
             }
-            case "ill store" -> sicken(zone);
+            case "flaky store" -> sicken(zone);
             case "promotion" ->
                 Optional.ofNullable(gateway.site)
                         .ifPresent(site -> realm.inBackground(
@@ -225,7 +230,10 @@ final class RealmRun {
         }
     }
 
-    /** Removes the marks of a bucket's writes, which only a comparison can make up for. */
+    /**
+     * Removes the pending entries of a bucket's replication log, so that only a full comparison of the zones can
+     * replicate those writes.
+     */
     private static CompletableFuture<Void> loseLog(ObjectGateway gateway) {
         return gateway.buckets().find("", RealmClients.VERSIONED).thenCompose(bucket -> {
             if (bucket == null) {
@@ -266,7 +274,10 @@ final class RealmRun {
         realm.untilCaughtUp();
     }
 
-    /** Does what the status asks of an operator if two zones have become masters. */
+    /**
+     * Returns whether all zones have the same period. Forces a period pull in each zone whose history has diverged
+     * because two zones became master.
+     */
     private boolean agree() {
         SimZone.Gateway winner = realm.zones.getFirst().gateways.getFirst();
         Period period = winner.zone().site().membership().period();
@@ -277,7 +288,7 @@ final class RealmRun {
             if (!membership.period().equals(period)
                     && !membership.period().follows(period)
                     && !period.follows(membership.period())) {
-                count("split pasts");
+                count("diverged periods");
                 realm.await(zone.site().periods().pull(winner.endpoint(), membership.self(), true));
             }
         }
@@ -318,8 +329,8 @@ final class RealmRun {
     }
 
     /**
-     * Comparisons hide the faults of the logs from the other checks, so they must have found nothing. That holds only
-     * for two zones: a third one rightly passes on what still waits in the log of another.
+     * Checks that full comparisons of the zones have repaired nothing, because they would hide bugs in the replication
+     * logs. That holds only for two zones: a third one may forward a change that is still in another zone's log.
      */
     private void checkLogs() {
         long mended = realm.zones.stream()

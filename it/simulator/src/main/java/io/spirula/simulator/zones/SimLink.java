@@ -9,13 +9,13 @@ import java.util.random.RandomGenerator;
 
 /** One direction of the link between two zones. Messages leave one after the other, at the link's speed. */
 final class SimLink {
-    /** 20 Mbit/s. */
+    /** The link's bandwidth without faults: 20 Mbit/s. */
     static final long USUAL_BYTES_PER_SECOND = 2_500_000;
 
-    /** Half of a round trip of 100 ms. */
+    /** The link's one-way delay without faults, for a round trip of 100 ms. */
     static final Duration USUAL_DELAY = Duration.ofMillis(50);
 
-    /** The headers of HTTP, TCP and IP. */
+    /** The size of the HTTP, TCP and IP headers of each message. */
     private static final int OVERHEAD_BYTES = 400;
 
     boolean isCut;
@@ -23,13 +23,13 @@ final class SimLink {
     /** Whether some messages are lost, damaged, or delivered much later. */
     boolean isLossy;
 
-    /** The share of the requests that a proxy answers with an error. */
+    /** The percentage of the requests that a proxy answers with an error. */
     int refusedPercent;
 
-    /** A proxy refuses requests with longer bodies. */
+    /** The size of the largest request body that a simulated proxy accepts. */
     int maxBodyBytes = Integer.MAX_VALUE;
 
-    /** Longer messages take ten minutes, while others pass them on their own connections. */
+    /** The size in bytes above which a message is delayed by ten minutes, while smaller ones overtake it. */
     int quickBytes = Integer.MAX_VALUE;
 
     long bytesPerSecond = USUAL_BYTES_PER_SECOND;

@@ -37,7 +37,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Zones, the links between them, and the steps of an operator who makes a realm of them. */
+/** A simulated multisite realm: its zones, the links between them, and the administrator's steps that set it up. */
 final class SimRealm {
     static final User SYSTEM = new User("sync", "Sync")
             .withKey(new User.AccessKey("sync-key", "secret", "", true))
@@ -79,12 +79,12 @@ final class SimRealm {
         return simulation.await(future, PATIENCE);
     }
 
-    /** Runs until a condition holds, which is looked at ten times a second. */
+    /** Runs until a condition holds, which is polled every 100 ms. */
     void until(String what, BooleanSupplier condition) {
         long end = simulation.nowNanos() + PATIENCE.toNanos();
         while (!condition.getAsBoolean()) {
             if (simulation.nowNanos() > end) {
-                throw new SimulationFailure("it does not happen that " + what + ": "
+                throw new SimulationFailure("timed out waiting until " + what + ": "
                         + gateways()
                                 .map(g -> g.host + " " + (g.site == null ? "down" : g.site.status()))
                                 .toList());
@@ -195,7 +195,7 @@ final class SimRealm {
         };
     }
 
-    /** Lets work run that injected faults may fail. Any other failure ends the run. */
+    /** Observes background work that may fail because of injected faults. Any other failure fails the run. */
     void inBackground(String what, CompletableFuture<?> work) {
         simulation.whenDone(work, (x, error) -> {
             Throwable cause = error == null ? null : Failures.cause(error);

@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** One zone: its store, its gateways and its wall clock. */
+/** A simulated multisite zone: its store, its gateways and its wall clock. */
 final class SimZone {
     private static final Duration GARBAGE_DELAY = Duration.ofSeconds(5);
     private static final List<String> POOLS = List.of(
@@ -51,7 +51,7 @@ final class SimZone {
     /** The ids of the blobs in the store. */
     final SortedSet<String> blobs = new TreeSet<>();
 
-    /** The name of the zone group that it joins. */
+    /** The name of the zone group that this zone joins. */
     String group = "group";
 
     boolean isFull;
@@ -71,7 +71,7 @@ final class SimZone {
         final SimHost host;
         final RandomGenerator random;
 
-        /** It is null while no process serves. */
+        /** The gateway's multisite agent, or null while the gateway is down or starting. */
         @Nullable
         MultisiteAgent site;
 
@@ -88,7 +88,7 @@ final class SimZone {
             return "http://" + host.name();
         }
 
-        /** Starts a process. It tries until its store answers. */
+        /** Starts the gateway's process, and retries every second until its store opens. */
         void start() {
             host.restart();
             CompletableFuture<MultisiteAgent> opening = openStore()
@@ -174,7 +174,7 @@ final class SimZone {
         return gateways.stream().allMatch(gateway -> gateway.site != null);
     }
 
-    /** Returns the first gateway, which must be running. */
+    /** Returns the multisite agent of the first gateway, which must be running. */
     MultisiteAgent site() {
         return requireNonNull(gateways.getFirst().site, "the gateway runs");
     }

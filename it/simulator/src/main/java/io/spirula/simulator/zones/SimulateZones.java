@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 public final class SimulateZones {
     private SimulateZones() {}
 
-    /** Runs the program. Returns the exit code: 1 if a run failed. */
+    /** Runs the multisite simulation with the given command line. Returns the exit code: 1 if a seed failed. */
     public static int run(List<String> words) {
         SeedRuns seeds = SeedRuns.parse(words, "--quiet");
         boolean quiet = seeds.options().remove("--quiet") != null;

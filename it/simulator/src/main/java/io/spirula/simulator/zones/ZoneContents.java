@@ -20,8 +20,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * All that a zone's clients can see. Reading it checks that each version has the data that its client sent, and that
- * the buckets' counters are right.
+ * The users, buckets and object versions that a zone's clients can see. Reading it checks that each version has the
+ * data that its client sent, and that the buckets' counters are right.
  *
  * @param lines one line for each user, bucket and version, in order
  * @param ids the ids of all versions

@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * A gateway's access to its zone's store. Each call takes a while, and is lost if the gateway dies before it. While the
- * zone is ill, calls fail before or after they take effect.
+ * Wraps a zone's store to inject faults. Each call is delayed, and is lost if the gateway crashes first. While the
+ * zone's store is flaky, some calls fail before or after they take effect.
  */
 record ZoneStorage(GatewayStore store, SimZone zone, SimHost host, RandomGenerator random) implements GatewayStore {
     private static final int MAX_DELAY_MICROS = 4_000;
@@ -53,7 +53,7 @@ record ZoneStorage(GatewayStore store, SimZone zone, SimHost host, RandomGenerat
     }
 
     private void later(Runnable task) {
-        // Some calls are very slow while the zone is ill, so that others overtake them.
+        // Some calls are very slow while the store is flaky, so that others overtake them.
         int most = zone.isIll && random.nextInt(10) == 0 ? 100 * MAX_DELAY_MICROS : MAX_DELAY_MICROS;
         host.schedule(Duration.ofNanos(1000L * random.nextInt(most)), task);
     }

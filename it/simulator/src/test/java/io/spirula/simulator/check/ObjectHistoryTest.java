@@ -30,7 +30,7 @@ class ObjectHistoryTest {
         history.begin(3, "client.1", new ModelOp.Read());
         assertThatThrownBy(() -> history.end(3, seen("a")))
                 .isInstanceOf(SimulationFailure.class)
-                .hasMessageContaining("nothing explains");
+                .hasMessageContaining("not linearizable");
     }
 
     @Test

@@ -351,7 +351,7 @@ class RareEventsTest {
         file.caps = PIN;
         file.wanted = 0;
         flushSize(other, file, 8 << 20);
-        pass(40); // The file has its backtrace then, so that the next daemon does not look at it by itself.
+        pass(40); // The file has its backtrace then, so that the next daemon does not load it by itself.
         client.host.crash();
         other.host.crash();
         active().restart();

@@ -12,7 +12,7 @@ class LargeRunTest {
     @Test
     void clientsContinueThroughTheLossOfARackASplitAndARollingRestart() {
         List<String> steps = new ArrayList<>();
-        assertThat(LargeRun.of(1, new LargeRun.Size(5, 1, 1, 4), steps::add)).contains("5 OSDs, 10 groups");
+        assertThat(LargeRun.of(1, new LargeRun.Size(5, 1, 1, 4), steps::add)).contains("5 OSDs, 10 PGs");
         assertThat(steps).hasSize(6);
         assertThat(steps.subList(1, 5)).noneMatch(step -> step.contains(" 0 operations"));
     }

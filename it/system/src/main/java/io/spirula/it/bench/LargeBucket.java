@@ -31,18 +31,18 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Fills a bucket with many keys through the gateway's library, and measures lists of it. {@code it/bench/large-bucket}
- * starts this program.
+ * Fills a bucket with many keys through the gateway's library, and measures how long listings take.
+ * {@code it/bench/large-bucket} starts this program.
  */
 public record LargeBucket(NettyReactor reactor, BucketObjects objects, int keys) {
-    /** The keys are {@code data/DDDD/NNNNN}, with so many in each folder. */
+    /** The number of keys with one prefix. The keys have the form {@code data/DDDD/NNNNN}. */
     private static final int FOLDER = 10_000;
 
     private static final int WRITERS = 32;
     private static final int WRITES_EACH = 16;
     private static final int LISTS = 500;
 
-    /** Arguments: the cluster's ceph.conf, and the number of keys. */
+    /** Runs the benchmark. The arguments are the cluster's ceph.conf and the number of keys. */
     public static void main(String[] args) throws Exception {
         NettyReactor reactor = NettyReactor.start("rgw");
         RadosEnvironment environment = RadosEnvironment.on(reactor);

@@ -36,7 +36,7 @@ import java.util.Locale;
  * A gateway with the users and settings that Ceph's s3-tests expect. The script {@code it/longrun/s3-tests} starts it.
  */
 public final class S3TestsGateway {
-    /** The keys for SSE-KMS that the suite names. */
+    /** The keys for SSE-KMS that s3-tests uses. */
     private static final String KMS_KEYS = "testkey-1=" + "A".repeat(43) + "= testkey-2=" + "Q".repeat(43) + "=";
 
     private S3TestsGateway() {}
@@ -46,7 +46,7 @@ public final class S3TestsGateway {
      * until its input ends.
      *
      * <p>Arguments: the seconds of a day in lifecycle rules; a PEM file for TLS or an empty text; and {@code memory},
-     * {@code folder} with a folder, or {@code rados} with a cluster's ceph.conf.
+     * {@code folder} with a directory, or {@code rados} with a cluster's ceph.conf.
      */
     public static void main(String[] args) throws IOException {
         NettyReactor reactor = NettyReactor.start("rgw");

@@ -29,7 +29,10 @@ public final class CephxTargets {
 
     private CephxTargets() {}
 
-    /** The first byte of the input selects a payload of a valid conversation, and the rest replaces that payload. */
+    /**
+     * Returns a fuzz target for the cephx exchange. The first byte of its input selects a payload of a valid
+     * conversation, and the rest replaces that payload.
+     */
     public static FuzzTarget conversation() {
         List<Bytes> seeds = new ArrayList<>();
         converseWithBothTypes(payload -> {
@@ -43,7 +46,10 @@ public final class CephxTargets {
         });
     }
 
-    /** The input is the plain text of a ticket, which mutations of the encrypted one would hardly reach. */
+    /**
+     * Returns a fuzz target whose input is the plain text of a ticket, which mutations of the encrypted one would
+     * hardly reach.
+     */
     public static FuzzTarget ticket() {
         AuthTicket ticket = new AuthTicket(OSD, 1, Instant.EPOCH, Instant.EPOCH, false, Bytes.of("allow r"));
         return new FuzzTarget(

@@ -32,12 +32,12 @@ public final class MessengerTargets {
 
     private MessengerTargets() {}
 
-    /** The input is the stream of bytes to a server, from the banner on. */
+    /** Returns a fuzz target whose input is the stream of bytes to a server, from the banner on. */
     public static FuzzTarget bytes() {
         return new FuzzTarget(List.of(), List.of(framed(fromClient(EntityType.CLIENT))), input -> deliver(input, true));
     }
 
-    /** The input is a list of frames to a server, which get valid CRCs. */
+    /** Returns a fuzz target whose input is a list of frames to a server, which get valid CRCs. */
     public static FuzzTarget server() {
         return new FuzzTarget(
                 List.of(),
@@ -45,7 +45,7 @@ public final class MessengerTargets {
                 input -> deliver(framed(input), true));
     }
 
-    /** The input is a list of frames to a client, which get valid CRCs. */
+    /** Returns a fuzz target whose input is a list of frames to a client, which get valid CRCs. */
     public static FuzzTarget client() {
         Bytes seed = session(
                 EntityType.MON,

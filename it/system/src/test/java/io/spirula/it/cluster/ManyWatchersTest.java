@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** One object with a thousand watchers, as the header of a disk image that many hosts have open. */
+/** Tests one object with a thousand watchers, as the header of a disk image that many hosts have open. */
 class ManyWatchersTest {
     private static final int CLIENTS = 4;
     private static final int WATCHERS = 1000;

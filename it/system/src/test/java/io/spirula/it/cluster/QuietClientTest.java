@@ -87,7 +87,7 @@ class QuietClientTest {
     }
 
     /**
-     * Copies the application's class to a folder of its own, because a configuration for Logback lies next to the
+     * Copies the application's class to a directory of its own, because a configuration for Logback lies next to the
      * original.
      */
     private String application() throws IOException {
@@ -107,7 +107,7 @@ class QuietClientTest {
 
     private static boolean isClients(Path entry, List<String> logging) {
         String name = entry.getFileName().toString();
-        if (name.equals("classes")) { // The entry is the folder of a module that this build has compiled.
+        if (name.equals("classes")) { // The entry is the directory of a module that this build has compiled.
             return OUR_MODULES.stream().anyMatch(entry.subpath(0, entry.getNameCount() - 2)::endsWith);
         }
         return Stream.concat(CLIENT.stream(), logging.stream()).anyMatch(name::startsWith)

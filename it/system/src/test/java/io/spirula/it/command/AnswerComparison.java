@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Compares a stock cluster's answer to a command with Spirula's. Ignores what differs between any two runs of a
+ * Compares an upstream cluster's answer to a command with Spirula's. Ignores what differs between any two runs of a
  * cluster: {@code volatile.txt} lists JSON keys with such values, and patterns for text.
  */
 final class AnswerComparison {
@@ -42,7 +42,10 @@ final class AnswerComparison {
     /** The accepted differences, written {@code COMMAND TAB PATH}. For plain output, the path is {@code text}. */
     private final List<String[]> accepted = new ArrayList<>();
 
-    /** What {@code config set} adds if a change does not take effect at once. Upstream Ceph says nothing. */
+    /**
+     * Matches the remark that Spirula's {@code config set} prints if a change does not take effect immediately.
+     * Upstream Ceph prints none.
+     */
     private static final Pattern REMARK = Pattern.compile("^(\\S+ has no effect on Spirula's programs"
             + "|\\S+ takes effect when a daemon restarts|Spirula's programs read \\S+ only from .*)$");
 
@@ -79,7 +82,7 @@ final class AnswerComparison {
         List<String> found = new ArrayList<>();
         boolean anyOrder = unorderedLines.stream().anyMatch(stock.command()::matches);
         if (stock.result() != ours.result()) {
-            found.add("result: " + ours.result() + " for stock's " + stock.result());
+            found.add("result: " + ours.result() + " for upstream's " + stock.result());
         }
         text("status", stock.status(), REMARK.matcher(ours.status()).replaceAll(""), found);
         if (!isJson(stock.output())) {
@@ -112,7 +115,7 @@ final class AnswerComparison {
         String a = masked(stock);
         String b = masked(ours);
         if (!a.equals(b)) {
-            found.add(what + ":\n  stock: " + a.replace("\n", "\n         ") + "\n  ours:  "
+            found.add(what + ":\n  Ceph:  " + a.replace("\n", "\n         ") + "\n  ours:  "
                     + b.replace("\n", "\n         "));
         }
     }
@@ -141,13 +144,13 @@ final class AnswerComparison {
     private void json(String path, JsonNode stock, JsonNode ours, List<String> found) {
         if (stock.getNodeType() != ours.getNodeType()
                 || stock.isIntegralNumber() != ours.isIntegralNumber() && !isVolatile(path)) {
-            found.add(path + ": " + ours + " for stock's " + stock);
+            found.add(path + ": " + ours + " for upstream's " + stock);
         } else if (stock.isObject()) {
             objects(path, stock, ours, found);
         } else if (stock.isArray()) {
             arrays(path, stock, ours, found);
         } else if (!isVolatile(path) && !same(stock, ours)) {
-            found.add(path + ": " + ours + " for stock's " + stock);
+            found.add(path + ": " + ours + " for upstream's " + stock);
         }
     }
 
@@ -197,7 +200,7 @@ final class AnswerComparison {
         List<JsonNode> mine = elements(path, ours);
         List<JsonNode> theirs = elements(path, stock);
         if (theirs.size() != mine.size()) {
-            found.add(path + ": " + mine.size() + " elements for stock's " + theirs.size() + ": " + ours + " for "
+            found.add(path + ": " + mine.size() + " elements for upstream's " + theirs.size() + ": " + ours + " for "
                     + stock);
             return;
         }

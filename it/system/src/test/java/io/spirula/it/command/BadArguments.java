@@ -61,7 +61,7 @@ final class BadArguments {
             Set.of("an object", "nothing", "an empty list", "a list of lists", "negative", "2^64");
     private static final Set<String> OF_NAMES = Set.of("a word", "lines and slashes", "empty");
 
-    /** The names of things that do not exist, for arguments that require a special form. */
+    /** The names of entities that do not exist, for arguments that require a special form. */
     private static final Map<String, String> NAMES = Map.ofEntries(
             Map.entry("entity", "client.nobody"),
             Map.entry("who", "osd.99"),
@@ -69,7 +69,7 @@ final class BadArguments {
             Map.entry("weights", "0.5"),
             Map.entry("target", "osd.99"));
 
-    /** The names of existing things, such as a pool, an OSD or a bucket. */
+    /** The names of existing entities, such as a pool, an OSD or a bucket. */
     private static final Map<String, String> THINGS = Map.ofEntries(
             Map.entry("pool", "data"),
             Map.entry("pool_name", "data"),
@@ -89,8 +89,8 @@ final class BadArguments {
             Map.entry("weights", "{'0':65536}"));
 
     /**
-     * The commands that are also tried with existing things. If stock Ceph accepts one of them, it does not affect the
-     * others.
+     * The commands that are also tried with the names of existing pools, OSDs or buckets. If upstream Ceph accepts one
+     * of them, it does not affect the others.
      */
     private static final Pattern OF_THINGS = Pattern.compile("osd pool"
             + " (get|set|set-quota|get-quota|stats|mksnap|rmsnap|scrub|application (disable|set|rm|get))|osd"
@@ -115,7 +115,7 @@ final class BadArguments {
      * A command with one invalid argument.
      *
      * @param lacksAnArgument whether a required argument is missing
-     * @param isCompared whether there is a recorded answer of stock Ceph to compare with
+     * @param isCompared whether there is a recorded answer of upstream Ceph to compare with
      */
     record Damaged(Case command, boolean lacksAnArgument, boolean isCompared) {}
 
@@ -145,7 +145,10 @@ final class BadArguments {
         return cases;
     }
 
-    /** Returns further commands with one invalid argument each, whose other arguments name existing things. */
+    /**
+     * Returns further commands with one invalid argument each, whose other arguments name existing pools, OSDs or
+     * buckets.
+     */
     static List<Case> casesOfThings(String descriptions) {
         List<Case> cases = new ArrayList<>();
         for (JsonNode command : commands(descriptions)) {
@@ -180,7 +183,7 @@ final class BadArguments {
     }
 
     /**
-     * Returns the variants of one command that are compared with stock Ceph.
+     * Returns the variants of one command that are compared with upstream Ceph.
      *
      * @param names the values of arguments by their names
      */
@@ -226,8 +229,8 @@ final class BadArguments {
     }
 
     /**
-     * Returns whether stock Ceph's answers to an invalid value are recorded, which is the case if it treats the value
-     * in the same way for all commands.
+     * Returns whether upstream Ceph's answers to an invalid value are recorded, which is the case if it treats the
+     * value in the same way for all commands.
      */
     private static boolean isCompared(String kind, JsonNode argument) {
         return switch (argument.path("type").asText()) {

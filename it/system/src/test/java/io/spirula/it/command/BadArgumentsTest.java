@@ -28,10 +28,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Sends every command that administrators use with invalid arguments of many kinds. The command must fail with stock
+ * Sends every command that administrators use with invalid arguments of many kinds. The command must fail with upstream
  * Ceph's errno and a message of one line, and must not change anything. {@code bad.accepted.txt} lists the commands
- * that fail with another errno, with the reason. Commands that stock Ceph accepts may be refused. Stock Ceph's answers
- * are recorded; {@code -Dspirula.record=bad} records them again.
+ * that fail with another errno, with the reason. Commands that upstream Ceph accepts may be refused. Upstream Ceph's
+ * answers are recorded; {@code -Dspirula.record=bad} records them again.
  */
 class BadArgumentsTest {
     private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -45,7 +45,7 @@ class BadArgumentsTest {
     private static final Set<Pattern> USED = new HashSet<>();
 
     /**
-     * The recorded answer of stock Ceph.
+     * The recorded answer of upstream Ceph.
      *
      * @param status the first line of the message
      */
@@ -75,7 +75,7 @@ class BadArgumentsTest {
             List<BadArguments.Case> ours = Stream.concat(
                             BadArguments.cases(described).stream(), BadArguments.casesOfThings(described).stream())
                     .filter(c -> stock.containsKey(c.toString()) || !NewerCommands.hasCall(c.json()))
-                    // Stock Ceph does not have these commands.
+                    // Upstream Ceph does not have these commands.
                     .filter(c ->
                             !c.json().contains("\"pg explain\"") && !c.json().contains("\"mon backup\""))
                     .toList();
@@ -83,7 +83,7 @@ class BadArgumentsTest {
                     .as("record again: there are commands that are not recorded")
                     .isSubsetOf(stock.keySet());
             List<String> wrong = new ArrayList<>();
-            // First send the commands that stock Ceph refuses, which must not change anything. Commands that only
+            // First send the commands that upstream Ceph refuses, which must not change anything. Commands that only
             // Spirula accepts need a line in the list of accepted differences.
             createPool(rados);
             String before = state(rados);
@@ -135,7 +135,7 @@ class BadArgumentsTest {
     private static void compare(BadArguments.Case c, Answer stock, CommandResult ours, List<String> wrong) {
         boolean refused = stock.refused();
         boolean same = refused ? ours.code() == stock.result() : ours.code() != -Errno.ETIMEDOUT;
-        String difference = c + ": " + ours.code() + " '" + ours.status() + "' for stock's " + stock.result() + " '"
+        String difference = c + ": " + ours.code() + " '" + ours.status() + "' for upstream's " + stock.result() + " '"
                 + stock.status() + "'";
         if (!same && !isAccepted(difference)) {
             wrong.add(difference);
@@ -144,7 +144,7 @@ class BadArgumentsTest {
         } else if (ours.code() < 0
                 && ours.status().isBlank()
                 && !(refused && stock.status().isBlank())) {
-            wrong.add(c + ": no word for stock's " + stock.status());
+            wrong.add(c + ": no word for upstream's " + stock.status());
         }
     }
 

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tries many operations with many different capabilities through stock librados. The results must be equal to those of
- * stock Ceph, which are recorded in caps-matrix.jsonl.
+ * Tries many operations with many different capabilities through upstream librados. The results must be equal to those
+ * of upstream Ceph, which are recorded in caps-matrix.jsonl.
  */
 @SystemTier
 class CapsMatrixTest {
@@ -79,7 +79,7 @@ class CapsMatrixTest {
                     wanted = Integer.toString(-Errno.EPERM); // A grant for another network permits nothing.
                 }
                 if (!wanted.equals(got)) {
-                    differences.add(key + ": " + operation + ": stock " + wanted + ", ours " + got);
+                    differences.add(key + ": " + operation + ": upstream " + wanted + ", ours " + got);
                 }
             }
         }

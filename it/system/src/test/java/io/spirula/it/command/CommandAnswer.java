@@ -7,7 +7,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 
 /**
- * The answer of a cluster to a line of a table.
+ * A cluster's reply to one command of a {@link CommandTable}.
  *
  * @param line the number of the line in the table's file
  * @param target mon, mgr, osd.N or pg.N.N
@@ -18,7 +18,7 @@ record CommandAnswer(
         int line, String command, String target, String json, String format, int result, String status, String output) {
     private static final ObjectMapper MAPPER = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
-    /** Returns stock Ceph's recorded answers to the lines of a table. */
+    /** Returns upstream Ceph's recorded answers to the lines of a table. */
     static List<CommandAnswer> recorded(String name) {
         try {
             return List.of(MAPPER.readValue(CommandTable.resource(name + ".answers.json"), CommandAnswer[].class));

@@ -28,9 +28,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Compares the answers to all commands in the tables of {@code commands/} with those of stock Ceph, which are recorded.
- * {@code -Dspirula.record=osd} (the name of a table, or all) runs the tables on a stock cluster and writes
- * {@code NAME.answers.json} instead of comparing.
+ * Compares the answers to all commands in the tables of {@code commands/} with those of upstream Ceph, which are
+ * recorded. {@code -Dspirula.record=osd} (the name of a table, or all) runs the tables on an upstream cluster and
+ * writes {@code NAME.answers.json} instead of comparing.
  */
 @SystemTier
 class CommandComparisonTest {
@@ -42,7 +42,7 @@ class CommandComparisonTest {
     /** A version of the CRUSH map that is higher than the one after the start of either cluster. */
     private static final String CRUSH_VERSION = "20";
 
-    /** The commands that stock Ceph does not have. */
+    /** The commands that upstream Ceph does not have. */
     private static final List<String> OURS = List.of("pg explain <pgid>", "mon backup");
 
     private static final String[][] OPTIONS = {
@@ -85,10 +85,10 @@ class CommandComparisonTest {
                     // The manager that was recorded did not have the module dashboard.
                     if (!OURS.contains(signature(command))
                             && !signature(command).startsWith("dashboard ")) {
-                        wrong.add("stock has no " + signature(command));
+                        wrong.add("upstream has no " + signature(command));
                     }
                 } else if (!known.equals(command)) {
-                    wrong.add(command + "\n  for stock's " + known);
+                    wrong.add(command + "\n  for upstream's " + known);
                 }
             }
         }
@@ -183,7 +183,7 @@ class CommandComparisonTest {
     }
 
     /**
-     * Brings a stock cluster and one of Spirula to the same state: the same keys and CRUSH map, the same id for the
+     * Brings an upstream cluster and one of Spirula to the same state: the same keys and CRUSH map, the same id for the
      * next pool, and no automatic changes.
      */
     private static void prepare(Rados rados) {

@@ -46,7 +46,7 @@ final class CommandRun {
     private static final long PAUSE_NANOS = 50_000_000;
 
     private final Rados rados;
-    /** Parses command lines by stock Ceph's descriptions of the commands, for both clusters. */
+    /** Parses command lines by upstream Ceph's descriptions of the commands, for both clusters. */
     private final Function<List<String>, TypedCommand> tool;
 
     private final String host;
@@ -198,7 +198,7 @@ final class CommandRun {
     /** Waits until all placement groups have been active and clean for longer than the reporting interval. */
     private void settle() {
         long[] since = {0};
-        await("all groups are active and clean", () -> {
+        await("all PGs are active and clean", () -> {
             since[0] = !isSettled() ? 0 : since[0] == 0 ? System.nanoTime() : since[0];
             return since[0] != 0 && System.nanoTime() - since[0] > CALM_NANOS;
         });

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Command lines, which are run in order, once on stock Ceph and in each test on Spirula. The notation of the lines in
- * the file:
+ * Command lines, which are run in order, once on upstream Ceph and in each test on Spirula. The notation of the lines
+ * in the file:
  *
  * <ul>
  *   <li>{@code osd tree} a command as a user types it, with words quoted as in a shell; commands that only read are run

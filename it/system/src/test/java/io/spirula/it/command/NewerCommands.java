@@ -2,7 +2,7 @@ package io.spirula.it.command;
 
 import java.util.List;
 
-/** The commands of Ceph 20, and those with its arguments, which the recordings of Ceph 16 lack. */
+/** The commands, and the arguments, that Ceph 20 has and the recorded replies of Ceph 16 lack. */
 final class NewerCommands {
     static final List<String> PREFIXES = List.of(
             "auth rotate",
@@ -24,7 +24,7 @@ final class NewerCommands {
 
     private NewerCommands() {}
 
-    /** Returns whether a command in JSON is one of them, or names the type of a key. */
+    /** Returns whether a command in JSON is new in Ceph 20, or names the type of a key. */
     static boolean hasCall(String json) {
         return json.contains("\"key_type\"")
                 || PREFIXES.stream().anyMatch(prefix -> json.contains("\"" + prefix + "\""));

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares the output and exit codes of Spirula's {@code ceph} with stock's on the same cluster: valid and invalid
- * command lines, help, completion, formats, and the interactive mode.
+ * Compares the output and exit codes of Spirula's {@code ceph} with upstream Ceph's on the same cluster: valid and
+ * invalid command lines, help, completion, formats, and the interactive mode.
  */
 @SystemTier
 class OurCommandLineTest {
@@ -52,7 +52,7 @@ class OurCommandLineTest {
         String stock = shown(run("ceph", words)).replace("/usr/bin/ceph", "ceph");
         String ours = shown(run(CEPH, words));
         if (!stock.equals(ours)) {
-            wrong.add(words + "\nstock: " + stock + "\nours: " + ours);
+            wrong.add(words + "\nupstream: " + stock + "\nours: " + ours);
         }
     }
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compares Spirula's command {@code rados} with stock's, on clusters of both kinds. */
+/** Compares Spirula's command {@code rados} with upstream Ceph's, on clusters of both kinds. */
 @SystemTier
 class RadosCommandsTest {
     @BeforeAll

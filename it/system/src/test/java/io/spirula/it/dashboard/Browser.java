@@ -50,7 +50,7 @@ final class Browser implements AutoCloseable {
     /**
      * Starts the browser with an empty page. Skips the test if Chromium is not installed, or fails if CI=true.
      *
-     * @param profile an empty folder for the browser's data
+     * @param profile an empty directory for the browser's data
      */
     static Browser start(Path profile, int width, int height) throws IOException {
         Requirement.program(PROGRAM);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Opens the pages of the dashboard in Chromium, with a living cluster behind them. With the system property
- * {@code screenshots} set to a folder, it writes the pictures of docs/operate/management-api.md there.
+ * {@code screenshots} set to a directory, it writes the pictures of docs/operate/management-api.md there.
  */
 @SystemTier
 class DashboardTest {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.io.UncheckedIOException;
 import org.junit.jupiter.api.Test;
 
-/** The management API while the active manager and its settings change. */
+/** Tests the management API while the active manager and its settings change. */
 class ManagerChangeTest {
     @Test
     void aTokenWorksWithTheNextManagerUntilTheModuleIsDisabled() {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the front end of Ceph's own dashboard on the management API. It comes from Debian's package ceph-mgr-dashboard,
- * which {@code .ci/run} unpacks into the folder CEPH_DASHBOARD.
+ * which {@code .ci/run} unpacks into the directory CEPH_DASHBOARD.
  */
 @SystemTier
 class StockFrontEndTest {

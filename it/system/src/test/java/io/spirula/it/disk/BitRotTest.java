@@ -31,9 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Damages the stores of running and stopped OSDs. Stock programs must still read all data, report the damage and repair
- * it. Their output must be equal to that on a stock cluster, which {@code -Dspirula.record=inconsistencies} records: it
- * starts a stock cluster, damages it and writes {@code inconsistencies.txt} instead of comparing.
+ * Damages the stores of running and stopped OSDs. Upstream programs must still read all data, report the damage and
+ * repair it. Their output must be equal to that on an upstream cluster, which {@code -Dspirula.record=inconsistencies}
+ * records: it starts an upstream cluster, damages it and writes {@code inconsistencies.txt} instead of comparing.
  */
 @SystemTier
 class BitRotTest {

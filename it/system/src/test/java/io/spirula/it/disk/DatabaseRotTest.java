@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Changes bytes in the database of a running OSD, which contains small objects, attributes, omaps and the log of all
- * writes. Stock programs must still read all data, report the damage and repair it. If the OSD cannot start with the
+ * writes. Upstream programs must still read all data, report the damage and repair it. If the OSD cannot start with the
  * damaged store, it must end with a message of one line, and is created again.
  */
 @SystemTier
@@ -154,7 +154,7 @@ class DatabaseRotTest {
         assertThat(run("ceph", "osd", "stat")).contains("3 up");
     }
 
-    /** Damages a key. The OSD rebuilds its database, and backfill restores the group. */
+    /** Damages a key. The OSD rebuilds its database, and backfill restores the PG. */
     private void aName(VstartCluster cluster, int osd, String object) throws Exception {
         cluster.vstart("stop", "osd." + osd);
         flip(database(cluster, osd), ".sst", object.getBytes(StandardCharsets.US_ASCII));

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Lets another program fill the disk of a daemon. An OSD must keep running and start again, and a monitor must end with
- * a message of one line. All acknowledged writes must exist afterwards. Requires root to mount a small file system.
+ * Fills the disk of a daemon from outside. An OSD must keep running and start again, and a monitor must end with a
+ * message of one line. All acknowledged writes must exist afterwards. Requires root to mount a small file system.
  */
 @SystemTier
 class FullDiskTest {

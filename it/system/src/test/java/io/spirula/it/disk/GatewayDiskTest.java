@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the gateway's store for one folder on a small disk that loses its power or becomes full. Requires root to mount
- * a small file system.
+ * Runs the gateway's store for one directory on a small disk that loses its power or becomes full. Requires root to
+ * mount a small file system.
  */
 class GatewayDiskTest {
     private static final Cell CELL = new Cell(TableSection.CURRENT);

@@ -21,7 +21,7 @@ final class KnownObject {
     private static final int MAX_BYTES = 3 << 20;
     private static final int MAX_SNAPSHOTS = 2;
 
-    /** A removed object counts as an empty one. */
+    /** The expected data and omap of the object. A removed object counts as an empty one. */
     private record Contents(Bytes data, Map<Bytes, Bytes> omap) {
         static final Contents NONE = new Contents(Bytes.EMPTY, Map.of());
 
@@ -42,7 +42,11 @@ final class KnownObject {
         this.name = Bytes.of(name);
     }
 
-    /** @param hasPower tells whether an acknowledgement still counts */
+    /**
+     * Applies one random change to the object.
+     *
+     * @param hasPower returns false once the power is cut, after which an acknowledgement does not count
+     */
     void change(IoCtx io, Random random, BooleanSupplier hasPower) {
         if (random.nextInt(40) == 0) {
             snapshot(io, hasPower);

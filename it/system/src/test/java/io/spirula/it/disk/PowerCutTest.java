@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Cuts the power of a monitor's and an OSD's disk during writes. All acknowledged writes must exist afterwards, and a
- * write in flight must exist as a whole or not at all. There is one daemon of each kind, so that no copy hides a loss.
- * {@code -Dspirula.it.cuts=100} sets the number of cuts. Requires root to mount file systems.
+ * write in flight must exist as a whole or not at all. There is one daemon of each kind, so that no replica hides a
+ * loss. {@code -Dspirula.it.cuts=100} sets the number of cuts. Requires root to mount file systems.
  */
 @SystemTier
 class PowerCutTest {

@@ -17,10 +17,14 @@ import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * Mounts a separate small file system on a daemon's folder. A file occupies some of the space until the test frees it.
+ * Mounts a separate small file system on a daemon's directory. A file occupies some of the space until the test frees
+ * it.
  */
 final class SmallDisk implements AutoCloseable {
-    /** The size of that file. The freed space must suffice for everything that a store rewrites when it opens. */
+    /**
+     * The size of the ballast file, which the test deletes to free space. The freed space must suffice for everything
+     * that a store rewrites when it opens.
+     */
     private static final int BALLAST_BYTES = 128 << 20;
 
     private static final long SPARE_BYTES = 7 << 20;
@@ -65,7 +69,7 @@ final class SmallDisk implements AutoCloseable {
         fill(SPARE_BYTES);
     }
 
-    /** Leaves at most so many bytes free, and not a mebibyte less. */
+    /** Fills the disk until at most {@code spareBytes} are free, but no more than one mebibyte beyond that. */
     void fill(long spareBytes) throws IOException {
         try (RandomAccessFile ballast =
                 new RandomAccessFile(mounted.resolve("more-ballast").toFile(), "rw")) {

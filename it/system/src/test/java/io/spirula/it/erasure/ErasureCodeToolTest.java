@@ -28,9 +28,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Compares our {@code ceph-erasure-code-tool} with stock's. {@code -Dspirula.profiles=N} sets the number of random
- * profiles. Stock's tool only gets sets of chunks that suffice; {@link SufficientSets} knows its plugins' answers to
- * all sets.
+ * Compares our {@code ceph-erasure-code-tool} with upstream Ceph's. {@code -Dspirula.profiles=N} sets the number of
+ * random profiles. Upstream Ceph's tool only gets sets of chunks that suffice; {@link SufficientSets} knows its
+ * plugins' answers to all sets.
  */
 @SystemTier
 class ErasureCodeToolTest {

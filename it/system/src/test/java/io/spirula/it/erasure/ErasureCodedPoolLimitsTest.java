@@ -175,7 +175,7 @@ class ErasureCodedPoolLimitsTest {
         assertThat(io.read("o")).asString().isEqualTo("data");
     }
 
-    /** Waits until the state of both groups contains a text. */
+    /** Waits until the state of both PGs contains a text. */
     private void awaitGroups(String state) {
         long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         while (true) {

@@ -43,7 +43,7 @@ record RandomProfile(Map<String, String> settings, ErasureCode code, int stripeU
                 settings.put("technique", pick(random, "single", "multiple"));
                 settings.put("c", Integer.toString(1 + random.nextInt(m)));
             }
-            // With l = k + m, stock does not compute the coding chunks.
+            // With l = k + m, upstream does not compute the coding chunks.
             case "lrc" -> settings.put("l", Integer.toString(Math.min(2 + random.nextInt(6), k + m - 1)));
             default -> {
                 settings.put("d", Integer.toString(k + random.nextInt(m)));

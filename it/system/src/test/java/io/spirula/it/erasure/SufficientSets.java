@@ -31,7 +31,10 @@ record SufficientSets(long count, String hash) {
     /** The largest number of chunks for which all sets are tried. */
     static final int MOST_CHUNKS = 12;
 
-    /** The sets of stock's plugins by profile, for the codes for which not every set of k chunks suffices. */
+    /**
+     * The sufficient sets of chunks of upstream Ceph's plugins by profile, for the codes for which not every set of k
+     * chunks suffices.
+     */
     static final Map<Map<String, String>, SufficientSets> RECORDED = recorded();
 
     private static Map<Map<String, String>, SufficientSets> recorded() {
@@ -55,7 +58,7 @@ record SufficientSets(long count, String hash) {
                 .collect(Collectors.toMap(setting -> setting[0], setting -> setting[1]));
     }
 
-    /** Returns the sets that suffice for stock: the recorded ones, or else all sets of at least k chunks. */
+    /** Returns the sets that suffice for upstream: the recorded ones, or else all sets of at least k chunks. */
     static SufficientSets stocks(Map<String, String> settings, ErasureCode code) {
         Map<String, String> relevant = new TreeMap<>(settings);
         relevant.remove("packetsize");

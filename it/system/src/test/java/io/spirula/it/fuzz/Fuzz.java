@@ -78,7 +78,7 @@ public final class Fuzz {
         chosen.seeds().forEach(chosen::accepts); // Jazzer instruments the classes now, before its clock starts.
     }
 
-    /** Servers catch unexpected exceptions and log them as errors. These are findings, too. */
+    /** Collects the errors that servers log for unexpected exceptions, because those are findings, too. */
     private static void collectLoggedErrors() {
         AppenderBase<ILoggingEvent> errors = new AppenderBase<>() {
             @Override

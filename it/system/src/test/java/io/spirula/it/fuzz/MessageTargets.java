@@ -28,7 +28,10 @@ final class MessageTargets {
 
     private MessageTargets() {}
 
-    /** The input is the index of a type, a version, the middle and data segments with lengths, and the front. */
+    /**
+     * Returns a fuzz target for message decoding. Its input is the index of a type, a version, the middle and data
+     * segments with lengths, and the front.
+     */
     static FuzzTarget message() {
         Map<Integer, Payload> recorded = recorded();
         List<Bytes> seeds = new ArrayList<>();

@@ -52,7 +52,7 @@ final class S3Targets {
                 .required("UploadId");
     }
 
-    /** Routes, parameters and headers. The target signs each request. */
+    /** Returns the fuzz target for routes, parameters and headers. It signs each request. */
     static FuzzTarget request() {
         S3Targets gateway = new S3Targets();
         return gateway.target(
@@ -74,7 +74,7 @@ final class S3Targets {
                 "POST /\n\nAction=GetSessionToken&DurationSeconds=900");
     }
 
-    /** Signatures of the versions 2 and 4, in headers and in presigned URLs. */
+    /** Returns the fuzz target for signatures of versions 2 and 4, in headers and in presigned URLs. */
     static FuzzTarget signature() {
         S3Targets gateway = new S3Targets();
         return gateway.target(
@@ -114,13 +114,13 @@ final class S3Targets {
                         formWith("success_action_redirect", "http://a/b?c", "x-amz-meta-a", "b"));
     }
 
-    /** The input is the policy of a form. The target encodes and signs it. */
+    /** Returns the fuzz target for the policy of a POST form. It encodes and signs the input. */
     static FuzzTarget formPolicy() {
         S3Targets gateway = new S3Targets();
         return FuzzTarget.ofText(List.of(), List.of(FORM_POLICY), policy -> gateway.send("", signedForm(policy)));
     }
 
-    /** The input is a session token. */
+    /** Returns the fuzz target for STS session tokens. */
     static FuzzTarget session() {
         S3Fixture s3 = new S3Fixture();
         XmlElement keys = s3.sendAs("alice", "POST", "/", "Action=GetSessionToken")

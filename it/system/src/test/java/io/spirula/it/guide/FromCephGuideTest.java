@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Executes the commands of docs/operate/from-ceph.md: moves data from a stock cluster to Spirula's, and back. */
+/** Executes the commands of docs/operate/from-ceph.md: moves data from an upstream cluster to Spirula's, and back. */
 @SystemTier
 class FromCephGuideTest {
     @TempDir

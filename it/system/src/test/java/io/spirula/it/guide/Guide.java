@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** A page whose shell commands a test runs, in the test's own folder. */
+/** A page of the documentation whose shell commands a test runs in its own directory. */
 final class Guide {
     private static final Pattern BLOCK = Pattern.compile("^```sh\\n(.*?)^```", Pattern.DOTALL | Pattern.MULTILINE);
 

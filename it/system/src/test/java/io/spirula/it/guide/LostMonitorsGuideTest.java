@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Executes the commands of docs/operate/monitors-lost.md on a cluster that loses its monitors in every way that the
- * document describes. Only the folder and the ports differ.
+ * document describes. Only the directory and the ports differ.
  */
 @SystemTier
 class LostMonitorsGuideTest {

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/operate/rbd-mirroring.md with stock rbd-mirror. The script it/longrun/mirror-images has more cases, and
- * stock sites.
+ * Follows docs/operate/rbd-mirroring.md with upstream rbd-mirror. The script it/longrun/mirror-images has more cases,
+ * and upstream sites.
  */
 @SystemTier
 class MirroringGuideTest {

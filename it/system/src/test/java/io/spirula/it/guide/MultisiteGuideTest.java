@@ -40,7 +40,7 @@ import software.amazon.awssdk.services.s3.model.Tag;
 
 /**
  * Executes the commands of docs/operate/multisite.md on two clusters, one of which is killed while a client writes to
- * it. Only the folders and the ports differ.
+ * it. Only the directories and the ports differ.
  */
 @SystemTier
 class MultisiteGuideTest {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Starts daemons and clients with an invalid setup. They must end with a message of one line and the exit code of
- * stock's programs, and must not affect the others. In this cluster osd.0 is stopped and the rest serves.
+ * upstream Ceph's programs, and must not affect the others. In this cluster osd.0 is stopped and the rest serves.
  */
 @SystemTier
 class BadStartTest {

@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Damages objects in many different ways, each on some copies of one object. The damages are the same on every cluster
- * with three OSDs, so the output of stock's programs must be the same, too.
+ * Damages objects in many different ways, each on some replicas of one object. The damages are the same on every
+ * cluster with three OSDs, so the output of upstream Ceph's programs must be the same, too.
  */
 public final class Inconsistencies {
     public static final String POOL = "damaged";
@@ -79,7 +79,7 @@ public final class Inconsistencies {
     private static final Set<String> VOLATILE =
             Set.of("epoch", "version", "prior_version", "last_reqid", "user_version", "mtime", "local_mtime", "pool");
 
-    /** The operations that differ between stock and Spirula clusters. */
+    /** The operations that differ between upstream and Spirula clusters. */
     public interface Cluster {
         Shell shell();
 
@@ -211,8 +211,8 @@ public final class Inconsistencies {
     }
 
     /**
-     * Returns the output of stock's programs about the damages, without the fields that depend on the cluster's other
-     * activities.
+     * Returns the output of upstream Ceph's programs about the damages, without the fields that depend on the cluster's
+     * other activities.
      */
     public String said() throws IOException {
         StringBuilder text = new StringBuilder();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests stock clients that are blocklisted, or that write to a full cluster. They must get an error, but may still
+ * Tests upstream clients that are blocklisted, or that write to a full cluster. They must get an error, but may still
  * delete data.
  */
 @SystemTier

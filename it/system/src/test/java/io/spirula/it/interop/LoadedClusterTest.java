@@ -7,7 +7,10 @@ import io.spirula.it.tier.SystemTier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Changes a cluster while stock's rados bench writes to it. All objects must exist afterwards with their contents. */
+/**
+ * Changes a cluster while upstream Ceph's rados bench writes to it. All objects must exist afterwards with their
+ * contents.
+ */
 @SystemTier
 class LoadedClusterTest {
     @BeforeAll

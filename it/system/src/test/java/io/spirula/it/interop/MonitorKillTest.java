@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /**
- * Repeatedly kills two of five monitor processes with SIGKILL and restarts them, while stock's {@code ceph} makes
- * changes. Every acknowledged change must be on every monitor afterwards. There are two rounds, or as many as
+ * Repeatedly kills two of five monitor processes with SIGKILL and restarts them, while upstream Ceph's {@code ceph}
+ * makes changes. Every acknowledged change must be on every monitor afterwards. There are two rounds, or as many as
  * {@code -Dmonitor.kills=N} sets. Prints how long the changes had to wait.
  */
 @SystemTier

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Moves placement groups by an operator's commands. Their data must go where stock's osdmaptool predicts. All other
- * data must stay and not be copied, and no concurrent write may be lost.
+ * Moves placement groups by an operator's commands. Their data must go where upstream Ceph's osdmaptool predicts. All
+ * other data must stay and not be copied, and no concurrent write may be lost.
  */
 @SystemTier
 class MovedDataTest {
@@ -27,7 +27,7 @@ class MovedDataTest {
     @TempDir
     Path folder;
 
-    /** Returns the up sets of the placement groups as stock's osdmaptool computes them from the newest map. */
+    /** Returns the up sets of the placement groups as upstream Ceph's osdmaptool computes them from the newest map. */
     private TreeMap<String, String> wanted(Operator operator) {
         Path map = folder.resolve("map");
         operator.ceph("osd getmap -o " + map);

@@ -13,7 +13,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that stock's {@code rados cp}, which lets the OSDs copy, works between all placement groups and OSDs. */
+/**
+ * Tests that upstream Ceph's {@code rados cp}, which lets the OSDs copy, works between all placement groups and OSDs.
+ */
 @SystemTier
 class ObjectCopyTest {
     private static final int COPIES = 12;

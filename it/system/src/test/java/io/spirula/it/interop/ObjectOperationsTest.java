@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs every operation on objects through stock librados, and every command of the stock rados program. The results
- * must be equal to those of stock Ceph, which are recorded beside the scripts.
+ * Runs every operation on objects through upstream librados, and every command of the upstream rados program. The
+ * results must be equal to those of upstream Ceph, which are recorded beside the scripts.
  */
 @SystemTier
 class ObjectOperationsTest {
@@ -36,7 +36,8 @@ class ObjectOperationsTest {
             String conf = cluster.writeConf(folder).toString();
             Shell.Result result = run(script, conf);
             if (result.code() == CLIENT_CRASHED) {
-                result = run(script, conf); // stock's client does not survive each run, on stock clusters either
+                result = run(
+                        script, conf); // upstream Ceph's client does not survive each run, on upstream clusters either
             }
             result.ok();
             assertThat(result.out().lines())

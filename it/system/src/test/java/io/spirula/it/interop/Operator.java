@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Administers a Spirula cluster with stock's ceph and rados, and waits for the results. */
+/** Administers a Spirula cluster with upstream Ceph's ceph and rados, and waits for the results. */
 final class Operator {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -49,7 +49,7 @@ final class Operator {
         ceph("osd pool set " + name + " min_size " + minSize);
     }
 
-    /** Returns the last reported states of the placement groups. A group without a report is unknown. */
+    /** Returns the last reported states of the placement groups. A PG without a report is unknown. */
     Map<String, String> states() {
         TreeMap<String, String> states = new TreeMap<>();
         for (JsonNode pg : json("pg dump pgs_brief").path("pg_stats")) {

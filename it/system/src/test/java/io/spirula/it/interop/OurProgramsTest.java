@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests Spirula's ceph and rados on a stock Ceph cluster with cephx. */
+/** Tests Spirula's ceph and rados on an upstream Ceph cluster with cephx. */
 @SystemTier
 class OurProgramsTest {
     private static final String CEPH = VstartCluster.BIN.resolve("ceph").toString();

@@ -28,8 +28,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests watches and notifications of Spirula's client together with stock's rados, on Spirula's OSDs and on stock's,
- * including the failure of a primary.
+ * Tests watches and notifications of Spirula's client together with upstream Ceph's rados, on Spirula's OSDs and on
+ * upstream Ceph's, including the failure of a primary.
  */
 @SystemTier
 class OurWatchTest {
@@ -114,7 +114,7 @@ class OurWatchTest {
         listener.heard.clear(); // If the primary changes, a notification may be delivered twice.
     }
 
-    /** Encodes a text as stock's rados does. */
+    /** Encodes a text as upstream Ceph's rados does. */
     private static Bytes string(String text) {
         return new Encoder().bytes(Bytes.of(text)).toBytes();
     }
@@ -138,7 +138,8 @@ class OurWatchTest {
                 assertThat(out.readLine()).matches("NOTIFY cookie [0-9]+ notify_id [0-9]+ from [0-9]+");
                 watcher.getOutputStream().write('\n');
                 watcher.getOutputStream().flush();
-                assertThat(out.readLine()).endsWith("|from us|"); // Stock's program prints the text only when it ends.
+                assertThat(out.readLine())
+                        .endsWith("|from us|"); // Upstream Ceph's program prints the text only when it ends.
                 assertThat(watcher.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
                 assertThat(watcher.exitValue()).isZero();
             } finally {

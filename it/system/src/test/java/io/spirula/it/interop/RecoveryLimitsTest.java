@@ -10,8 +10,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests stock's commands and options for recovery and backfill, which must take effect immediately. A pause of ten
- * minutes after each object provides the time to observe the state.
+ * Tests upstream Ceph's commands and options for recovery and backfill, which must take effect immediately. A pause of
+ * ten minutes after each object provides the time to observe the state.
  */
 @SystemTier
 class RecoveryLimitsTest {
@@ -224,11 +224,11 @@ class RecoveryLimitsTest {
             operator.ceph("osd set nodown");
             cluster.signal("osd.1", "STOP");
             Way.CONFIG_SET.set(operator, "osd_recovery_sleep", "0");
-            Await.that("one under way", () -> "" + underWay(operator), "1"::equals);
+            Await.that("one in flight", () -> "" + underWay(operator), "1"::equals);
             Way.CONFIG_SET.set(operator, "osd_recovery_max_active", "5");
-            Await.that("five under way", () -> "" + underWay(operator), "5"::equals);
+            Await.that("five in flight", () -> "" + underWay(operator), "5"::equals);
             operator.ceph("tell osd.0 config set osd_recovery_max_active 7");
-            Await.that("seven under way", () -> "" + underWay(operator), "7"::equals);
+            Await.that("seven in flight", () -> "" + underWay(operator), "7"::equals);
             cluster.signal("osd.1", "CONT");
             operator.awaitClean();
             operator.verifyObjects("one");

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a stock client gets current data when it lets any replica answer. */
+/** Tests that an upstream client gets current data when it lets any replica answer. */
 @SystemTier
 class ReplicaReadTest {
     private static final String SCRIPT = """

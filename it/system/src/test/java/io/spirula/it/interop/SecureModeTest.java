@@ -12,8 +12,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a cluster in which every connection must be encrypted. Stock clients must work, and clients without encryption
- * must be refused.
+ * Tests a cluster in which every connection must be encrypted. Upstream clients must work, and clients without
+ * encryption must be refused.
  */
 @SystemTier
 class SecureModeTest {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Tests snapshots with Spirula's client and its command {@code rados}, on a stock cluster. */
+/** Tests snapshots with Spirula's client and its command {@code rados}, on an upstream cluster. */
 @SystemTier
 class SnapshotsTest {
     private static final Bytes OBJECT = Bytes.of("object");
@@ -149,7 +149,7 @@ class SnapshotsTest {
         List<String> all = Stream.concat(Stream.of("/usr/bin/rados", "-p", "commands"), Stream.of(arguments))
                 .toList();
         Shell.Result result = stock.shell().run(all);
-        // On a slow machine, the stock client logs lines that begin with the time.
+        // On a slow machine, the upstream client logs lines that begin with the time.
         String errors = result.err().replaceAll("(?m)^\\d{4}-\\d\\d-\\d\\dT.*\n+", "");
         // Ceph 20 adds the newest snapshot of an object to the output of listsnaps.
         String out = result.out().replaceAll(" \\(seq:\\d+\\)|\"seq\": ?\\d+,\\s*", "");

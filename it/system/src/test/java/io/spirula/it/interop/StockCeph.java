@@ -13,7 +13,7 @@ public final class StockCeph {
 
     private StockCeph() {}
 
-    /** Skips the test if stock Ceph is not installed, or fails if CI=true. */
+    /** Skips the test if upstream Ceph is not installed, or fails if CI=true. */
     public static void require() {
         require(
                 PROGRAMS.stream().map(p -> "/usr/bin/" + p).toList(),

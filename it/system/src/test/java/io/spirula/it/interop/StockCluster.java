@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Runs a stock Ceph cluster on the loopback interface with cephx: one monitor, one manager, and OSDs with BlueStore on
- * files. Closing it deletes the cluster.
+ * Runs an upstream Ceph cluster on the loopback interface with cephx: one monitor, one manager, and OSDs with BlueStore
+ * on files. Closing it deletes the cluster.
  */
 public final class StockCluster implements AutoCloseable {
     private final Path folder;
@@ -41,7 +41,7 @@ public final class StockCluster implements AutoCloseable {
 
     /** Starts a cluster of a certain release, with the types of keys that this release prefers. */
     public static StockCluster start(UpstreamRelease release, int osds, String options) throws IOException {
-        StockCluster cluster = new StockCluster(Files.createTempDirectory("stock-ceph"), release, osds);
+        StockCluster cluster = new StockCluster(Files.createTempDirectory("upstream-ceph"), release, osds);
         try {
             cluster.create(options);
             return cluster;

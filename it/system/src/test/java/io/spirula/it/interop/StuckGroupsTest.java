@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests placement groups that are stuck. {@code pg query} must report the reason as stock's OSDs do, {@code pg explain}
- * must describe it in words, and following the description must solve the problem.
+ * Tests placement groups that are stuck. {@code pg query} must report the reason as upstream Ceph's OSDs do, {@code pg
+ * explain} must describe it in words, and following the description must solve the problem.
  */
 @SystemTier
 class StuckGroupsTest {

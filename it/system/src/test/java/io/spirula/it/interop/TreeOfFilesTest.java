@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Writes thousands of real files and a large one with stock's programs and reads them with Spirula's client, and the
- * reverse. All acknowledged files must exist after every daemon was killed during further writes.
+ * Writes thousands of real files and a large one with upstream Ceph's programs and reads them with Spirula's client,
+ * and the reverse. All acknowledged files must exist after every daemon was killed during further writes.
  */
 @SystemTier
 class TreeOfFilesTest {

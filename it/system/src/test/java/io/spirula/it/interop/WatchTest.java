@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests stock clients that watch objects. They must receive notifications even if primaries fail and return. Their
+ * Tests upstream clients that watch objects. They must receive notifications even if primaries fail and return. Their
  * watches must end when they do not answer for too long, are blocklisted, or the object is deleted.
  */
 @SystemTier

@@ -1,2 +1,2 @@
-/** Tests Spirula's daemons with stock Ceph's programs, and Spirula's programs with stock Ceph's daemons. */
+/** Tests Spirula's daemons with upstream Ceph's programs, and Spirula's programs with upstream Ceph's daemons. */
 package io.spirula.it.interop;

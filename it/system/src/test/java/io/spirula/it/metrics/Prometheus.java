@@ -25,7 +25,7 @@ final class Prometheus implements AutoCloseable {
     private final int port = FreePorts.one();
     private final Process process;
 
-    /** @param folder an empty folder for the data */
+    /** @param folder an empty directory for the data */
     Prometheus(Path configuration, Path folder) throws IOException {
         process = new ProcessBuilder(
                         "prometheus",

@@ -32,7 +32,10 @@ final class Forbidden {
             "Math.random\\(\\)",
             "Collections.shuffle\\(java.util.List\\)");
 
-    /** Includes the calls that use the JDK's common pool or its timer, because they take no executor. */
+    /**
+     * Matches classes that use threads, including calls that take no executor and so use the JDK's common pool or
+     * timer.
+     */
     static final ArchCondition<JavaClass> USE_THREADS = use(
                     "(CompletableFuture|CompletionStage)\\.\\w+Async\\((?!.*Executor).*",
                     "CompletableFuture.(orTimeout|completeOnTimeout|delayedExecutor)\\(.*",
@@ -40,7 +43,10 @@ final class Forbidden {
             .or(dependOnClassesThat(
                     nameMatching("java.lang.Thread|java.util.Timer|java.util.concurrent.(Executors|ForkJoinPool)")));
 
-    /** A field of an instance counts as mutable if it is a collection, too. Constants hold immutable ones. */
+    /**
+     * Matches public mutable fields. An instance field that holds a collection counts as mutable; constants are assumed
+     * to hold immutable ones.
+     */
     static final ArchCondition<JavaField> BE_PUBLIC_AND_MUTABLE =
             be(describe("public and mutable", Forbidden::isPublicAndMutable));
 

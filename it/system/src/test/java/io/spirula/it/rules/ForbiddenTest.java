@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class ForbiddenTest {
     private static final JavaClasses OFFENDER = new ClassFileImporter().importClasses(Offender.class);
 
-    /** Is only read by ArchUnit, and never runs. */
+    /** A class that violates the architecture rules. ArchUnit only reads it, and it never runs. */
     static final class Offender {
         public int counter;
         public final List<String> names = new ArrayList<>();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Marks tests that need the distribution's processes, stock Ceph, containers or a browser. Only {@code mvn -Psystem
+ * Marks tests that need the distribution's processes, upstream Ceph, containers or a browser. Only {@code mvn -Psystem
  * verify} runs them, several classes at a time in separate JVMs.
  */
 @Tag("system")

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Works with block device images through stock programs, and calls each method of the object class {@code rbd}. */
+/** Works with block device images through upstream programs, and calls each method of the object class {@code rbd}. */
 @SystemTier
 class RbdClassTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/interop");

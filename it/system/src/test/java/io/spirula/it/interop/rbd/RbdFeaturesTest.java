@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Uses the features of rbd through stock programs, and compares the data. The OSD has its real store. */
+/** Uses the features of rbd through upstream programs, and compares the data. The OSD has its real store. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SystemTier
 class RbdFeaturesTest {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Random steps with disk images of stock librbd: writes, snapshots, clones, copies and differences. */
+/** Tests random operations on images through upstream librbd: writes, snapshots, clones, copies and diffs. */
 @SystemTier
 class RbdImagesTest {
     private static final int SEEDS = 3;

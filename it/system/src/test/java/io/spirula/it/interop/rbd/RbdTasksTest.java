@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** The manager's tasks that remove images, on images that stock librbd has made. The steps are in rbd_tasks.py. */
+/**
+ * Tests the manager's tasks that remove images, on images that upstream librbd has made. The steps are in rbd_tasks.py.
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SystemTier
 class RbdTasksTest {

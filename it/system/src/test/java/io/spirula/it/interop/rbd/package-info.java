@@ -1,2 +1,2 @@
-/** Stock rbd and librbd on our cluster. */
+/** Upstream rbd and librbd on our cluster. */
 package io.spirula.it.interop.rbd;

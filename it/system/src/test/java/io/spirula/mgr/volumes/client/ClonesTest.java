@@ -61,13 +61,16 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Copies clones step by step in a cluster within this process. The package gives it the manager's client of files. */
+/**
+ * Copies subvolume clones step by step in an in-process cluster. It is in this package to access the manager's CephFS
+ * client.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClonesTest {
     private static final int MIB = 1 << 20;
     private static final int SLICES_MAX = 100;
 
-    /** A clock that is a second later at each look, so that a slice of the manager's work is a single step. */
+    /** A clock that advances by a second at each reading, so that each time slice of the manager does a single step. */
     private static final class HastyClock implements Clock {
         final AtomicLong nanos = new AtomicLong();
 

@@ -1,4 +1,4 @@
-"""Stock librados by way of its C library, which has calls that python-rados has not, and what programs that use it so have in common."""
+"""Calls upstream librados through its C API, which has functions that python-rados lacks. Also has shared test helpers."""
 import ctypes
 import sys
 import time
