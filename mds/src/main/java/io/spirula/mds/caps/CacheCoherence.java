@@ -11,7 +11,11 @@ import java.util.function.BiConsumer;
 /** The services that keep the caches of clients coherent. */
 public record CacheCoherence(
         CapIssuer caps, CapMessageHandler updates, DentryLeases leases, SnapRealms realms, FileLocks locks) {
-    /** @param sessions a view of all sessions */
+    /**
+     * Creates the cache coherence services of a rank.
+     *
+     * @param sessions a view of all sessions
+     */
     public static CacheCoherence of(
             RankContext fs, Map<Long, MdsSession> sessions, BiConsumer<MdsSession, Inode> written) {
         var caps = new CapIssuer(fs);

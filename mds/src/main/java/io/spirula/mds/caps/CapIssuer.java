@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
  * Issues and revokes the clients' capabilities on inodes. Ceph: Locker.
  *
  * <p>There are no lock states. After each event on an inode, {@link #settle} derives from the clients' open files and
- * the waiting requests what each client must lose and what it can get. Bits are revoked only if someone else needs
- * that, and bits that a client merely finds useful are offered only in replies, so idle clients get no messages.
+ * the waiting requests which caps each client must lose and which it can get. Caps are revoked only on a conflict, and
+ * caps that a client merely finds useful are offered only in replies, so idle clients get no messages.
  */
 public final class CapIssuer {
     private static final long CONTENTION_NANOS = Duration.ofSeconds(5).toNanos();
 
     private static final int DATA_ACCESS = FILE_READ | ANY_FILE_WRITE;
 
-    /** A directory whose snapshot is being taken. */
+    /** A directory whose tree is write-frozen while its snapshot is being taken. */
     public record Freeze(Inode directory, boolean isSubvolume) {}
 
     private final RankContext fs;
@@ -44,13 +44,16 @@ public final class CapIssuer {
     private final QuiesceLocks quiesceLocks = new QuiesceLocks();
     private final Set<Cap> revoking = new LinkedHashSet<>();
 
-    /** The directories below which nobody may write, each with the number of snapshots being taken. */
+    /** The directories whose trees are write-frozen for a snapshot, each with the number of snapshots in progress. */
     private final Map<Inode, Integer> frozen = new HashMap<>();
 
-    /** The number of snapshots being taken of directories whose border a hard link may cross. */
+    /**
+     * The number of snapshots in progress of directories that are not subvolumes, so that hard links may lead out of
+     * them.
+     */
     private int freezesOutsideSubvolumes;
 
-    /** The files whose next writers wait for the journal. */
+    /** The inode numbers of the files whose next grant of Fw is delayed until the journal has caught up. */
     private final Set<Long> awaitingJournal = new HashSet<>();
 
     private long lastId;
@@ -72,7 +75,7 @@ public final class CapIssuer {
         return quiesceLocks;
     }
 
-    /** Begins to issue and revoke, when all clients have reported what they hold. */
+    /** Starts issuing and revoking caps. Called after a failover once all clients have reported their caps. */
     public void activate() {
         active = true;
         lastId = (long) fs.map().epoch() << 40;
@@ -80,7 +83,7 @@ public final class CapIssuer {
         purgeQueue.start();
     }
 
-    /** Returns whether the recovery is over. Until then, nothing is issued or revoked. */
+    /** Returns whether the MDS has finished its recovery. Until then, no cap is issued or revoked. */
     public boolean isActive() {
         return active;
     }
@@ -102,13 +105,13 @@ public final class CapIssuer {
         return List.copyOf(revoking);
     }
 
-    /** Returns a client's capability on an inode, which is new and without bits if it had none. */
+    /** Returns a client's capability on an inode. Creates one without cap bits if the client has none. */
     public Cap capOf(MdsSession session, Inode inode) {
         Cap cap = session.capOn(inode.ino);
         return cap != null ? cap : add(session, inode, ++lastId, 0);
     }
 
-    /** Records a capability with the bits that the client says it holds, as far as it may have them. */
+    /** Adds a capability with the cap bits that a client reports, without the write bits that its permissions deny. */
     public Cap add(MdsSession session, Inode inode, long id, int bits) {
         // A range shows that the client has opened the file for writing, whatever its path and mode are by now.
         boolean writable = session.access().mayWrite(inode) || inode.maxSizeOf(session.id) != 0;
@@ -123,21 +126,21 @@ public final class CapIssuer {
         caps.stream().map(cap -> cap.inode).distinct().forEach(this::settle);
     }
 
-    /** Removes a capability without any effect on its inode, which leaves this rank. */
+    /** Removes a capability without re-evaluating its inode, for an inode that is being exported to another rank. */
     public void forget(Cap cap) {
         cap.session.removeCap(cap);
         revoking.remove(cap);
         count--;
     }
 
-    /** Removes a capability that the client has given back after it had flushed everything. */
+    /** Removes a capability that the client has released after flushing all its dirty data and metadata. */
     public void release(Cap cap) {
         ranges.clear(cap);
         forget(cap);
         settle(cap.inode);
     }
 
-    /** Returns whether no client holds bits that a hold forbids. */
+    /** Returns whether all clients have released the caps on an inode that a waiting request needs revoked. */
     public static boolean isClear(Inode inode, Inode.Hold hold) {
         for (Cap cap : inode.caps()) {
             if ((cap.held() & hold.forbids(cap)) != 0) {
@@ -161,7 +164,7 @@ public final class CapIssuer {
         freezesOutsideSubvolumes += freeze.isSubvolume ? 0 : added;
     }
 
-    /** Returns whether a further link of a file is in a directory that passes a test, or that is not cached. */
+    /** Returns whether any non-primary hard link of a file is in a directory that passes a test or is not cached. */
     public boolean mayBeLinkedIn(Inode file, Predicate<Inode> test) {
         return file.links().stream().skip(1).anyMatch(link -> {
             Inode directory = fs.cache().cached(link.directory());
@@ -169,7 +172,7 @@ public final class CapIssuer {
         });
     }
 
-    /** Returns the nearest directory, from an inode upwards, whose snapshot is being taken; or null. */
+    /** Returns the nearest directory, from an inode upwards, that is write-frozen for a snapshot; or null. */
     public @Nullable Inode frozenAbove(Inode inode) {
         return frozen.isEmpty() ? null : Inode.nearest(inode, frozen::containsKey);
     }
@@ -179,8 +182,8 @@ public final class CapIssuer {
     }
 
     /**
-     * Issues the bits for a reply: those that the open files call for, and the offered ones that conflict with no other
-     * client.
+     * Issues the cap bits that a request's reply carries: the bits that the client's open files need, and the
+     * {@code offered} bits that conflict with no other client.
      */
     public void issueInReply(Cap cap, int offered) {
         int bits = cap.issued() | PIN;
@@ -196,7 +199,7 @@ public final class CapIssuer {
         cap.issueInReply(bits);
     }
 
-    /** Handles a client's wish to write up to an offset, or the growth of the file that it has reported. */
+    /** Raises a client's max_size after it has asked to write up to an offset, or has reported that the file grew. */
     void extend(Cap cap, long wantedMaxSize) {
         cap.setWantedMaxSize(wantedMaxSize);
         if (active && (cap.issued() & FILE_WRITE) != 0 && ranges.extend(cap, wantedMaxSize)) {
@@ -225,7 +228,7 @@ public final class CapIssuer {
         if (holders.sharesInlineData) {
             moveInlineData(inode);
         }
-        holders = new CapSummary(inode); // The grants do not outdate this one, because dues never conflict.
+        holders = new CapSummary(inode); // Stays valid below: the caps due to clients never conflict.
         int granted = 0;
         for (Cap cap : inode.caps()) {
             int ofOthers = granted | holders.heldByOthers(cap);
@@ -260,10 +263,10 @@ public final class CapIssuer {
     }
 
     /**
-     * Completes the revocation of bits for reading from a silent client. The client does not use them after its session
-     * has timed out, and gets the revocation before the reply to its next renewal. A successor has to
-     * {@linkplain #resume repeat} the revocation, so the first one of a session is completed only by a later call, when
-     * the journal knows of it. Returns whether the bits have expired.
+     * Treats the revocation of read caps from a stale client as complete, and returns whether it did. The client does
+     * not use its caps after its session has timed out, and gets the revocation before the reply to its next renewal.
+     * The next MDS has to {@linkplain #resume repeat} the revocation after a failover, so a session's first such
+     * revocation completes only in a later call, once the expiry is journaled.
      */
     public boolean dropIfExpired(Cap cap) {
         long silence = fs.nanoTime() - cap.session.renewedAtNanos();
@@ -310,7 +313,10 @@ public final class CapIssuer {
         }
     }
 
-    /** Tells the holders of an inode its new number of links. They drop a deleted inode from their caches then. */
+    /**
+     * Sends an inode's new link count to the clients with caps on it, so that they drop a deleted inode from their
+     * caches.
+     */
     public void announceLinks(Inode inode, MdsSession requester) {
         for (Cap cap : inode.caps()) {
             boolean concerned = cap.session == requester ? (cap.issued() & LINK_SHARED) != 0 : inode.isDeleted();
@@ -328,7 +334,10 @@ public final class CapIssuer {
         }
     }
 
-    /** Corrects what a client caches of an inode that it has changed, if the reply does not describe the change. */
+    /**
+     * Refreshes or invalidates a client's cache of an inode that its request has changed, if the reply does not
+     * describe the change.
+     */
     public void correct(MdsSession session, long ino) {
         Cap cap = session.capOn(ino);
         if (!active || cap == null) {
@@ -342,8 +351,8 @@ public final class CapIssuer {
     }
 
     /**
-     * Brings the capabilities into force that clients have reported, with the limits that this daemon knows. A client
-     * whose session has expired before loses all bits, because it may have missed their revocation.
+     * Re-evaluates the caps on an inode that clients have reported in their reconnect, and resends max_size. A client
+     * whose session had expired loses all cap bits, because it may have missed their revocation.
      */
     public void resume(Inode inode) {
         for (Cap cap : inode.caps()) {
@@ -360,8 +369,9 @@ public final class CapIssuer {
     }
 
     /**
-     * Revokes all bits on an inode that is about to leave this rank. A client whose bits have expired may still have
-     * them, and this rank's successor could not revoke them again. So the client gets one bit back, and has to answer.
+     * Revokes all caps on an inode that is about to be exported. A client whose caps have expired may still use them,
+     * and the next MDS could not revoke them again. Such a client is therefore granted one bit whose revocation it has
+     * to acknowledge.
      */
     public void revokeForExport(Inode inode) {
         for (Cap cap : inode.caps()) {
@@ -379,7 +389,10 @@ public final class CapIssuer {
                 .forEach(cap -> revoke(cap, FILE_SHARED | FILE_EXCL));
     }
 
-    /** Returns the bits that a client must not keep. */
+    /**
+     * Returns the cap bits that must be revoked from a client, because of other clients, waiting requests, a migration
+     * or a quiesce.
+     */
     private int forbidden(Cap cap, CapSummary holders) {
         if (fs.subtrees().isMoving(cap.inode)) {
             return ~PIN;
@@ -395,7 +408,10 @@ public final class CapIssuer {
         return bits | holders.forbiddenByRequests(cap);
     }
 
-    /** Returns the bits that a client cannot get yet. */
+    /**
+     * Returns the cap bits that cannot be granted to a client yet, for example because another client still holds
+     * conflicting ones.
+     */
     private int unavailable(Cap cap, CapSummary holders) {
         Inode inode = cap.inode;
         int bits = cap.isWritable() ? 0 : ANY_WRITE;

@@ -30,7 +30,11 @@ import org.jspecify.annotations.Nullable;
 public record CapMessageHandler(RankContext fs, CapIssuer caps, BiConsumer<MdsSession, Inode> written) {
     private static final int MAX_INLINE_BYTES = 65536;
 
-    /** @param permitted the dirty bits that the client may flush */
+    /**
+     * Handles a client's cap update or flush.
+     *
+     * @param permitted the dirty cap bits that the client may flush
+     */
     public void handle(MdsSession session, ClientCaps message, int permitted) {
         ClientCaps.State told = message.cap();
         if (message.op() == ClientCaps.FLUSHSNAP) {
@@ -51,7 +55,10 @@ public record CapMessageHandler(RankContext fs, CapIssuer caps, BiConsumer<MdsSe
         }
     }
 
-    /** Settles each inode once, however often it is named, because that takes time for each of its holders. */
+    /**
+     * Handles the cap releases that a request carries. Re-evaluates each inode only once, because that takes time for
+     * each client with caps on it.
+     */
     public void handle(MdsSession session, List<ClientRequest.Release> releases) {
         Set<Inode> changed = new LinkedHashSet<>();
         for (ClientRequest.Release release : releases) {

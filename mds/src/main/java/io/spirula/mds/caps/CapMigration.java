@@ -10,7 +10,7 @@ import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.RankContext;
 import java.util.Deque;
 
-/** Tells clients that their capabilities have moved between ranks. A capability that moves has no bits but the pin. */
+/** Tells clients that their capabilities have migrated between ranks. A migrating capability has only the PIN bit. */
 public record CapMigration(RankContext fs, CacheCoherence coherence) {
     /**
      * Removes the inodes from a list that no client and no data operation uses any more. Returns true if the list is
@@ -30,8 +30,8 @@ public record CapMigration(RankContext fs, CacheCoherence coherence) {
     }
 
     /**
-     * Replaces a client's capability at another rank by a new one on a frozen inode. The new one has a bit that is
-     * revoked at once. The client's answer shows that it has the capability, and says whether the file is still open.
+     * Imports a client's capability on a frozen inode from another rank. The new capability has one bit that is revoked
+     * immediately; the client's acknowledgement confirms the import, and says whether the file is still open.
      */
     public void adopt(Cap cap, int formerRank, long formerId) {
         cap.issueInReply(CapBits.PIN | CapBits.LINK_SHARED);
@@ -44,8 +44,8 @@ public record CapMigration(RankContext fs, CacheCoherence coherence) {
     }
 
     /**
-     * Makes a client open a session with another rank. Clients do so only for a capability that moves there, so this
-     * moves one there and back. The inode is busy until the client has answered.
+     * Makes a client open a session with another rank. Clients do so only when a capability is exported there, so this
+     * method exports one and imports it back. The inode is busy until the client has answered.
      */
     public void introduce(Cap cap, int rank) {
         var move = new ClientCaps.Move(rank, cap.id, 0, Bytes.EMPTY);

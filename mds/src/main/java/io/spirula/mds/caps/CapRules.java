@@ -8,15 +8,15 @@ import io.spirula.mds.state.Inode;
 
 /** Decides which capabilities may coexist, and which ones a client's open files call for. */
 public final class CapRules {
-    /** The bits of a client that is alone with a file and writes. */
+    /** The cap bits of a writer that is the only client with the file open. Ceph: the loner. */
     static final int SOLE_WRITER = FILE_SHARED | FILE_EXCL | FILE_CACHE | FILE_READ | FILE_WRITE | FILE_BUFFER;
 
-    /** The bits of a reader of a file that nobody writes. */
+    /** The cap bits of a reader of a file that no client writes. */
     static final int READER = FILE_SHARED | FILE_CACHE | FILE_READ;
 
     private CapRules() {}
 
-    /** Returns the bits that no other client may hold while one holds {@code bits}. The relation is symmetric. */
+    /** Returns the cap bits that no other client may hold while one holds {@code bits}. The relation is symmetric. */
     public static int conflicts(int bits) {
         int others = 0;
         others |= (bits & AUTH_SHARED) != 0 ? AUTH_EXCL : 0;
@@ -28,7 +28,7 @@ public final class CapRules {
         return others;
     }
 
-    /** Returns the bits that a client wants for an open file. Ceph: ceph_caps_for_mode. */
+    /** Returns the cap bits that a client wants for an open file. Ceph: ceph_caps_for_mode. */
     public static int wantedFor(RequestArgs.Open open) {
         int writer = FILE_EXCL | FILE_WRITE | FILE_BUFFER | AUTH_SHARED | AUTH_EXCL | XATTR_SHARED | XATTR_EXCL;
         return PIN
@@ -38,8 +38,8 @@ public final class CapRules {
     }
 
     /**
-     * Returns the bits that a client's open files call for, and that other clients lose for it. These bits never
-     * conflict between two clients.
+     * Returns the cap bits that a client's open files entitle it to, even if other clients must lose caps for them.
+     * These bits never conflict between two clients.
      *
      * @param others the {@link #use} of the other clients
      */
@@ -64,7 +64,7 @@ public final class CapRules {
                 && file.caps().stream().anyMatch(cap -> (use(cap) & FILE_WRITE) != 0);
     }
 
-    /** Returns whether a client reads, writes or both. */
+    /** Returns how a client uses a file: Fr if it has the file open for reading, and Fw if for writing. */
     static int use(Cap cap) {
         return cap.inode.attributes().isFile()
                 ? cap.wanted() & (cap.isWritable() ? FILE_READ | FILE_WRITE : FILE_READ)

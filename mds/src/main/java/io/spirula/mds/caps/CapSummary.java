@@ -12,7 +12,9 @@ import java.util.function.ToIntFunction;
 
 /** A summary of an inode's capabilities, with which each one is compared to all others in constant time. */
 final class CapSummary {
-    /** The bits that at least one client has, and those that at least two have. */
+    /**
+     * The cap bits that at least one client has ({@code once}), and the bits that at least two have ({@code twice}).
+     */
     private record Union(int once, int twice) {
         static <T> Union of(Collection<T> clients, ToIntFunction<T> bitsOf) {
             int once = 0;
@@ -38,7 +40,7 @@ final class CapSummary {
     private final Union held;
     private final Set<Long> withRanges;
 
-    /** The bits that the waiting requests of each session take from the other sessions. */
+    /** For each session, the cap bits that its waiting requests need revoked from the other sessions. */
     private final Map<MdsSession, Integer> holdsBySession;
 
     private final Union holds;

@@ -8,19 +8,24 @@ import io.spirula.mds.state.RankContext;
 import java.util.stream.Stream;
 
 /**
- * Keeps the sizes up to which clients may write. A client learns its limit only when the limit cannot be lost, so the
- * objects of a client that has failed can always be found.
+ * Maintains each client's max_size, the offset up to which it may write a file. A client learns its max_size only when
+ * the value cannot be lost, so the objects of a failed client can always be found. Ceph: client_ranges.
  */
 public record ClientWriteRanges(RankContext fs) {
     private static final long MAX_STEP_BYTES = 1L << 30;
     private static final long LARGE_BYTES = 1024;
 
-    /** Returns the range of a new file's creator. It is part of the creation, which the client would replay. */
+    /**
+     * Returns the initial max_size range of a new file's creator. It is part of the create request, which the client
+     * would replay.
+     */
     public static Inode.Range initial(MdsSession creator, FileLayout layout) {
         return new Inode.Range(creator.id, layout.periodBytes());
     }
 
-    /** Raises a client's limit well above the file's size and {@code wanted}. Returns whether it has changed. */
+    /**
+     * Raises a client's max_size well above the file's size and {@code wanted}. Returns whether max_size has changed.
+     */
     boolean extend(Cap cap, long wanted) {
         Inode inode = cap.inode;
         if (!cap.isWritable() || !inode.attributes().isFile()) {
@@ -41,12 +46,18 @@ public record ClientWriteRanges(RankContext fs) {
         return true;
     }
 
-    /** Returns whether the journal has no room for a file. One message can concern all files of a client. */
+    /**
+     * Returns whether journaling a large inode must wait because the journal is behind. One client message can dirty
+     * all files of that client.
+     */
     boolean mustWait(Inode file) {
         return file.extraBytes() > LARGE_BYTES && fs.journal().isBehind();
     }
 
-    /** Ends a range. One that stays in the stored record only makes its next reader recover the file's size. */
+    /**
+     * Removes a client's max_size range from an inode. If the journal is behind, the stored record keeps the range,
+     * which only causes a needless size recovery later.
+     */
     void clear(Cap cap) {
         if (cap.inode.maxSizeOf(cap.session.id) != 0) {
             if (!mustWait(cap.inode)) {

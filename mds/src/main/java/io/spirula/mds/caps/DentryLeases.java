@@ -26,7 +26,7 @@ public final class DentryLeases {
     private static final int DURATION_MS = 30_000;
     private static final int MAX_NAMES = 200_000;
 
-    /** The leases on one name. */
+    /** The clients' leases on one dentry, with the requests that wait for their revocation. */
     private static final class Leased {
         final Map<MdsSession, Integer> seqs = new LinkedHashMap<>(2);
         final List<Runnable> waiters = new ArrayList<>(0);
@@ -45,7 +45,7 @@ public final class DentryLeases {
 
     private final RankContext fs;
 
-    /** The name whose leases expire first comes first. */
+    /** The leased dentries, ordered by the time at which their leases expire. */
     private final SequencedMap<Inode.Link, Leased> names = new LinkedHashMap<>();
 
     private final Set<Inode.Link> revoking = new LinkedHashSet<>();
@@ -87,7 +87,9 @@ public final class DentryLeases {
         throw new RetryException();
     }
 
-    /** Ends all leases on the names in some directories. Returns true if there are none, and else retries later. */
+    /**
+     * Revokes all dentry leases in some directories. Returns true if none is left; otherwise {@code retry} runs later.
+     */
     public boolean revokeAll(Set<Long> directories, Runnable retry) {
         Leased last = null;
         for (Map.Entry<Inode.Link, Leased> name : names.entrySet()) {

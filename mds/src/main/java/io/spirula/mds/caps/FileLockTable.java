@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class FileLockTable {
     private final List<FileLock> held = new ArrayList<>();
 
-    /** Returns a lock of another owner that is in the way of {@code wanted}, or null. */
+    /** Returns a lock of another owner that conflicts with {@code wanted}, or null. */
     @Nullable
     FileLock conflict(FileLock wanted) {
         return held.stream()
@@ -43,7 +43,7 @@ final class FileLockTable {
         }
     }
 
-    /** Adds a lock in constant time. Its holder has merged it with its neighbours already. */
+    /** Adds a lock that a client or another rank reports, in constant time. Adjacent locks are already merged. */
     void restore(FileLock lock) {
         held.add(lock);
     }
@@ -65,7 +65,7 @@ final class FileLockTable {
         }
     }
 
-    /** Returns whether the clients had any locks. */
+    /** Removes all locks of some clients, and returns whether they had any. */
     boolean removeClients(Set<Long> clients) {
         return held.removeIf(lock -> clients.contains(lock.client()));
     }

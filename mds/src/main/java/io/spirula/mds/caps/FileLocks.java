@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The fcntl and flock locks of all files. They are not stored: clients report theirs to the next daemon. */
 public final class FileLocks {
-    /** The answer to a request for a lock whose file has left this rank. */
+    /**
+     * The result of a blocked lock request whose file has been exported to another rank. The request is then retried.
+     */
     public static final int MOVED = -1;
 
     private static final int EDEADLK = 35;
@@ -31,7 +33,10 @@ public final class FileLocks {
     private static final int MAX_CHAIN = 16;
     private static final int MAX_COMPARISONS = 4_000_000;
 
-    /** The number of times that one change may find a waiter blocked. */
+    /**
+     * The number of times that a blocked lock request is retried after one change of the file's locks, before it fails
+     * with ENOLCK.
+     */
     private static final int MAX_ATTEMPTS = 4;
 
     /** A lock on a file. */
@@ -41,7 +46,7 @@ public final class FileLocks {
 
     private record Waiter(Key key, FileLock lock, IntConsumer answer) {}
 
-    /** A waiter's last attempt during one change, with the lock that was in its way. */
+    /** The last attempt to grant a blocked lock request, with the lock that conflicted with it. */
     private record Attempt(Waiter waiter, int number, FileLock obstacle) {
         boolean mayPassAfter(FileLock shared) {
             return waiter.lock.type() == FileLock.SHARED
@@ -57,7 +62,7 @@ public final class FileLocks {
     private final long perKey;
     private final LongFunction<ResourceAccount> accountOf;
 
-    /** The number of a client's locks. */
+    /** The number of file locks that a client holds, and the account of its cephx key. */
     private static final class Usage {
         final ResourceAccount account;
         int locks;
@@ -67,13 +72,17 @@ public final class FileLocks {
         }
     }
 
-    /** @param accountOf returns the account of a client that has a session */
+    /**
+     * Creates an empty lock table.
+     *
+     * @param accountOf returns the account of a client that has a session
+     */
     public FileLocks(long perKey, LongFunction<ResourceAccount> accountOf) {
         this.perKey = perKey;
         this.accountOf = accountOf;
     }
 
-    /** Returns whether the key of a client may have another lock. */
+    /** Returns whether a client's cephx key is still below its limit of file locks. */
     public boolean hasRoom(long client) {
         return usage(client).account.lockCount() < perKey;
     }
@@ -88,20 +97,23 @@ public final class FileLocks {
         usage.account.addLocks(added);
     }
 
-    /** Returns a lock that is in the way, or null. */
+    /** Returns a lock of another owner that conflicts with {@code wanted}, or null. */
     public @Nullable FileLock conflict(long ino, int rule, FileLock wanted) {
         FileLockTable table = tables.get(new Key(ino, rule));
         return table == null || wanted.type() == FileLock.UNLOCK ? null : table.conflict(wanted);
     }
 
-    /** Locks or unlocks. {@code answer} gets 0 or an errno, at once or when the lock is free. */
+    /**
+     * Locks or unlocks a byte range. {@code answer} gets 0 or an errno, immediately or, for a blocking request, when
+     * the lock is free.
+     */
     public void set(long ino, int rule, FileLock lock, boolean blocks, IntConsumer answer) {
         Key key = new Key(ino, rule);
         FileLock obstacle = conflict(ino, rule, lock);
         List<Waiter> waiting = List.copyOf(waitersByFile.getOrDefault(key, Set.of()));
         long comparisons = comparisons(key, waiting.size());
         if (obstacle == null) {
-            // Holders have more room than waiters, so that they can finish their work.
+            // Lock holders have a higher limit than waiters, so that they can finish their work.
             answer.accept(apply(key, lock, hasRoom(lock.client()) && comparisons <= 2L * MAX_COMPARISONS));
             wake(waiting);
         } else if (!blocks) {
@@ -174,7 +186,7 @@ public final class FileLocks {
         concerned.forEach(this::wake);
     }
 
-    /** Removes and returns the locks on files that leave this rank. */
+    /** Removes and returns the locks on files that are being exported to another rank. */
     public List<Held> removeFiles(Set<Long> files) {
         List<Held> removed = new ArrayList<>();
         tables.forEach((key, table) -> {
@@ -205,7 +217,8 @@ public final class FileLocks {
     }
 
     /**
-     * Grants the free locks to the waiters of one file. A shared one may replace an exclusive one that blocks others.
+     * Grants the locks that no longer conflict to the waiters of one file. Granting a shared lock may downgrade an
+     * exclusive one, so the waiters that it blocked are retried.
      */
     private void wake(List<Waiter> waiting) {
         Deque<Attempt> candidates = new ArrayDeque<>();
@@ -231,7 +244,9 @@ public final class FileLocks {
         }
     }
 
-    /** Each change of a file's locks compares all its waiters with its locks, and with those that it grants. */
+    /**
+     * Estimates the number of lock comparisons that one change of a file's locks costs, given the number of waiters.
+     */
     private long comparisons(Key key, long waiting) {
         FileLockTable table = tables.get(key);
         return waiting * (waiting + (table == null ? 0 : table.size()));

@@ -14,14 +14,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directories below which nothing may change, because they are members of quiesce sets. Clients lose the
- * capabilities for changes there, and requests for changes wait. The directories above keep their names meanwhile.
+ * The directories below which nothing may change, because they are members of quiesce sets. Clients lose their write
+ * caps there, and requests for changes wait. The ancestors of such a directory cannot be renamed meanwhile.
  *
- * <p>An inode lies below the directory of its oldest name only. So a pause also covers every file with several names in
- * its scope: the subvolume around the directory, whose border no link crosses, or else the whole file system.
+ * <p>An inode lies only below the directory of its primary link. So a quiesce lock also covers every hard-linked file
+ * in its scope: the enclosing subvolume, which no link leaves, or else the whole file system.
  */
 public final class QuiesceLocks {
-    /** The lock that pauses the changes below one directory. Ceph: quiescelock. */
+    /** The lock that blocks all changes below one quiesced directory. Ceph: quiescelock. */
     public static final class QuiesceLock {
         private final List<Runnable> waiters = new ArrayList<>();
         private final Inode root;
@@ -39,7 +39,7 @@ public final class QuiesceLocks {
             }
         }
 
-        /** Adds a request that waits for the end. */
+        /** Adds a request that is retried when this quiesce lock is released. */
         public void addWaiter(Runnable request) {
             waiters.add(request);
         }
@@ -48,7 +48,10 @@ public final class QuiesceLocks {
             waiters.forEach(reactor::execute);
         }
 
-        /** Records that all clients have flushed, so that any further change is a violation. */
+        /**
+         * Records that all clients have flushed and released their write caps, so that any further change violates the
+         * quiesce.
+         */
         public void markComplete() {
             isComplete = true;
         }
@@ -58,7 +61,10 @@ public final class QuiesceLocks {
     private final Map<Inode, Set<QuiesceLock>> byScope = new HashMap<>();
     private final Map<Inode, Set<QuiesceLock>> byAncestor = new HashMap<>();
 
-    /** Returns the directory that contains all names of the files below a directory. */
+    /**
+     * Returns the subvolume root above a directory, or else the file system's root. All hard links of the directory's
+     * files lie below it.
+     */
     public static Inode scopeOf(Inode directory) {
         Inode at = directory;
         while (at.parent() != null && !at.isSubvolume()) {
@@ -68,9 +74,10 @@ public final class QuiesceLocks {
     }
 
     /**
-     * Begins a pause. This rank must serve the whole scope. The caller settles the inodes that the pause covers.
+     * Takes a quiesce lock on a directory. This rank must be authoritative for the lock's whole scope. The caller
+     * re-evaluates the caps of the covered inodes.
      *
-     * @param violated is called if a client changes an inode although the pause is complete
+     * @param violated is called if a client changes an inode although the directory is quiesced
      */
     public QuiesceLock begin(Inode root, Runnable violated) {
         var pause = new QuiesceLock(root, violated);
@@ -81,7 +88,7 @@ public final class QuiesceLocks {
         return pause;
     }
 
-    /** Ends a pause. The caller settles the inodes and runs the waiters. */
+    /** Releases a quiesce lock. The caller re-evaluates the caps of the covered inodes and runs the waiters. */
     public void end(QuiesceLock pause) {
         pause.root.unpin();
         remove(byRoot, pause.root, pause);
@@ -101,7 +108,7 @@ public final class QuiesceLocks {
         return byRoot.isEmpty();
     }
 
-    /** Returns the pauses that forbid changes of an inode. */
+    /** Returns the quiesce locks that forbid changes of an inode. */
     public Collection<QuiesceLock> of(@Nullable Inode inode) {
         if (inode == null || isEmpty()) {
             return List.of();
@@ -114,19 +121,19 @@ public final class QuiesceLocks {
         return found;
     }
 
-    /** Returns the pauses of a directory and of the directories below it. */
+    /** Returns the quiesce locks on a directory and on the directories below it. */
     public Collection<QuiesceLock> within(@Nullable Inode directory) {
         return byAncestor.getOrDefault(directory, Set.of());
     }
 
-    /** Returns whether the tree of a directory overlaps the scope of a pause, so that it must stay with this rank. */
+    /** Returns whether a directory's tree overlaps the scope of a quiesce lock, so that it must not be exported. */
     public boolean overlap(Inode directory) {
         return byAncestor.containsKey(directory) || Inode.nearest(directory, byScope::containsKey) != null;
     }
 
     /**
-     * Applies a flush, which cannot be refused or delayed. It violates the complete pauses of the inode, unless it only
-     * repeats an earlier one.
+     * Applies a cap flush, which cannot be refused or delayed. If the flush changes a quiesced inode, reports a
+     * violation of its quiesce locks.
      */
     void watch(Inode inode, Runnable flush) {
         Collection<QuiesceLock> covering = of(inode);

@@ -28,7 +28,11 @@ public final class SnapRealms {
     private final Collection<MdsSession> sessions;
     private RootTrace root = new RootTrace(0, Instant.EPOCH, Bytes.EMPTY, Bytes.EMPTY);
 
-    /** @param sessions a view of all sessions */
+    /**
+     * Creates the snap realm service of a rank.
+     *
+     * @param sessions a view of all sessions
+     */
     public SnapRealms(RankContext fs, Collection<MdsSession> sessions) {
         this.fs = fs;
         this.sessions = sessions;
@@ -39,7 +43,7 @@ public final class SnapRealms {
         return Inode.nearest(inode, at -> at.isRoot() || at.attributes().quota().isSet());
     }
 
-    /** Returns the number of an inode's realm. */
+    /** Returns the inode number of the snap realm that an inode belongs to. */
     public static long of(@Nullable Inode inode) {
         Inode realm = nearest(inode);
         return realm == null ? FilePath.ROOT_INO : realm.ino;
@@ -78,7 +82,10 @@ public final class SnapRealms {
         }
     }
 
-    /** Moves the clients' inodes below one that has got or lost a quota, or was moved, to their new realm. */
+    /**
+     * Sends clients a realm split, which moves their inodes to the right snap realm after a directory has got or lost a
+     * quota, or was renamed.
+     */
     public void regroup(Inode directory) {
         long realm = of(directory);
         var below = new AncestorSearch(at -> at == directory);
@@ -114,7 +121,7 @@ public final class SnapRealms {
         directory.caps().forEach(cap -> cap.session.send(message));
     }
 
-    /** Tells clients the usage of the quotas that has changed. */
+    /** Sends clients the current usage of each quota whose usage has changed since the last tick. */
     public void tick() {
         fs.namespace().takeChangedQuotas().forEach(this::announceQuota);
     }

@@ -192,7 +192,10 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
         }
     }
 
-    /** A client has to show a current ticket, so that removed keys and capabilities lose their effect. */
+    /**
+     * Returns whether a client's cephx ticket has expired. Clients must renew theirs, so that removed keys and changed
+     * caps take effect.
+     */
     private boolean hasExpiredTicket(Connection client) {
         AuthenticatedPeer peer = client.authenticated();
         return client.peerType() == EntityType.CLIENT
@@ -355,7 +358,10 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
         fail(MdsException.restart(why));
     }
 
-    /** A daemon that only follows the rank may have read a journal that was being created or trimmed. */
+    /**
+     * Reports the rank as damaged and restarts. A standby-replay daemon only restarts, because it may have read a
+     * journal that was being created or trimmed.
+     */
     @Override
     public void damaged(String why) {
         if (state == MdsState.STANDBY_REPLAY) {
@@ -367,7 +373,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
         }
     }
 
-    /** Tells the monitors to replace this daemon at once, and closes everything. */
+    /** Asks the monitors to replace this daemon immediately, and shuts it down. */
     public void stop(Runnable done) {
         if (reactor.hasEnded() || state == MdsState.BOOT) {
             close();

@@ -16,7 +16,7 @@ public final class MdsException extends RuntimeException {
         return new MdsException(message, false);
     }
 
-    /** Returns the end of a daemon that should start again as a standby. Ceph: respawn. */
+    /** Returns a failure after which the daemon restarts as a standby. Ceph: respawn. */
     static MdsException restart(String message) {
         return new MdsException(message, true);
     }

@@ -66,7 +66,7 @@ public final class MdsMain {
                     program.rethrow();
                     return 0;
                 }
-                LOG.warn("starting anew: {}", why.getMessage());
+                LOG.warn("respawning: {}", why.getMessage());
                 if (!program.prepareRestart()) {
                     return 0;
                 }
@@ -138,7 +138,7 @@ public final class MdsMain {
         }
     }
 
-    /** Returns the host of {@code public_addr}, with any port. */
+    /** Parses {@code public_addr} to the address to bind. Ignores its port, so that the messenger picks one. */
     private static EntityAddr address(String text) {
         String host = text.replaceFirst("^v2:", "").replaceFirst("^\\[(.*)].*$|^([^:]*):\\d+(/\\d+)?$", "$1$2");
         try {

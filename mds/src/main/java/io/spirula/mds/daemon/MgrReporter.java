@@ -36,7 +36,7 @@ final class MgrReporter {
 
     private static final int COUNTER = 10;
 
-    /** The unit of counters that are not sizes. */
+    /** The unit code of perf counters that do not count bytes. */
     private static final int NO_UNIT = 1;
 
     private final String name;

@@ -156,7 +156,10 @@ final class MonClientServices implements ClusterServices, MapSource {
         return audit;
     }
 
-    /** Subscribes to all later maps in any case, because each one may blocklist a client. */
+    /**
+     * Subscribes to all OSD maps from an epoch on, even if only one is requested, because each map may blocklist a
+     * client.
+     */
     @Override
     public void request(int epoch, boolean lasting) {
         monitors.subscribe("osdmap", epoch);

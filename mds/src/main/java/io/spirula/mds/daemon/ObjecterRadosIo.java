@@ -33,7 +33,10 @@ import java.util.function.IntConsumer;
  * fences these calls.
  */
 final class ObjecterRadosIo implements RadosIo {
-    /** A call must not end while it can still take effect. Requests that wait for it are reported as slow. */
+    /**
+     * The timeout of OSD ops, which is practically infinite: an op must not be abandoned while it can still take
+     * effect.
+     */
     private static final Duration TIMEOUT = Duration.ofDays(365);
 
     private static final Bytes ALL_NAMESPACES = Bytes.wrap(new byte[] {1});
@@ -56,8 +59,8 @@ final class ObjecterRadosIo implements RadosIo {
     }
 
     /**
-     * Reads behind the earlier writes. For a full pool, OSDs treat such a read like a write: without FULL_FORCE, it
-     * would overtake a write that waits for space, or be dropped and never be repeated.
+     * Reads an object, ordered after the earlier writes. In a full pool, OSDs treat such a read like a write: without
+     * FULL_FORCE, it would overtake a write that waits for space, or be dropped and never be resent.
      */
     @Override
     public void read(Place object, ObjectOp op, Consumer<Answer> then) {
@@ -66,7 +69,7 @@ final class ObjecterRadosIo implements RadosIo {
         submit(target(object), List.of(op), flags, SnapContext.EMPTY, then);
     }
 
-    /** Writes even to a full cluster, because deleting files is the way to make room. */
+    /** Writes an object, even in a full cluster, because deleting files needs metadata writes. */
     @Override
     public void write(Place object, List<ObjectOp> ops, SnapContext snaps, Consumer<Answer> then) {
         writes.increment();

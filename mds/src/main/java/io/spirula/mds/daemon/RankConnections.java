@@ -15,7 +15,10 @@ import java.util.TreeMap;
 
 /** The lossy connections to other ranks. Either side may have opened the one on which both send. */
 final class RankConnections {
-    /** The silence of a rank after which a connection is replaced, so that messages do not pile up in it. */
+    /**
+     * The time without a message from a rank after which the connection to it is replaced, so that messages do not pile
+     * up in it.
+     */
     private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
 
     private record Link(long gid, Connection connection, long heardAtNanos) {}
@@ -44,7 +47,10 @@ final class RankConnections {
         link.connection.send(new RankMessage(message));
     }
 
-    /** Handles the arrival of a message. Returns its sender's rank, or {@link MdsInfo#NO_RANK} if that holds none. */
+    /**
+     * Records that a message has arrived on a connection. Returns the sender's rank, or {@link MdsInfo#NO_RANK} if the
+     * sender holds none.
+     */
     int received(Connection from, MdsMap map) {
         AuthenticatedPeer peer = from.authenticated();
         long gid = peer != null && peer.name().type() == EntityType.MDS

@@ -10,9 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The path of a file, as its first object has it. Ceph: inode_backtrace_t.
+ * The path of a file, stored in the {@code parent} xattr of its first object. Ceph: inode_backtrace_t.
  *
- * @param links the file's name, and then those of its ancestors upwards
+ * @param links the file's dentry, and then those of its ancestors upwards
  * @param version is higher in a backtrace that was written later
  */
 record Backtrace(long ino, List<Inode.Link> links, long version, long pool) {
@@ -41,7 +41,7 @@ record Backtrace(long ino, List<Inode.Link> links, long version, long pool) {
         whole.struct(2, 2, out -> out.u64(link.directory()).bytes(link.name()).u64(version));
     }
 
-    /** Returns null if the attribute is not a backtrace of this inode. */
+    /** Decodes a {@code parent} xattr. Returns null if it is not a valid backtrace of this inode. */
     static @Nullable Backtrace decode(long ino, Bytes attribute) {
         record Pointer(Inode.Link link, long version) {}
         try {
@@ -50,7 +50,7 @@ record Backtrace(long ino, List<Inode.Link> links, long version, long pool) {
                 List<Pointer> all = in.list(
                         26, d -> d.struct(2, (p, w) -> new Pointer(new Inode.Link(p.u64(), p.name()), p.u64())));
                 if (own != ino || all.isEmpty() || !all.stream().allMatch(p -> isName(p.link.name()))) {
-                    throw new MalformedInput("not a path of this inode");
+                    throw new MalformedInput("not a backtrace of this inode");
                 }
                 return new Backtrace(ino, all.stream().map(Pointer::link).toList(), all.getFirst().version, in.u64());
             });

@@ -18,10 +18,14 @@ public final class ChangedFileRanges {
     private final long older;
     private final long newer;
 
-    /** The ends of the ranges by their starts. No two ranges touch. */
+    /** The changed byte ranges, as a map from start offset to end offset. No two ranges touch. */
     private final NavigableMap<Long, Long> ends = new TreeMap<>();
 
-    /** @param fileBytes the size at which all ranges end */
+    /**
+     * Creates an empty set of ranges.
+     *
+     * @param fileBytes the file size, at which all ranges are cut off
+     */
     public ChangedFileRanges(FileLayout layout, long fileBytes, List<Long> snapshots) {
         this.layout = layout;
         this.fileBytes = fileBytes;
@@ -29,12 +33,12 @@ public final class ChangedFileRanges {
         newer = Collections.max(snapshots);
     }
 
-    /** Returns the ends of the ranges by their starts. */
+    /** Returns the changed byte ranges, as a map from start offset to exclusive end offset. */
     public SortedMap<Long, Long> ends() {
         return Collections.unmodifiableSortedMap(ends);
     }
 
-    /** Adds the bytes of the file from {@code from} to before {@code to}. */
+    /** Marks the file's bytes from {@code from} up to, but excluding, {@code to} as changed. */
     public void add(long from, long to) {
         long start = from;
         long end = Math.min(to, fileBytes);
@@ -78,7 +82,10 @@ public final class ChangedFileRanges {
         gaps.ends.forEach((from, to) -> addInObject(object, from, to));
     }
 
-    /** Returns the position of the clone or the head that a snapshot reads, or -1 if the object did not exist. */
+    /**
+     * Returns the index of the clone or head that holds an object's data in a snapshot, or -1 if the object did not
+     * exist then.
+     */
     private static int indexAt(ListSnapsResponse listed, long snapshot) {
         for (int i = 0; i < listed.clones().size(); i++) {
             ListSnapsResponse.Clone clone = listed.clones().get(i);

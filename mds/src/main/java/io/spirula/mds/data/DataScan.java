@@ -32,7 +32,7 @@ public final class DataScan {
     private static final int OBJECTS_AT_ONCE = 64;
     private static final int MAX_STRIPE_COUNT = 4096;
 
-    /** The facts about a file that its objects show. */
+    /** The layout, size and mtime of a file, as derived from its RADOS objects. */
     public static final class File {
         private FileLayout layout;
         private long bytes;
@@ -62,7 +62,10 @@ public final class DataScan {
         void visit(Place object, long ino, long number, Runnable done);
     }
 
-    /** The objects of an inode in one namespace of a pool, with the default layout there. */
+    /**
+     * The key under which the scan collects objects: an inode number, with the default layout of the pool and namespace
+     * in which they lie.
+     */
     private record Group(long ino, FileLayout where) {}
 
     private record Name(Inode.Link link, long version) {}
@@ -89,7 +92,7 @@ public final class DataScan {
         return name == null ? null : name.link;
     }
 
-    /** Returns the result of {@link #findHighest}, which is 0 if there are no files. */
+    /** Returns the highest inode number that {@link #findHighest} has found, or 0 if the data pools have no files. */
     public long highest() {
         return highest;
     }
@@ -119,7 +122,7 @@ public final class DataScan {
         visitAll(visitor, () -> then.accept(errno));
     }
 
-    /** Finds the files with the wanted numbers. {@code then} gets 0 or an errno. */
+    /** Scans the data pools for the files whose inode numbers pass a test. {@code then} gets 0 or an errno. */
     public void findFiles(LongPredicate wanted, IntConsumer then) {
         Map<Group, File> groups = new LinkedHashMap<>();
         Visitor visitor = (object, ino, number, done) -> {
@@ -173,7 +176,10 @@ public final class DataScan {
         }
     }
 
-    /** Reads a file's layout, size and path. Of a file with objects in several places, the largest part counts. */
+    /**
+     * Reads a file's layout, size and backtrace. If the inode has objects in several pools or namespaces, the largest
+     * set wins.
+     */
     private void examine(long ino, File file, LongPredicate wanted, Runnable then) {
         Place first = FileObjectOps.place(ino, file.layout, 0);
         pools.read(first, ObjectOps.xattr(Backtrace.LAYOUT_ATTRIBUTE), answer -> {
@@ -220,7 +226,7 @@ public final class DataScan {
         }
     }
 
-    /** Finds the size from the last set of objects. */
+    /** Derives a file's size from the sizes of the objects in its last object set. */
     private void measure(long ino, File file, Runnable then) {
         long most = fs.map().maxFileSize();
         long first = file.lastObject - file.lastObject % file.layout.stripeCount();
@@ -243,7 +249,7 @@ public final class DataScan {
                 object, op, answer -> then.accept(succeeded(answer) ? Backtrace.decode(ino, answer.output()) : null));
     }
 
-    /** Returns whether an object or an attribute exists, and remembers any other error. */
+    /** Returns whether an OSD read has succeeded. Records any error other than a missing object or xattr. */
     boolean succeeded(RadosIo.Answer answer) {
         if (answer.hasFailed() && answer.result() != -Errno.ENODATA) {
             errno = -answer.result();

@@ -30,7 +30,7 @@ import java.util.stream.LongStream;
 record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inode> failed) {
     private static final int OBJECTS_AT_ONCE = 8;
 
-    /** The size and the time of the last write that a file's objects show. */
+    /** The file size and mtime that a probe of the file's RADOS objects has found. */
     static final class Probe {
         long bytes;
         Instant mtime = Instant.EPOCH;
@@ -50,7 +50,10 @@ record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inod
         each(0, count, delete, then);
     }
 
-    /** Removes the data behind the last truncation. The first object stays, because it has the backtrace. */
+    /**
+     * Removes a file's data beyond the size of its pending truncation. The first object stays, because it has the
+     * backtrace.
+     */
     void truncate(Inode inode, Runnable then) {
         Invariant.check(inode.truncateFrom() > 0, "only a pending truncation cuts objects", inode);
 
@@ -79,7 +82,10 @@ record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inod
         each(first, layout.objectCount(inode.extentBytes()), stat, then);
     }
 
-    /** Writes the inline data to the first object, with the last truncation, which clients would otherwise repeat. */
+    /**
+     * Writes a file's inline data to its first object. The write carries the file's last truncation, which clients
+     * would otherwise apply again.
+     */
     void writeInlineData(Inode inode, Runnable then) {
         Bytes data = inode.attributes().inline().data();
         FileSize size = inode.attributes().size();
@@ -93,7 +99,7 @@ record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inod
         }
     }
 
-    /** Writes the path and the layout to the first object. */
+    /** Writes a file's backtrace and layout as xattrs of its first object. */
     void writeBacktrace(Inode inode, long version, Runnable then) {
         ObjectOp path = ObjectOps.setXattr(
                 Backtrace.ATTRIBUTE, Backtrace.of(inode, version).encode());
@@ -103,7 +109,7 @@ record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inod
         write(inode, 0, List.of(path, layout), then);
     }
 
-    /** Finds out whether the first object has the file's current path. */
+    /** Checks whether the backtrace on a file's first object matches the file's current path. */
     void checkBacktrace(Inode inode, Consumer<Boolean> then) {
         pools.read(place(inode, 0), ObjectOps.xattr(Backtrace.ATTRIBUTE), answer -> {
             Backtrace stored = Backtrace.decode(inode.ino, answer.output());

@@ -21,16 +21,16 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Corrects the inodes that are older than their objects, because a journal was lost. Such an inode hides the end of its
- * file, and the OSDs cut off all writes that name an outdated truncation. Neither clients nor the purge queue may work
- * meanwhile.
+ * Corrects the inodes that are older than their objects, because a journal was lost. Such an inode has too small a
+ * size, and the OSDs cut off all writes that carry its outdated truncate_seq. Neither clients nor the purge queue may
+ * work meanwhile.
  *
  * <p>One pass over the data pools finds these files, and a second one measures them, so other files take no memory.
  */
 public final class FileSizeRepair {
     private static final int INODES_AT_ONCE = 64;
 
-    /** The end, the last write and the last truncation of a file, as some of its objects show them. */
+    /** The file size, mtime and truncate_seq that some RADOS objects of a file indicate. */
     private record Evidence(Inode inode, long endBytes, Instant mtime, long truncateSeq) {
         boolean showsTruncation() {
             return truncateSeq
@@ -101,7 +101,9 @@ public final class FileSizeRepair {
         }
     }
 
-    /** Reads an object, if it lies in the pool and the namespace of its file. */
+    /**
+     * Reads the size, mtime and truncate_seq of a RADOS object, if it lies in the pool and the namespace of its file.
+     */
     private void examine(@Nullable Inode file, Place object, long number, Runnable done, Consumer<Evidence> found) {
         if (file == null
                 || !object.equals(
@@ -140,7 +142,11 @@ public final class FileSizeRepair {
         fs.cache().visit(INODES_AT_ONCE, outdated.values(), e -> e.inode.ino, this::update, () -> then.accept(0));
     }
 
-    /** @param cached null if a directory above the file is lost, whose repair will count the new size */
+    /**
+     * Sets the size and truncate_seq of an outdated inode from its objects.
+     *
+     * @param cached null if a directory above the file is lost, whose repair will count the new size
+     */
     private void update(Evidence found, @Nullable Inode cached) {
         Inode file = Objects.requireNonNullElse(cached, found.inode);
         fs.namespace().update(file, null, now -> {

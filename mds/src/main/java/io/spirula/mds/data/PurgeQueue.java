@@ -29,29 +29,32 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PurgeQueue {
     /**
-     * The number of inodes in flight. Many at once are faster, because OSDs commit writes in batches. Ceph:
-     * mds_max_purge_files.
+     * The number of inodes that are processed concurrently. Concurrency helps because OSDs commit writes in batches.
+     * Ceph: mds_max_purge_files.
      */
     private static final int INODES_AT_ONCE = 64;
 
-    /** The age at which a file gets its backtrace. Files that are deleted before cost no write. */
+    /** The delay before a file's backtrace is written. Files that are deleted sooner cost no write. */
     private static final long BACKTRACE_DELAY_NANOS = Duration.ofSeconds(30).toNanos();
 
     private static final Duration RETRY = Duration.ofSeconds(30);
 
-    /** A task that waits for the work on some inodes. */
+    /** A callback that runs when the queued operations on a set of inodes have finished. */
     private record Flush(Set<Long> left, Runnable then) {}
 
     private final RankContext fs;
     private final FileObjectOps objects;
     private final Consumer<Inode> finished;
 
-    /** The inodes for which clients may be waiting. */
+    /**
+     * The inodes with a truncation, size recovery or inline-data move that clients may be waiting for. They are
+     * processed first.
+     */
     private final SequencedSet<Long> urgent = new LinkedHashSet<>();
 
     private final SequencedSet<Long> deleted = new LinkedHashSet<>();
     private final SequencedMap<Long, Long> backtraceDueNanos = new LinkedHashMap<>();
-    /** The inodes whose work an OSD has refused, and that wait for another try. */
+    /** The inodes whose operation an OSD has failed, and that wait for a retry. */
     private final Set<Long> postponed = new HashSet<>();
 
     private final PurgeThrottle shares = new PurgeThrottle();
@@ -60,7 +63,11 @@ public final class PurgeQueue {
     private boolean started;
     private boolean pumping;
 
-    /** @param finished is called after each piece of work on an inode */
+    /**
+     * Creates the queue.
+     *
+     * @param finished is called after each operation on an inode
+     */
     public PurgeQueue(RankContext fs, Consumer<Inode> finished) {
         this.fs = fs;
         this.finished = finished;
@@ -76,7 +83,7 @@ public final class PurgeQueue {
         });
     }
 
-    /** Schedules the work that an inode needs, if any. */
+    /** Queues the purge, truncation, size recovery or backtrace write that an inode needs, if any. */
     public void examine(Inode inode) {
         if (!started || !mayWorkOn(inode)) {
             return;
@@ -115,7 +122,7 @@ public final class PurgeQueue {
         return !flushes.isEmpty() && flushes.stream().anyMatch(flush -> flush.left.contains(ino));
     }
 
-    /** Does the work on the inodes that need some now without delay, and then runs a task. */
+    /** Starts all queued operations, including delayed backtrace writes, and runs a task when they have finished. */
     public void flush(Runnable then) {
         deleted.addAll(backtraceDueNanos.keySet());
         backtraceDueNanos.clear();
@@ -131,7 +138,7 @@ public final class PurgeQueue {
         return urgent.size() + deleted.size() + postponed.size() + running.size() + shares.parkedCount();
     }
 
-    /** Starts the work that is due. */
+    /** Starts queued operations, up to the limit of inodes in flight. */
     public void pump() {
         if (pumping) {
             return;

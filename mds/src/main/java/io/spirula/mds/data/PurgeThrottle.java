@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Charges the items of the {@link PurgeQueue} to the cephx keys that have caused them, and limits how many large ones
- * run at once. Large items queue in lanes, one for each key, kind and order of size, so that a key's huge files delay
+ * run concurrently. Large items queue in lanes, one for each key, kind and size class, so that a key's huge files delay
  * neither other keys nor its own smaller files.
  */
 final class PurgeThrottle {
@@ -51,7 +51,10 @@ final class PurgeThrottle {
         }
     }
 
-    /** Returns whether the work on an inode may begin. If not, a later call of {@link #leave} returns its number. */
+    /**
+     * Returns whether an inode's operation may start now. If not, the inode waits in its lane until {@link #leave}
+     * returns its number.
+     */
     boolean admit(Inode inode) {
         Lane lane = laneOf.get(inode.ino);
         if (lane == null) {
@@ -83,7 +86,7 @@ final class PurgeThrottle {
                         : layout.firstObjectAt(inode.attributes().size().bytes()));
     }
 
-    /** Frees the place of an inode. Returns the inode that gets it, or 0. */
+    /** Frees an inode's slot in its lane. Returns the number of the waiting inode that gets the slot, or 0. */
     long leave(long ino) {
         Lane lane = laneOf.get(ino);
         if (lane == null || !lane.admitted.remove(ino)) {

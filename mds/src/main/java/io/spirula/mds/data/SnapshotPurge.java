@@ -7,7 +7,9 @@ import io.spirula.mds.store.AsyncForEach;
 import io.spirula.mds.store.OmapTable;
 import java.util.List;
 
-/** Frees what only removed snapshots contained: clones in the data pools, and the records of deleted inodes. */
+/**
+ * Frees the data that only removed snapshots contained: clones in the data pools, and the records of deleted inodes.
+ */
 public final class SnapshotPurge {
     private static final int INODES_AT_ONCE = 256;
 

@@ -3,9 +3,9 @@ package io.spirula.mds.hook;
 import java.util.function.IntConsumer;
 
 /**
- * Code that takes part in the changes below the directories that name it in {@code ceph.dir.hooks}. Metadata servers
- * find hooks with {@link java.util.ServiceLoader}. Both methods run on the thread that serves all clients, so they must
- * return at once.
+ * A plugin that may veto and observe the changes below the directories that name it in {@code ceph.dir.hooks}. Metadata
+ * servers find hooks with {@link java.util.ServiceLoader}. Both methods run on the thread that serves all clients, so
+ * they must not block.
  */
 public interface FsHook {
     /** Returns the name by which directories select the hook. */

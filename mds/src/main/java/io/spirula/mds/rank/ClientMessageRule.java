@@ -21,25 +21,30 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The messages that a rank takes from clients, each with what it reads and writes. A message without a rule is denied.
- * All but the opening of a session need an open session, and name its state only.
+ * The message types that a rank accepts from clients, each with the access that it needs. Other types are denied. All
+ * but the opening of a session need an open session, and may refer only to that session's state.
  */
 public enum ClientMessageRule {
-    /** Opens, renews or closes the client's session. The key has to be able to read the root of the mount. */
+    /**
+     * Opens, renews or closes the client's session. The client's cephx key must permit reading the root of the mount.
+     */
     SESSION(ClientSession.class),
-    /** Needs the rights that its operation declares. */
+    /** A metadata request, which needs the permissions that its operation declares. */
     REQUEST(ClientRequest.class),
-    /** Changes one of the session's capabilities. A flush also writes the inode. */
+    /** Updates one of the session's capabilities. A cap flush also writes the inode. */
     CAPS(ClientCaps.class),
-    /** Gives up capabilities of the session. */
+    /** Releases capabilities of the client's session. */
     RELEASE(ClientCapRelease.class),
-    /** Gives up a lease of the session. */
+    /** Releases a dentry lease of the client's session. */
     LEASE(ClientLease.class),
-    /** Restores capabilities and locks, on inodes that the key could look up and with the bits that it may have. */
+    /**
+     * Restores caps and file locks after a failover, but only on inodes that the client could look up and with cap bits
+     * that it may have.
+     */
     RECONNECT(ClientReconnect.class),
-    /** Ends another session of the same key. */
+    /** Ends an earlier session of the same cephx key, for a restarted client such as an NFS server. */
     RECLAIM(ClientReclaim.class),
-    /** Reads and writes nothing. */
+    /** Reports the client's metrics, and accesses no metadata. */
     METRICS(ClientMetrics.class);
 
     private static final Set<Class<?>> DECLARED =
@@ -56,9 +61,10 @@ public enum ClientMessageRule {
     }
 
     /**
-     * Returns the dirty bits of a flush that may change the inode. An open file stays writable when it is moved.
+     * Returns the dirty cap bits of a flush that the client is permitted to apply. An open file stays writable when it
+     * is renamed.
      *
-     * @param knowsHeldBits false during a recovery, when a flush may be older than the client's report
+     * @param knowsHeldBits false during a recovery, when a flush may be older than the client's reconnect
      */
     static int flushable(MdsSession session, ClientCaps flush, boolean knowsHeldBits) {
         Cap cap = session.capOn(flush.cap().ino());
@@ -78,7 +84,10 @@ public enum ClientMessageRule {
         return permitted;
     }
 
-    /** Returns whether a client may have an inode. The directory of a further link counts only if it is cached. */
+    /**
+     * Returns whether a reconnecting client may keep its cap on an inode. A non-primary hard link grants access only if
+     * its directory is cached.
+     */
     static boolean mayRestore(MdsSession session, Inode inode, InodeCache cache) {
         ClientPermissions access = session.access();
         return inode.maxSizeOf(session.id) != 0

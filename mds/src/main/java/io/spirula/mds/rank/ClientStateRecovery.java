@@ -46,7 +46,7 @@ final class ClientStateRecovery {
     private final Map<Long, List<Claim>> claims = new LinkedHashMap<>();
     private final List<Replay> replays = new ArrayList<>();
 
-    /** The inodes whose capabilities are not in force yet. */
+    /** The inodes whose reconnected caps have yet to be re-evaluated when the rank becomes active. */
     private final Set<Long> claimed = new LinkedHashSet<>();
 
     ClientStateRecovery(RankContext fs, CacheCoherence coherence, RequestServer server, SessionMap sessions) {
@@ -56,7 +56,10 @@ final class ClientStateRecovery {
         this.server = server;
     }
 
-    /** Counts a report against its key until it is restored. Returns false if the client is evicted for it. */
+    /**
+     * Charges the memory of a reconnect or replay message to the client's cephx key. Returns false if the client is
+     * evicted for exceeding its share.
+     */
     private boolean admit(MdsSession session, Message report) {
         long bytes = MessageSizes.of(report);
         session.account.charge(bytes);
@@ -78,7 +81,10 @@ final class ClientStateRecovery {
         }
     }
 
-    /** Returns whether a request is a replay of a change. Reads wait until the limits of memory apply. */
+    /**
+     * Returns whether a request is the replay of a change. Other requests are deferred until the rank is active and its
+     * memory limits apply.
+     */
     static boolean takes(ClientRequest request) {
         MdsOp op = request.op();
         return request.isReplay() && op != null && op.isWrite();
@@ -90,13 +96,16 @@ final class ClientStateRecovery {
         }
     }
 
-    /** Restores everything that was reported, and then runs a task. */
+    /** Restores the reconnected caps, replays the unsafe requests, and then runs a task. */
     void restore(Runnable then) {
         refundReports(); // Each restored capability is charged, and must not count twice.
         installAll(false, () -> AsyncForEach.run(1, replays.iterator(), this::repeat, () -> installAll(true, then)));
     }
 
-    /** A created inode gets its capability at once, because later requests may delete it. */
+    /**
+     * Replays one unsafe request. If it creates an inode, the cap on that inode is restored immediately, because later
+     * requests may delete it.
+     */
     private void repeat(Replay replay, Runnable done) {
         server.handle(replay.session, replay.request, () -> {
             install(fs.cache().cached(replay.request.ino()), false);
@@ -109,7 +118,10 @@ final class ClientStateRecovery {
                 .visit(4096, List.copyOf(claims.keySet()), ino -> ino, (ino, inode) -> install(inode, isLastTry), then);
     }
 
-    /** A claim that is denied gets another try, because a replay or another inode may yet open a path to it. */
+    /**
+     * Restores the reconnected caps on an inode. A denied cap is retried once, because a replayed request or another
+     * loaded inode may yet permit it.
+     */
     private void install(@Nullable Inode inode, boolean isLastTry) {
         if (inode == null || inode.isCopy()) {
             return;
@@ -153,7 +165,10 @@ final class ClientStateRecovery {
         }
     }
 
-    /** Brings the restored capabilities into force. */
+    /**
+     * Re-evaluates the restored caps when the rank becomes active, and tells clients to drop unused caps on inodes that
+     * may have migrated.
+     */
     void settle() {
         claimed.stream().map(fs.cache()::cached).filter(Objects::nonNull).forEach(coherence.caps()::resume);
         claimed.clear();

@@ -20,10 +20,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Reads all inode tables, to learn which inodes exist and which ones claim a name in a damaged or missing directory.
+ * Reads all inode tables, to learn which inodes exist and which ones are linked into a damaged or missing directory.
  *
- * <p>Clients go on working meanwhile. An inode that is older than the scan and missing in its first pass is deleted for
- * good, or lost. So whatever refers to it later shows that it is lost. The names in lost and in damaged directories
+ * <p>Clients keep working meanwhile. An inode that is older than the scan and missing in its first pass is either
+ * purged or lost, so any later reference to it shows that it is lost. The dentries of lost and damaged directories
  * cannot change, so the second pass finds all of them.
  */
 final class InodeTableScan {
@@ -36,7 +36,10 @@ final class InodeTableScan {
     private Map<Bytes, Bytes> globals = Map.of();
     private final Map<Long, BitSet> present = new HashMap<>();
 
-    /** The inodes that claim names, by their directory and the name's key. */
+    /**
+     * The inodes whose records link them into a damaged or missing directory, by that directory's inode number and the
+     * dentry key.
+     */
     final SortedMap<Long, Map<Bytes, Inode>> claims = new TreeMap<>();
 
     InodeTableScan(RankContext fs, Set<Long> damagedDirectories) {
@@ -45,7 +48,9 @@ final class InodeTableScan {
         end = fs.numbers().closeReservations();
     }
 
-    /** Runs the scan. No other rank has subtrees meanwhile, so the tables have their limits of inode numbers. */
+    /**
+     * Runs the scan. No other rank has subtrees meanwhile, so the stored inode number limits of all ranks are current.
+     */
     void take(Runnable then) {
         fs.tables().readAll(OmapTable.GLOBALS, stored -> {
             globals = stored;

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Repairs the damaged directories that a scrub has found, and restores all lost inodes of the file system.
  *
- * <p>A lost inode is a directory if something is in it, and a file if it has objects. It gets the name in an entry that
- * has survived, or else the one in a backtrace, or else its number as a name in {@code /lost+found}.
+ * <p>A lost inode is a directory if it has children, and a file if it has objects. It gets the name of a surviving
+ * dentry, or else the name in a backtrace, or else its number as a name in {@code /lost+found}.
  */
 final class LostInodeRecovery {
     private static final Bytes LOST_AND_FOUND = Bytes.of("lost+found");
@@ -49,16 +49,16 @@ final class LostInodeRecovery {
     private final UnfinishedRepairFlag mark;
     private final DataScan data;
 
-    /** The names of lost inodes in the entries that have survived. */
+    /** The dentries that still refer to lost inodes, by inode number. */
     private final Map<Long, Inode.Link> names = new TreeMap<>();
 
-    /** The entries that have survived the inodes of their directories. */
+    /** The surviving entries of the directories whose own inodes are lost, by directory inode number. */
     private final Map<Long, Directory> orphanedEntries = new TreeMap<>();
 
     private final Set<Long> directories = new TreeSet<>();
     private final NavigableSet<Long> pending = new TreeSet<>();
 
-    /** The inodes whose names lead nowhere. */
+    /** The lost inodes that go to lost+found, because the directories of their former names cannot be restored. */
     private final Set<Long> homeless = new HashSet<>();
 
     private InodeTableScan tableScan;
@@ -106,7 +106,7 @@ final class LostInodeRecovery {
         });
     }
 
-    /** Returns whether an entry has the name under which a lost inode is going to be restored. */
+    /** Returns whether a dentry is the name under which a lost inode is going to be restored. */
     boolean awaits(long ino, Inode directory, Bytes key) {
         return new Inode.Link(directory.ino, Directory.nameOf(key)).equals(names.get(ino));
     }
@@ -159,7 +159,10 @@ final class LostInodeRecovery {
         return homeless.contains(ino) ? null : names.containsKey(ino) ? names.get(ino) : data.nameOf(ino);
     }
 
-    /** Selects the inodes to restore, with their lost ancestors, and gives up those of which only a name is left. */
+    /**
+     * Selects the inodes to restore, with their lost ancestors, and drops the dentries of inodes of which nothing else
+     * is left.
+     */
     private void plan() {
         // A client's first access to a pool leaves an empty object without a backtrace.
         Stream<Long> files = data.files().entrySet().stream()
@@ -212,7 +215,10 @@ final class LostInodeRecovery {
                 });
     }
 
-    /** Sends one directory to lost+found, which may end a cycle of outdated names, or else all files. */
+    /**
+     * Redirects one pending directory to lost+found, which may break a cycle of outdated backtraces; without
+     * directories, redirects all pending files. Returns whether it redirected any.
+     */
     private boolean giveUpNames() {
         List<Long> named =
                 pending.stream().filter(ino -> !homeless.contains(ino)).toList();
@@ -301,7 +307,7 @@ final class LostInodeRecovery {
         return attributes;
     }
 
-    /** Creates an inode. If its name is taken by now, it gets one with its number. */
+    /** Creates and links a restored inode. If its name is taken by now, the inode number is appended to the name. */
     private Inode add(Inode parent, Bytes wanted, long ino, InodeAttributes attributes) {
         if (requireNonNull(parent.directory()).find(wanted, InodeStat.HEAD) == ino) {
             fs.namespace().setEntry(parent, Directory.keyOf(wanted), 0);

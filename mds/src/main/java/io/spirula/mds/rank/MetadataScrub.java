@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * ScrubStack.
  */
 final class MetadataScrub {
-    /** The option that has the data pools searched for files even if no damage is found. */
+    /** The scrub option that scans the data pools for lost files even if no damage is found. */
     static final String SCAN_DATA = "scan data";
 
     private static final int INODES_AT_ONCE = 256;
@@ -171,7 +171,7 @@ final class MetadataScrub {
         });
     }
 
-    /** Compares the entries in the cache with the stored ones, unless a client changes them meanwhile. */
+    /** Compares a directory's cached entries with the stored ones, unless a client changes them meanwhile. */
     private void checkTable(Inode inode, Runnable then) {
         long changes = inode.attributes().changeAttr();
         fs.tables().readAll(Directory.tableOf(inode.ino), records -> {
@@ -230,7 +230,11 @@ final class MetadataScrub {
         }
     }
 
-    /** Repairs a damaged directory, given the inodes that claim its names. */
+    /**
+     * Repairs a damaged directory.
+     *
+     * @param found the inodes whose records link them into the directory, by dentry key
+     */
     void repair(Inode inode, Map<Bytes, Inode> found) {
         damaged.remove(inode.ino);
         inode.unpin();
@@ -243,8 +247,9 @@ final class MetadataScrub {
     }
 
     /**
-     * Makes a directory's entries and statistics those of the inodes that claim its names. The names of inodes that are
-     * yet to be restored stay, so that a failover cannot lose them. They count as empty files meanwhile.
+     * Rebuilds a directory's entries and statistics from the inodes whose records link them into it. The dentries of
+     * inodes that are yet to be restored stay, so that a failover cannot lose them. They count as empty files
+     * meanwhile.
      */
     void fill(Inode inode, Map<Bytes, Inode> found) {
         Directory directory = requireNonNull(inode.directory());

@@ -16,16 +16,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This rank's connection to another rank: the last status from it, and the migrations to and from it. At most one
- * handover in each direction is in flight.
+ * This rank's view of another MDS rank: its last status message, and the subtree migrations to and from it. At most one
+ * migration in each direction is in flight.
  */
 final class PeerRank {
-    /** The time without a status after which the other rank counts as cut off. */
+    /** The time without a status message after which the peer rank counts as unreachable. */
     private static final long SILENCE_NANOS = Duration.ofSeconds(5).toNanos();
 
     final int rank;
 
-    /** The attributes for the next status. */
+    /**
+     * The encoded attributes of subtree roots or quota directories that the next status message carries to the peer.
+     */
     final Map<Long, Bytes> directories = new TreeMap<>();
 
     private final Rank own;
@@ -33,7 +35,7 @@ final class PeerRank {
     private final Bytes handoverKey;
     private final Bytes takenKey;
 
-    /** The daemon that has sent the sessions, or 0. */
+    /** The global id of the peer's daemon that has sent the last status message, or 0. */
     private long gid;
 
     private Set<Long> sessions = Set.of();
@@ -65,12 +67,12 @@ final class PeerRank {
         return holder == null ? MdsState.NULL : holder.state();
     }
 
-    /** Returns whether the daemon that holds the rank now has sent a status lately. */
+    /** Returns whether the daemon that now holds the peer rank has sent a status message in the last five seconds. */
     boolean isHeard() {
         return gid == fs.map().up().getOrDefault(rank, -1L) && fs.nanoTime() - heardAtNanos < SILENCE_NANOS;
     }
 
-    /** Returns whether the rank can take subtrees. */
+    /** Returns whether the peer rank is active and reachable, so that subtrees can be exported to it. */
     boolean isReady() {
         return state() == MdsState.ACTIVE && isHeard();
     }
@@ -79,7 +81,7 @@ final class PeerRank {
         return sessions.contains(session.id);
     }
 
-    /** Returns whether this rank has given up subtrees that the other one has not confirmed. */
+    /** Returns whether this rank has exported subtrees whose import the peer has not confirmed yet. */
     boolean isHandingOver() {
         return !handover.isEmpty() || export != null && export.hasGivenUp();
     }
@@ -105,7 +107,7 @@ final class PeerRank {
         export = null;
     }
 
-    /** Stores a handover with the open batch. */
+    /** Journals the record of an export to the peer, and sends it once it is durable. */
     void commit(SubtreeHandover record) {
         handover = SubtreeHandover.CODEC.toBytes(record);
         handoverNumber = record.number();
@@ -113,7 +115,7 @@ final class PeerRank {
         send();
     }
 
-    /** Stores the completion of the other rank's handover with the open batch. */
+    /** Journals that this rank has completed the import with the given handover number. */
     void take(long number) {
         taken = number;
         fs.journal().put(fs.subtrees().table, takenKey, OmapTable.key(number));
@@ -149,14 +151,14 @@ final class PeerRank {
         }
     }
 
-    /** Continues the export, if there is one. */
+    /** Continues the subtree export to this peer, if one is in progress. */
     void advance() {
         if (export != null) {
             export.run();
         }
     }
 
-    /** Sends this rank's status as soon as all that it says is durable. */
+    /** Sends this rank's status message to the peer as soon as the state that it reports is durable. */
     void send() {
         hasNews = sending;
         if (sending || state() != MdsState.ACTIVE && state() != MdsState.STOPPING) {

@@ -25,21 +25,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pauses directories on rank 0. For each one it follows the path, brings the subtrees around and below it back, begins
- * the {@linkplain QuiesceLocks pause}, and waits until the clients have flushed and given their capabilities back. The
- * subtrees stay with rank 0 until the pause ends, so no other rank takes part. Ceph: QuiesceAgent.
+ * Quiesces directories on rank 0. For each one it resolves the path, recalls the subtrees around and below it, takes a
+ * {@linkplain QuiesceLocks quiesce lock}, and waits until the clients have flushed and released their write caps. The
+ * subtrees stay with rank 0 until the lock is released, so no other rank takes part. Ceph: QuiesceAgent.
  */
 final class QuiesceAgent {
     private final class Root implements Runnable {
         final String path;
 
-        /** The inodes on which clients or the data pool may still be working. */
+        /** The inodes below the quiesce root that may still have write caps or a pending operation in the data pool. */
         final Deque<Long> busy = new ArrayDeque<>();
 
         QuiesceState state = QuiesceState.QUIESCING;
         QuiesceLocks.@Nullable QuiesceLock pause;
 
-        /** Whether the root waits for an inode, which will {@linkplain #run wake} it. */
+        /**
+         * Whether this quiesce root waits for an inode to be read or for caps to be released, after which {@link #run}
+         * is called.
+         */
         boolean isWaiting;
 
         Root(String path) {
@@ -65,25 +68,32 @@ final class QuiesceAgent {
     private boolean isScheduled;
     private boolean awaitsSubtrees;
 
-    /** @param progressed is called in a task of its own when the state of a path may have changed */
+    /**
+     * Creates the agent.
+     *
+     * @param progressed is called in a task of its own when the quiesce state of a path may have changed
+     */
     QuiesceAgent(RankContext fs, CapIssuer caps, Runnable progressed) {
         this.fs = fs;
         this.caps = caps;
         this.progressed = progressed;
     }
 
-    /** Returns QUIESCING, QUIESCED or FAILED. */
+    /** Returns the quiesce state of a path: QUIESCING, QUIESCED or FAILED. */
     QuiesceState stateOf(String path) {
         Root root = roots.get(path);
         return root == null ? QuiesceState.QUIESCING : root.state;
     }
 
-    /** Returns whether a directory must not be exported. No directory may be while a path is being followed. */
+    /**
+     * Returns whether a quiesce prevents the export of a directory. No directory may be exported while a quiesce root
+     * is still being resolved.
+     */
     boolean keeps(Inode directory) {
         return caps.quiesceLocks().overlap(directory) || roots.values().stream().anyMatch(root -> root.pause == null);
     }
 
-    /** Begins the pauses of some paths, unless they have begun, and ends all others. */
+    /** Starts quiescing the given paths, unless that has begun, and releases the quiesce locks of all other paths. */
     void pauseOnly(Set<String> paths) {
         boolean hasEnded = false;
         for (Root root : List.copyOf(roots.values())) {
@@ -149,7 +159,10 @@ final class QuiesceAgent {
         return root.state == QuiesceState.QUIESCING && !root.isWaiting;
     }
 
-    /** Returns the directory of a root once this rank serves all of its scope, and else null. */
+    /**
+     * Resolves the path of a quiesce root. Returns its directory once this rank is authoritative for its whole scope,
+     * and else null.
+     */
     private @Nullable Inode locate(Root root) {
         try {
             Inode at = fs.cache().get(FilePath.ROOT_INO, root);
@@ -174,7 +187,7 @@ final class QuiesceAgent {
         return null;
     }
 
-    /** Makes subtrees return, and returns whether there are any. */
+    /** Recalls the matching subtrees to rank 0, and returns whether any of them is still exported. */
     private boolean recall(Predicate<Subtree> which) {
         boolean any = fs.subtrees().recall(which, "a quiesce set");
         if (any && !awaitsSubtrees) {

@@ -27,23 +27,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The quiesce sets of a file system, and the commands that await them. It does no I/O: requests, the time and the
- * progress of the pauses go in, and {@link Effects} come out. Source of the semantics: mds/QuiesceDbManager.cc.
+ * The quiesce sets of a file system, and the commands that await them. It does no I/O: commands, the time and the
+ * states of the members go in, and {@link Effects} come out. Source of the semantics: mds/QuiesceDbManager.cc.
  */
 final class QuiesceDb {
-    /** The size of the active sets of one key. */
+    /** The limit of the memory, in bytes, that the active quiesce sets of one cephx key take. */
     static final long MAX_KEY_BYTES = 1 << 20;
 
-    /** The size of all sets. Sets that have ended are forgotten to stay below it. */
+    /** The limit of the memory, in bytes, that all quiesce sets take. Terminated sets are dropped to stay below it. */
     static final long MAX_BYTES = 8 << 20;
 
     static final int MAX_AWAITS_PER_KEY = 64;
 
     /**
-     * The results of a step.
+     * The journal writes and command replies that result from one call of {@link #advance}.
      *
-     * @param records the sets to store by their ids; an empty value removes one
-     * @param answers the answers to send when the records are durable
+     * @param records the quiesce sets to store by their ids; an empty value removes one
+     * @param answers the replies to send when the records are durable
      */
     record Effects(SortedMap<String, Bytes> records, List<Answer> answers) {}
 
@@ -54,7 +54,9 @@ final class QuiesceDb {
         }
     }
 
-    /** A request without an answer. {@code id} is that of its set, which may be a generated one. */
+    /**
+     * A {@code quiesce db} command that has not been answered yet. {@code id} is that of its set, and may be generated.
+     */
     private static final class Call {
         final QuiesceRequest request;
         final Consumer<Outcome> reply;
@@ -83,7 +85,10 @@ final class QuiesceDb {
     private long version;
     private boolean hasChanged;
 
-    /** Takes over the sets of an earlier daemon. The active ones fail, because their pauses have ended with it. */
+    /**
+     * Loads the stored quiesce sets after a failover. The active ones fail, because their quiesce locks were lost with
+     * the previous daemon.
+     */
     void load(Map<Bytes, Bytes> records, long nowNanos) {
         records.forEach((key, record) -> {
             QuiesceSet set;
@@ -105,12 +110,15 @@ final class QuiesceDb {
         return sets.values().stream().filter(QuiesceSet::isActive);
     }
 
-    /** Returns the directories that have to be paused. */
+    /** Returns the paths that must be quiesced: the members of all active sets. */
     SortedSet<String> roots() {
         return active().flatMap(set -> set.roots().stream()).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns the time for the next {@link #advance}, or the highest number if nothing waits. */
+    /**
+     * Returns the time of the next timeout or expiration, at which {@link #advance} must be called;
+     * {@code Long.MAX_VALUE} if there is none.
+     */
     long deadlineNanos() {
         return LongStream.concat(
                         active().mapToLong(QuiesceSet::deadlineNanos),
@@ -206,7 +214,10 @@ final class QuiesceDb {
         }
     }
 
-    /** Forgets the oldest ended sets of the keys that have the most, so that no key erases the results of another. */
+    /**
+     * Drops terminated quiesce sets until a new or enlarged set fits. Takes the oldest sets of the cephx keys that use
+     * the most, so that no key erases the results of another.
+     */
     private void makeRoom(QuiesceSet set, QuiesceRequest request) {
         long own = set.bytesWith(request.roots());
         long active = own;
@@ -237,7 +248,9 @@ final class QuiesceDb {
         }
     }
 
-    /** All changes of one step get the same version. */
+    /**
+     * Marks a quiesce set as changed and unsaved. All sets that change in one {@link #advance} get the same version.
+     */
     private void changed(QuiesceSet set) {
         version += hasChanged ? 0 : 1;
         hasChanged = true;
@@ -246,7 +259,8 @@ final class QuiesceDb {
     }
 
     /**
-     * Applies the progress of the pauses and the time, and answers the requests that have a result.
+     * Updates the quiesce sets from the states of their members and the time, and answers the commands that have a
+     * result.
      *
      * @param pauses returns QUIESCING, QUIESCED or FAILED for a path
      * @param header the first fields of each answer
@@ -279,7 +293,10 @@ final class QuiesceDb {
         return effects;
     }
 
-    /** Returns the result of an await, or null if it continues. A successful one postpones the expiration. */
+    /**
+     * Returns the result of a command with {@code --await}, or null if it keeps waiting. A successful await restarts
+     * the set's expiration timer.
+     */
     private @Nullable Outcome await(Call call, long nowNanos) {
         QuiesceSet set = requireNonNull(sets.get(call.id));
         String text = "the set is " + set.state();

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * The arguments of the command {@code quiesce db}. Times are in nanoseconds, and missing numbers are {@link #NONE}.
  * Source: MDSRank::command_quiesce_db, QuiesceDbRequest.
  *
- * @param roots absolute paths without empty names
- * @param all whether a listing includes the sets that have ended
- * @param owner the key on whose behalf the request runs
+ * @param roots normalized absolute paths
+ * @param all whether a listing includes the terminated sets
+ * @param owner the cephx key on whose behalf the request runs
  * @param ownOnly whether that key may use only the sets that it owns
  */
 record QuiesceRequest(
@@ -32,10 +32,10 @@ record QuiesceRequest(
         boolean ownOnly) {
     static final long NONE = -1;
 
-    /** The longest await. It then ends with EINPROGRESS, and can be repeated. */
+    /** The longest time that {@code --await} waits. The command then fails with EINPROGRESS, and can be repeated. */
     static final long MAX_AWAIT_NANOS = 3_600_000_000_000L;
 
-    /** About 30 years. Longer times are cut, so that sums do not overflow. */
+    /** The upper bound of timeouts and expirations, about 30 years, so that sums of times do not overflow. */
     private static final long MAX_NANOS = 1_000_000_000_000_000_000L;
 
     private static final int MAX_ID_CHARS = 1024;
@@ -49,7 +49,11 @@ record QuiesceRequest(
         QUERY
     }
 
-    /** @throws Refusal with EINVAL if the arguments do not fit together */
+    /**
+     * Parses the arguments of {@code quiesce db}.
+     *
+     * @throws Refusal with EINVAL if the arguments do not fit together
+     */
     static QuiesceRequest of(CommandCall call) {
         SortedSet<String> roots = new TreeSet<>();
         call.strings("roots").forEach(root -> roots.add(path(root)));

@@ -16,18 +16,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the quiesce sets on rank 0: it connects the {@link QuiesceDb} to the pauses, a timer and the journal.
+ * Runs the quiesce sets on rank 0: connects the {@link QuiesceDb} to the {@link QuiesceAgent}, a timer and the journal.
  *
- * <p>Pauses exist only in this daemon's memory, and sets in the journal. An answer leaves when the state that it shows
- * is durable. So a successor knows every set that was reported, and lets the active ones fail; and a daemon that has
- * been replaced cannot confirm a release, because the OSDs refuse its writes. The end of a pause waits for nothing.
+ * <p>Quiesce locks exist only in this daemon's memory, while sets are journaled. A reply is sent when the state that it
+ * shows is durable. So after a failover the next daemon knows every reported set and fails the active ones, and a
+ * replaced daemon cannot confirm a release, because the OSDs refuse its writes. Locks are released without waiting for
+ * the journal.
  */
 final class QuiesceService {
     private static final OmapTable TABLE = OmapTable.of(OmapTable.Kind.QUIESCE);
 
     private static final int MAX_UNANSWERED_PER_KEY = 256;
 
-    /** The size of the answers that wait for the journal, beyond which each key may add only one. */
+    /**
+     * The total size of the replies that wait for the journal, above which each cephx key may have only one unanswered
+     * command.
+     */
     private static final long MAX_ANSWER_BYTES = 4 << 20;
 
     final QuiesceAgent agent;
@@ -37,7 +41,10 @@ final class QuiesceService {
     private final QuiesceDb db = new QuiesceDb();
     private final Map<String, Integer> unanswered = new HashMap<>();
 
-    /** Turns the monotonic time into one since 1970, in which a successor can state the ages of sets. */
+    /**
+     * The offset from the monotonic clock to nanoseconds since 1970. Sets store the latter, so that their ages survive
+     * a failover.
+     */
     private final long offsetNanos;
 
     private long answerBytes;
@@ -54,7 +61,7 @@ final class QuiesceService {
         return fs.nanoTime() + offsetNanos;
     }
 
-    /** Reads the sets if this is rank 0, and then runs a task. */
+    /** Loads the stored quiesce sets if this is rank 0, and then runs a task. */
     void load(Runnable then) {
         if (rank.number() != 0) {
             then.run();
@@ -66,7 +73,11 @@ final class QuiesceService {
         });
     }
 
-    /** @throws Refusal with EAGAIN if the journal does not keep up */
+    /**
+     * Runs a {@code quiesce db} command, and replies when its result is durable.
+     *
+     * @throws Refusal with EAGAIN if the journal does not keep up
+     */
     void submit(QuiesceRequest request, Consumer<Outcome> reply) {
         String key = request.owner();
         if (unanswered.getOrDefault(key, 0) >= (answerBytes > MAX_ANSWER_BYTES ? 1 : MAX_UNANSWERED_PER_KEY)) {

@@ -36,7 +36,7 @@ final class QuiesceSet {
     private static final int SET_BYTES = 1024;
     private static final int MEMBER_BYTES = 256;
 
-    /** A state, and the time at which it began. */
+    /** The state of a quiesce set or member, and the time at which it was entered. */
     private record Stage(QuiesceState state, long sinceNanos) {
         void encode(Encoder out) {
             out.string(state.name()).u64(sinceNanos);
@@ -58,7 +58,7 @@ final class QuiesceSet {
 
     final String id;
 
-    /** The key that has named members last. */
+    /** The cephx key that has last added members to this quiesce set. */
     String owner;
 
     /** The version of the database at the last change, or 0 for a new set. */
@@ -89,7 +89,7 @@ final class QuiesceSet {
         return members.keySet();
     }
 
-    /** Returns roughly the memory of the set, if it had some further members. */
+    /** Estimates the memory of this quiesce set in bytes, if the given paths were members, too. */
     long bytesWith(Collection<String> roots) {
         return SET_BYTES
                 + id.length()
@@ -115,7 +115,10 @@ final class QuiesceSet {
                 request.expirationNanos() == QuiesceRequest.NONE ? expirationNanos : request.expirationNanos();
     }
 
-    /** Includes and excludes members, and starts a set again that has ended. Returns whether members have changed. */
+    /**
+     * Includes and excludes members as a request says, and restarts a terminated set. Returns whether the members have
+     * changed.
+     */
     boolean changeMembers(QuiesceRequest request, long nowNanos) {
         boolean changed = !isActive();
         for (String root : List.copyOf(members.keySet())) {
@@ -137,7 +140,9 @@ final class QuiesceSet {
         return changed;
     }
 
-    /** Takes the progress of the pauses over, and checks the timeout. Returns whether the set has changed. */
+    /**
+     * Updates the members' states from the quiesce agent, and checks the timeout. Returns whether the set has changed.
+     */
     boolean follow(Function<String, QuiesceState> pauses, long nowNanos) {
         Stage before = stage;
         boolean changed = false;
@@ -178,12 +183,12 @@ final class QuiesceSet {
         enter(last, nowNanos);
     }
 
-    /** Restarts the time until the expiration. */
+    /** Restarts the expiration timer of this quiesce set. */
     void renew(long nowNanos) {
         stage = new Stage(stage.state, nowNanos);
     }
 
-    /** Ends a quiesced set whose time is over, and returns whether it did. */
+    /** Moves a quiesced set to EXPIRED if its expiration time has passed, and returns whether it did. */
     boolean expire(long nowNanos) {
         boolean isOver = stage.state == QUIESCED && nowNanos >= deadlineNanos();
         enter(isOver ? EXPIRED : stage.state, nowNanos);
@@ -199,7 +204,7 @@ final class QuiesceSet {
                 .orElse(stage.sinceNanos + expirationNanos);
     }
 
-    /** Returns Ceph's JSON. The ages in a set that has ended count up to its end. */
+    /** Describes this quiesce set in Ceph's JSON format. The ages in a terminated set count up to its termination. */
     Json describe(long nowNanos) {
         long reference = isActive() ? nowNanos : stage.sinceNanos;
         Json listed = Json.object();

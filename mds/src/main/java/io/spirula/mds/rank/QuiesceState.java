@@ -1,15 +1,15 @@
 package io.spirula.mds.rank;
 
 /**
- * The state of a quiesce set or of one of its members. Ceph's RELEASING does not occur, because one rank holds the
- * whole pause and ends it at once. Source: mds/QuiesceDb.h.
+ * The state of a quiesce set or of one of its members. Ceph's RELEASING does not occur, because rank 0 holds all
+ * quiesce locks and releases them in one step. Source: mds/QuiesceDb.h.
  */
 enum QuiesceState {
     QUIESCING,
     QUIESCED,
     RELEASED,
     EXPIRED,
-    /** A member does not exist, or its pause had a gap. */
+    /** A member's directory does not exist, or was changed or unlocked while it should have been quiesced. */
     FAILED,
     CANCELED,
     TIMEDOUT;

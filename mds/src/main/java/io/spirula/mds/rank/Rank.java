@@ -40,7 +40,7 @@ import java.util.TreeMap;
 
 /** A rank of a file system, or a standby-replay daemon that follows one. {@link RankState} lists its states. */
 public final class Rank {
-    /** Asks the monitors for states. */
+    /** The rank's access to the daemon's beacon, with which it asks the monitors for its next MDS state. */
     public interface Beacon {
         void want(MdsState state);
 
@@ -99,7 +99,7 @@ public final class Rank {
         return fs.subtrees().self;
     }
 
-    /** Returns whether a subtree is on its way to or from this rank. */
+    /** Returns whether a subtree export or import of this rank is in progress. */
     public boolean isMigrating() {
         return !migrator.isIdle();
     }
@@ -142,13 +142,13 @@ public final class Rank {
         return true;
     }
 
-    /** Makes a transition that the MDS map does not show. */
+    /** Enters a rank state that the MDS map does not show, such as the end of loading. */
     private void become(RankState next) {
         Invariant.check(state.mayBecome(next), "a rank makes only legal transitions", List.of(state, next));
         state = next;
     }
 
-    /** Reads the batches that the active daemon has written since the last read. */
+    /** Reads the journal batches that the active daemon has written since the last read, in standby-replay. */
     private void followJournal() {
         become(new RankState.StandbyReplay(true));
         fs.journal().catchUp(() -> {
@@ -168,7 +168,10 @@ public final class Rank {
         }
     }
 
-    /** Creates the journal. A new file system begins with the whole tree at rank 0, whatever its pool says. */
+    /**
+     * Creates the journal of a new rank. Rank 0 of a new file system first takes back all subtrees that an earlier file
+     * system has left in the pool.
+     */
     private void create() {
         Runnable own = () -> fs.journal().create(this::takeOver);
         if (number() == 0) {
@@ -195,7 +198,10 @@ public final class Rank {
         fs.journal().flush(() -> beacon.want(MdsState.STOPPED));
     }
 
-    /** Starts without clients. A pool that holds a file system already keeps its files. */
+    /**
+     * Starts a new or cleanly stopped rank, which has no clients to reconnect. A pool that holds a file system already
+     * keeps its files.
+     */
     private void start() {
         sessions.all().forEach(sessions::dismiss);
         fs.cache().find(FilePath.ROOT_INO, found -> {
@@ -211,7 +217,10 @@ public final class Rank {
         });
     }
 
-    /** Reads with the newest OSD map, so an OSD that answers refuses the previous daemon from then on. */
+    /**
+     * Replays the journal and becomes its writer. Reads with the newest OSD map, so that each OSD that answers has
+     * fenced the previous daemon.
+     */
     private void takeOver() {
         fs.cluster()
                 .withNewestOsdMap(() -> fs.journal().catchUp(() -> fs.journal().takeOver(this::loadSubtrees)));
@@ -278,7 +287,10 @@ public final class Rank {
         }
     }
 
-    /** Takes the flushes first, because their clients may have given the capabilities back to the previous daemon. */
+    /**
+     * Starts serving clients and handles the deferred messages. Cap flushes go first, because their clients may already
+     * have released those caps to the previous daemon.
+     */
     private void activate() {
         List<Deferred> waiting = List.copyOf(deferred);
         deferred.clear();
@@ -346,7 +358,10 @@ public final class Rank {
         deferred.add(new Deferred(account, client, message));
     }
 
-    /** Serves a message in its key's turn. A renewal does not wait, and does not make an idle key count as active. */
+    /**
+     * Queues a client's message in the fair scheduler under its cephx key. A session renewal bypasses the queue, and
+     * does not make an idle key count as active.
+     */
     private void schedule(Connection client, Message message) {
         ResourceAccount account = sessions.accountOf(client);
         if (message instanceof ClientSession m && m.op() == ClientSession.REQUEST_RENEWCAPS && keeps(client)) {
@@ -450,12 +465,15 @@ public final class Rank {
         return watchdog.health();
     }
 
-    /** Handles a new link of a connection, which may have another ticket and come from another network. */
+    /**
+     * Refreshes a session's permissions after its client has connected again, perhaps with another ticket or from
+     * another network.
+     */
     public void accepted(Connection client) {
         sessions.renewAccess(client);
     }
 
-    /** Returns whether a connection belongs to a session that outlives its link. */
+    /** Returns whether a client's connection belongs to a session, so that it must be kept while its socket is down. */
     public boolean keeps(Connection client) {
         return sessions.uses(client);
     }

@@ -85,7 +85,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         add(QUIESCE, "pause the changes below some directories", RankCommands::quiesce);
     }
 
-    /** Adds a command that answers at once, in JSON. */
+    /** Registers a read-only command that answers immediately, in JSON. */
     private void addQuery(String signature, String help, BiFunction<Rank, CommandCall, Object> query) {
         add(signature, help, (rank, call, done) -> done.accept(Json.answer(call, query.apply(rank, call))));
     }
@@ -179,7 +179,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         rank.coherence.caps().purgeQueue().flush(() -> rank.fs.journal().flush(() -> done.accept(flushed)));
     }
 
-    /** Trims once more for each level of directories, because an inode keeps its parent in the cache. */
+    /** Runs {@code cache drop}. Trims the cache repeatedly, because each cached inode pins its parent. */
     private static void dropCache(Rank rank, CommandCall call, Consumer<Outcome> done) {
         InodeCache cache = rank.fs.cache();
         rank.fs.journal().flush(() -> {

@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * daemon has seen the map in which it was active. Ceph's states resolve and clientreplay are never requested.
  */
 sealed interface RankState {
-    /** Holds no rank yet. */
+    /** The state of a daemon that holds no rank yet. */
     record Standby() implements RankState {}
 
     /**
-     * Follows the journal that another daemon writes.
+     * The state in which the daemon follows the journal that the active daemon writes.
      *
      * @param isReading whether a read of the journal is in flight
      */
@@ -35,30 +35,39 @@ sealed interface RankState {
     /** States in which the daemon takes the journal over, and then loads the snapshots, subtrees and sessions. */
     sealed interface Loading extends RankState {}
 
-    /** Creates the journal of a new rank, and on rank 0 the root directory. */
+    /** The state in which the daemon creates the journal of a new rank, and on rank 0 the root directory. */
     record Creating(boolean isLoaded) implements Loading {}
 
-    /** Starts a rank that was stopped cleanly, and so has no clients. */
+    /** The state in which the daemon starts a rank that was stopped cleanly, and so has no clients. */
     record Starting(boolean isLoaded) implements Loading {}
 
-    /** Takes a rank over from a daemon that has failed. */
+    /** The state in which the daemon replays the journal of a daemon that has failed. */
     record Replay(boolean isLoaded) implements Loading {}
 
-    /** Waits for the clients to report their capabilities and unsafe requests, until a timeout. */
+    /**
+     * The state in which the rank waits, until a timeout, for the clients to report their capabilities and unsafe
+     * requests.
+     */
     record Reconnect(long sinceNanos) implements RankState {}
 
-    /** Restores the reported capabilities, and replays the unsafe requests. */
+    /** The state in which the rank restores the reported capabilities, and replays the unsafe requests. */
     record Rejoin() implements RankState {}
 
     record Active() implements RankState {}
 
-    /** Serves clients until all subtrees have returned to rank 0. */
+    /** The state in which the rank serves clients until all its subtrees have returned to rank 0. */
     record Stopping() implements RankState {}
 
-    /** Has closed all sessions, and flushes the journal before it gives the rank up. */
+    /**
+     * The state in which the rank has closed all sessions, and flushes the journal before it reports that it has
+     * stopped.
+     */
     record Stopped() implements RankState {}
 
-    /** Returns the state with which a rank begins a state of the MDS map, or null if a rank never has that one. */
+    /**
+     * Returns the initial {@code RankState} for a state that the MDS map assigns, or null if a rank is never in that
+     * state.
+     */
     static @Nullable RankState of(MdsState assigned, long nowNanos) {
         return switch (assigned) {
             case STANDBY_REPLAY -> new StandbyReplay(false);

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The only message between rank 0 and another rank. It states what is durable at the sender, so it may be lost,
- * repeated or late.
+ * The only message between rank 0 and another rank. It reports the sender's durable state, so it may be lost,
+ * duplicated or delayed.
  *
  * @param sessions the clients with an open session
- * @param taken the number of the receiver's last handover that the sender has completed
- * @param handover the sender's unconfirmed {@link SubtreeHandover}, or nothing
+ * @param taken the number of the receiver's last handover that the sender has imported
+ * @param handover the sender's unconfirmed {@link SubtreeHandover}, or empty
  * @param recalled the ids of the subtrees that rank 0 wants back
  * @param mayStop whether rank 0 has seen that the receiver is stopping, and has all its subtrees
  * @param directories encoded attributes: for rank 0, of subtrees' roots by the subtrees' ids; from rank 0, of the

@@ -16,7 +16,10 @@ import java.time.Duration;
 final class ReusedPoolScan {
     private static final Duration RETRY = Duration.ofSeconds(30);
 
-    /** No file system takes more snapshots than this in a second, on average. So the time gives an unused id. */
+    /**
+     * An upper bound of the average snapshot rate of any file system. The current time multiplied by it is therefore an
+     * unused snapshot id.
+     */
     private static final long SNAPSHOTS_PER_SECOND = 1024;
 
     private ReusedPoolScan() {}

@@ -46,7 +46,10 @@ final class SessionMap {
 
     private static final int MAX_METADATA_BYTES = 32_768;
 
-    /** Each eviction makes an OSD map. A key can cause one in this time, and can save some up. */
+    /**
+     * The interval at which a cephx key earns one session reclaim, up to a burst. Reclaims are rate-limited because
+     * each eviction creates an OSD map.
+     */
     private static final long RECLAIM_NANOS = Duration.ofSeconds(10).toNanos();
 
     private static final int RECLAIMS_AT_ONCE = 32;
@@ -62,8 +65,9 @@ final class SessionMap {
     }
 
     /**
-     * Returns the confirmation of a session. The kernel may open a cached file for writing without a request, and
-     * libcephfs one that another of its users has open. Both get the rules with which they check that themselves.
+     * Returns the OPEN message that confirms a session. It carries the client's MDS auth caps where the client must
+     * check them itself: the kernel may open a cached file for writing without a request, and libcephfs a file that
+     * another of its users has open.
      */
     static ClientSession opened(MdsSession session) {
         ClientPermissions access = session.access();
@@ -76,13 +80,19 @@ final class SessionMap {
         return List.copyOf(byId.values());
     }
 
-    /** Returns whether a session uses a connection. One ticket can open any number of others. */
+    /**
+     * Returns whether a connection is the current one of a session. A client can open any number of other connections
+     * with the same ticket.
+     */
     boolean uses(Connection client) {
         MdsSession session = find(client);
         return session != null && session.connection() == client;
     }
 
-    /** Monitors with {@code auth_allow_insecure_global_id_reclaim} give any key the global id that it asks for. */
+    /**
+     * Returns the session with a connection's global id and cephx key, or null. The key is compared because monitors
+     * with {@code auth_allow_insecure_global_id_reclaim} give any key the global id that it asks for.
+     */
     private @Nullable MdsSession find(Connection client) {
         AuthenticatedPeer peer = client.authenticated();
         if (peer == null) {
@@ -120,7 +130,10 @@ final class SessionMap {
         }
     }
 
-    /** Takes the permissions from a connection's ticket. The kernel replaces its rules with each confirmation. */
+    /**
+     * Binds a session to a connection, and takes the permissions from its ticket. If they have changed, a kernel client
+     * gets another OPEN message with the new auth caps.
+     */
     private void attach(MdsSession session, Connection client) {
         ClientSession told = session.isOpen() && session.isKernel() ? opened(session) : null;
         session.attach(client, fs.cluster().accessOf(client));
@@ -135,7 +148,7 @@ final class SessionMap {
         return session != null ? session.account : fs.accounts().of(peer.name().toString());
     }
 
-    /** Evicts a client whose message has taken memory, if its key is far beyond its share. */
+    /** Evicts a client if its cephx key uses far more than its share of memory. */
     void evictIfOverdrawn(MdsSession session) {
         if (session.account.isOverdrawn() && session.state() != MdsSession.State.EVICTING) {
             evict(session, "whose key " + session.account.key + " uses too much memory", () -> {});
@@ -207,8 +220,8 @@ final class SessionMap {
     }
 
     /**
-     * Checks the address that a client states, and that its eviction blocklists. It must not stand for a host, a daemon
-     * or another key's client.
+     * Returns whether the address that a client states identifies it alone. An eviction blocklists that address, so it
+     * must not stand for a whole host, a daemon or another key's client.
      */
     private boolean hasOwnAddress(Connection client) {
         EntityAddr stated = client.peerAddrs().front();
@@ -223,7 +236,11 @@ final class SessionMap {
                         && other.host().equals(stated.host()));
     }
 
-    /** Checks that an eviction cannot hit a process on another host. An address with a port may be a daemon's. */
+    /**
+     * Returns whether a client connects from the host that it states, or may use a translated address. Otherwise its
+     * eviction could blocklist a process on another host. An address with a port may be a daemon's, so it must never be
+     * translated.
+     */
     private boolean isAtStatedHost(Connection client, ClientPermissions access) {
         EntityAddr stated = client.peerAddrs().front();
         return stated.host().equals(client.socketAddr().host())
@@ -243,7 +260,7 @@ final class SessionMap {
         session.send(CLOSED);
     }
 
-    /** Ends the session of a client that may still be running. Others get its capabilities once it is blocklisted. */
+    /** Evicts a client that may still be running. Its caps go to other clients only after it is blocklisted. */
     void evict(MdsSession session, String why, Runnable then) {
         if (session.state() == MdsSession.State.CLOSED) {
             fs.reactor().execute(then);
@@ -262,9 +279,9 @@ final class SessionMap {
     }
 
     /**
-     * Answers a reconnect outside a recovery. The kernel sends it after a reset of its connection, when messages may be
-     * lost. If the key has no eviction left, the client is only told to drop its state, as in Ceph; its capabilities
-     * last until it opens a new session or is evicted for its silence.
+     * Answers a reconnect outside a recovery, which the kernel sends after a connection reset that may have lost
+     * messages. Evicts the client. If its cephx key has exceeded its rate of evictions, the client is only told to drop
+     * its state, as in Ceph; its caps then last until it opens a new session or times out.
      */
     void refuseReconnect(MdsSession session) {
         if (takeReclaim(session.account)) {
@@ -279,7 +296,11 @@ final class SessionMap {
         endBlocklisted(null);
     }
 
-    /** @param evicted ends even if its entry has left the blocklist again */
+    /**
+     * Ends the sessions of the blocklisted clients.
+     *
+     * @param evicted a session that ends even if its blocklist entry has been removed again
+     */
     private void endBlocklisted(@Nullable MdsSession evicted) {
         OsdMap map = fs.cluster().osdMap();
         List<MdsSession> fenced = byId.values().stream()
@@ -294,7 +315,10 @@ final class SessionMap {
         }
     }
 
-    /** Answers a client that has no session. A blocklisted one learns that from the OSD map, unless it asks. */
+    /**
+     * Sends CLOSE to a client that has no session. A blocklisted client gets it only for a reconnect or a close
+     * request, and otherwise learns of its eviction from the OSD map.
+     */
     void answerUnknown(Connection client, Message message) {
         boolean asks = message instanceof ClientReconnect
                 || message instanceof ClientSession m && m.op() == ClientSession.REQUEST_CLOSE;
@@ -308,7 +332,10 @@ final class SessionMap {
         return client.peerAddrs().list().stream().anyMatch(stated -> map.isBlocklisted(stated, client.socketAddr()));
     }
 
-    /** Ends sessions together, so that the inodes and locks which they share are settled only once. */
+    /**
+     * Closes several sessions in one step, so that the inodes and file locks which they share are re-evaluated only
+     * once.
+     */
     private void end(List<MdsSession> sessions) {
         List<Cap> caps = new ArrayList<>();
         Set<Long> ids = new HashSet<>();
@@ -325,7 +352,10 @@ final class SessionMap {
         coherence.locks().removeClients(ids);
     }
 
-    /** Evicts the earlier instance of a client that restarts, so that its locks are free at once. */
+    /**
+     * Handles a session reclaim: evicts the earlier instance of a restarted client, so that its caps and locks are
+     * freed immediately.
+     */
     void reclaim(MdsSession session, ClientReclaim request) {
         if (request.flags() == ClientReclaim.FINISH) {
             return;

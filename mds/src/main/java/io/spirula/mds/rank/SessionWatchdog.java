@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Evicts the clients that are silent or keep revoked capabilities, recalls capabilities while the cache is too large,
+ * Evicts the clients that are unresponsive or fail to release revoked caps, recalls caps while the cache is too large,
  * and reports both as health metrics.
  */
 final class SessionWatchdog {
@@ -36,7 +36,9 @@ final class SessionWatchdog {
     private final RequestServer server;
     private final Set<MdsSession> late = new LinkedHashSet<>();
 
-    /** The time since which this daemon has been running and in touch with the monitors. */
+    /**
+     * The time since which this daemon has been neither stalled nor laggy. Client timeouts do not count earlier time.
+     */
     private long attentiveSinceNanos;
 
     private long lastTickNanos;
@@ -51,7 +53,11 @@ final class SessionWatchdog {
         lastTickNanos = attentiveSinceNanos;
     }
 
-    /** @param laggy whether this daemon may be the one that is cut off, so that it must not blame clients */
+    /**
+     * Evicts the clients that have timed out, and trims the cache.
+     *
+     * @param laggy whether this daemon itself may be cut off, so that the clients' timeouts restart
+     */
     void tick(boolean laggy) {
         long now = fs.nanoTime();
         if (laggy || now - lastTickNanos > fs.settings().beaconGrace().toNanos()) {
@@ -71,8 +77,9 @@ final class SessionWatchdog {
     }
 
     /**
-     * Extends the time for revocations that the OSDs may be holding up. A revocation may wait for the journal before it
-     * is sent, and a client must finish its reads and writes before it answers. An eviction would lose its data.
+     * Extends the timeouts of cap revocations while the OSDs may be delaying them. A revocation may wait for the
+     * journal before it is sent, and a client must finish its reads and writes before it answers. An eviction would
+     * lose its data.
      */
     private void excuseRevocations(long nanos) {
         boolean stalled = !fs.journal().isDurable(newestBatchAtLastTick);
@@ -110,13 +117,13 @@ final class SessionWatchdog {
         } else if (isOlder(cap.revokedAtNanos(), fs.settings().revokeTimeout())) {
             String bits = CapBits.text(cap.held() & ~cap.issued());
             sessions.evict(
-                    session, "which does not give back the capability " + bits + " on inode " + cap.inode, () -> {});
+                    session, "which does not release the capability " + bits + " on inode " + cap.inode, () -> {});
         } else if (isOlder(cap.revokedAtNanos(), timeout)) {
             late.add(session);
         }
     }
 
-    /** Asks each client for its share of the inodes that the cache cannot drop. */
+    /** Trims the cache, and recalls from each client its share of the caps that keep the cache above its limit. */
     private void trim() {
         long limit = Math.min(fs.settings().cacheItems(), fs.cache().room());
         fs.cache().trim(limit * 9 / 10);

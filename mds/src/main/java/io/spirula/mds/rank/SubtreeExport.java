@@ -22,18 +22,24 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Gives subtrees to another rank. It freezes them, takes all bits of capabilities back, drops the inodes from the
- * cache, writes the journal to the tables, and then commits the {@link SubtreeHandover}. If the daemon fails before
- * that record is durable, its successor still has the subtrees, and the clients' reports give it their capabilities.
+ * Exports subtrees to another rank. It freezes them, revokes all caps, drops the inodes from the cache, flushes the
+ * journal, and then commits the {@link SubtreeHandover}. If the daemon fails before that record is durable, the next
+ * daemon of this rank still has the subtrees, and gets the caps from the clients' reconnects.
  */
 final class SubtreeExport implements Runnable {
-    /** The limit of the capabilities and of the locks that move. Clients open the other files again by themselves. */
+    /**
+     * The maximum number of caps, and of file locks, that migrate with one export. Clients reopen the other files by
+     * themselves.
+     */
     private static final int MAX_MOVED = 250_000;
 
-    /** The time for which rank 0 keeps subtrees frozen at most. */
+    /** The longest time for which rank 0 keeps subtrees frozen for an export, before it aborts the export. */
     private static final long PATIENCE_NANOS = Duration.ofSeconds(15).toNanos();
 
-    /** The time for which a return waits beyond the usual eviction. A client is not evicted while OSDs are down. */
+    /**
+     * The time beyond the revocation timeout for which an export back to rank 0 waits for a client. A client is not
+     * evicted while OSDs are down.
+     */
     private static final Duration RETURN_SLACK = Duration.ofMinutes(5);
 
     private final Rank rank;
@@ -75,7 +81,7 @@ final class SubtreeExport implements Runnable {
         run();
     }
 
-    /** Takes the next step, if it is possible. */
+    /** Advances the export: aborts it, keeps waiting for clients, or hands the subtrees over. */
     @Override
     public void run() {
         if (decided) {
@@ -107,9 +113,8 @@ final class SubtreeExport implements Runnable {
     }
 
     /**
-     * Returns whether a capability moves instead of ending: that of an open file, one by which a client learns the
-     * usage of a quota, or one with a flush whose acknowledgement the client may lack. It repeats that flush at the new
-     * rank.
+     * Returns whether a cap migrates to the other rank instead of being dropped. That applies to a cap on an open file,
+     * on a directory with a quota, or with a flush whose acknowledgement the client may lack and which it would resend.
      */
     private static boolean moves(Cap cap) {
         return cap.session.isOpen()
@@ -118,12 +123,18 @@ final class SubtreeExport implements Runnable {
                         || cap.session.hasCompletedFlush(cap.lastFlushTid()));
     }
 
-    /** The kernel's client wants nothing for an open file that is idle, and opens a cached one without a request. */
+    /**
+     * Returns whether a client may have a cap's file open. The kernel wants no caps for an idle open file, and opens a
+     * cached file without a request.
+     */
     private static boolean mayBeOpen(Cap cap) {
         return cap.wanted() != 0 || cap.session.isKernel();
     }
 
-    /** Returns whether the clients whose capabilities move have durable sessions at the other rank, or sees to that. */
+    /**
+     * Returns whether all clients with migrating caps have durable sessions at the other rank. Prompts the others to
+     * open one.
+     */
     private boolean haveSessions() {
         Map<MdsSession, Cap> strangers = new LinkedHashMap<>();
         caps.stream()
@@ -197,12 +208,12 @@ final class SubtreeExport implements Runnable {
         });
     }
 
-    /** Returns whether this rank serves the subtrees no longer. */
+    /** Returns whether this export has handed its subtrees over or was aborted. */
     boolean hasGivenUp() {
         return decided;
     }
 
-    /** Handles the other rank's confirmation. The capabilities that it has not replaced end. */
+    /** Handles the importer's confirmation: tells clients to drop the caps that the importer has not replaced. */
     void confirmed() {
         caps.forEach(cap -> CapMigration.end(cap.session, cap.inode.ino, cap.id));
     }

@@ -9,12 +9,12 @@ import io.spirula.mds.state.Subtree;
 import java.util.List;
 
 /**
- * The record with which a rank gives subtrees up. It holds all that the tables do not. The rank keeps it, and sends it
- * repeatedly, until the other rank has confirmed it.
+ * The journaled record that commits a subtree export. It holds the state that the metadata pool lacks: caps and file
+ * locks. The exporter keeps and resends it until the importer has confirmed it.
  *
  * @param number the logical time of the record
- * @param version the newest version of an inode that clients have got
- * @param osdMapEpoch an OSD map that blocklists the clients which the rank has evicted
+ * @param version the newest inode version that clients have got
+ * @param osdMapEpoch an OSD map that blocklists the clients which the exporter has evicted
  */
 record SubtreeHandover(
         long number,

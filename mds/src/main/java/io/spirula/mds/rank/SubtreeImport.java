@@ -16,8 +16,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the subtrees of a {@link SubtreeHandover}. They stay frozen until the clients have confirmed their new
- * capabilities, and the completion is durable. If the daemon fails before that, its successor gets the handover again.
+ * Imports the subtrees of a {@link SubtreeHandover}. They stay frozen until the clients have confirmed their new caps,
+ * and the completion is durable. If the daemon fails before that, the next daemon of this rank gets the handover again.
  */
 final class SubtreeImport implements Runnable {
     private static final int INODES_AT_ONCE = 256;
@@ -76,7 +76,10 @@ final class SubtreeImport implements Runnable {
         AsyncForEach.run(INODES_AT_ONCE, handover.claims().iterator(), this::loadClaim, this);
     }
 
-    /** Leaves out the claims of a key that is overdrawn here. Its share at the other rank is free again. */
+    /**
+     * Loads the inode of a migrating cap and imports the cap. Skips the cap if the client's cephx key is far over its
+     * memory share at this rank.
+     */
     private void loadClaim(SubtreeHandover.Claim claim, Runnable done) {
         MdsSession session = rank.sessions.open(claim.client());
         if (session == null || session.account.isOverdrawn()) {

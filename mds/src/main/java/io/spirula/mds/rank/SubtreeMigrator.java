@@ -26,8 +26,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when subtrees move, and keeps the statistics over their borders current. Subtrees move only between rank 0
- * and another rank: there when a pinned directory is used, and back when a request or the end of the rank calls for it.
+ * Decides when subtrees migrate, and propagates recursive statistics across subtree boundaries. Subtrees migrate only
+ * between rank 0 and another rank: they are exported when a pinned directory is used, and return when a request needs
+ * that or the other rank stops.
  */
 final class SubtreeMigrator {
     /** The number of ticks after which the attributes of a subtree's root are sent again, in case they were lost. */
@@ -35,10 +36,16 @@ final class SubtreeMigrator {
 
     private static final int MAX_DOUBLINGS = 6;
 
-    /** The number of roots and ancestors that end a return. Rank 0 keeps all of them in its cache meanwhile. */
+    /**
+     * The limit of subtree roots and their ancestors in one export back to rank 0, which keeps all of them in its cache
+     * meanwhile.
+     */
     private static final int RETURNED_DIRECTORIES = 1024;
 
-    /** The time for which a directory stays with rank 0. It doubles if the subtree returns soon after it has left. */
+    /**
+     * The time for which a pinned directory is not exported again after its return to rank 0. It doubles if the subtree
+     * returns soon after an export.
+     */
     private record ExportDelay(long untilNanos, long lengthNanos) {
         boolean isRemembered(long nowNanos) {
             return nowNanos < untilNanos + lengthNanos;
@@ -50,10 +57,13 @@ final class SubtreeMigrator {
     private final SubtreeMap subtrees;
     private final SortedMap<Integer, PeerRank> peers = new TreeMap<>();
     private final Map<Long, ExportDelay> delays = new HashMap<>();
-    /** The subtrees whose return has been given up, each with an inode that a client has yet to give back. */
+    /**
+     * The subtrees whose return to rank 0 is postponed, each with the inode on which a client has yet to release
+     * revoked caps.
+     */
     private final Map<Subtree, Inode> heldUp = new HashMap<>();
 
-    /** The last time at which no return was waiting for repeated requests. */
+    /** The last time at which no return of a subtree to rank 0 was delayed by resent client requests. */
     private long unhinderedAtNanos;
 
     private Map<Bytes, Bytes> records = Map.of();
@@ -98,7 +108,7 @@ final class SubtreeMigrator {
         return peers.values().stream().allMatch(PeerRank::isIdle);
     }
 
-    /** Returns all subtrees to rank 0, and takes no more. */
+    /** Starts to export all subtrees back to rank 0, because this rank is stopping. */
     void stop() {
         stopping = true;
         advance();
@@ -108,7 +118,7 @@ final class SubtreeMigrator {
         return stopping && subtrees.all().isEmpty() && peer(0).allowsStop();
     }
 
-    /** Runs a scrub on rank 0 when it has the whole tree. */
+    /** Recalls all subtrees to rank 0, and runs a scrub task once they are back. */
     void withWholeTree(Runnable task) {
         if (subtrees.recall(subtree -> true, "a scrub")) {
             subtrees.await(() -> withWholeTree(task));
@@ -144,7 +154,7 @@ final class SubtreeMigrator {
         advance();
     }
 
-    /** Continues all migrations, and tells the other ranks the state of this one. */
+    /** Advances all subtree migrations, and sends a status message to each peer rank. */
     void advance() {
         peers.values().forEach(PeerRank::advance);
         returnRecalled();
@@ -175,7 +185,7 @@ final class SubtreeMigrator {
      */
     void postponeReturn(Inode held) {
         heldUp.put(requireNonNull(subtrees.of(held)), held);
-        fs.log().warn("rank " + subtrees.self + " keeps a subtree until a client gives back inode " + held);
+        fs.log().warn("rank " + subtrees.self + " keeps a subtree until a client releases inode " + held);
     }
 
     /** Returns the subtrees for the next handover to rank 0. */
@@ -220,7 +230,7 @@ final class SubtreeMigrator {
         chosen.forEach((other, leaving) -> peer(other).export(leaving));
     }
 
-    /** Returns the pin of a directory that is to be the root of a subtree, or null. */
+    /** Returns a directory's export pin if the directory should be exported now, or else null. */
     private @Nullable ExportPin pinOf(long ino, int ranks) {
         Inode directory = fs.cache().cached(ino);
         if (directory == null || !subtrees.serves(directory) || FsHookRunner.keepsEvents(directory)) {
@@ -241,7 +251,7 @@ final class SubtreeMigrator {
                         "",
                         fs.log()::warn,
                         () -> "rank 0 keeps the pinned directory " + pinned
-                                + ", because its heap has no room for more subtrees");
+                                + ", because its heap is too small for more subtrees");
     }
 
     private static List<Inode.Link> pathOf(Inode directory) {
@@ -258,7 +268,7 @@ final class SubtreeMigrator {
         return fs.cache().select(inode -> wanted.contains(subtrees.of(inode)));
     }
 
-    /** Resumes the work on subtrees that were frozen, and that this rank serves now. */
+    /** Unfreezes subtrees after an import or an aborted export, and re-evaluates their caps. */
     void thaw(List<Subtree> served) {
         List<Inode> cached = inodesOf(served);
         if (subtrees.self == 0) {
@@ -277,14 +287,17 @@ final class SubtreeMigrator {
         rank.coherence.caps().purgeQueue().start();
     }
 
-    /** Keeps subtrees at rank 0 until a client that has held their export up has answered or is evicted. */
+    /**
+     * Delays the next export of some subtrees by the revocation timeout, so that the client that has blocked the export
+     * answers or is evicted first.
+     */
     void postpone(List<Subtree> kept) {
         long length = fs.settings().revokeTimeout().toNanos();
         kept.forEach(subtree -> delays.put(subtree.root, new ExportDelay(fs.nanoTime() + length, length)));
         fs.log()
                 .warn("rank 0 keeps " + kept.size() + " pinned directories for another "
                         + fs.settings().revokeTimeout().toSeconds()
-                        + " seconds, because a client or an OSD holds their export up");
+                        + " seconds, because a client or an OSD blocks their export");
     }
 
     private void reportRoot(Subtree subtree) {
@@ -309,14 +322,20 @@ final class SubtreeMigrator {
         }
     }
 
-    /** Leaves out the extended attributes, because one status may describe all subtrees. */
+    /**
+     * Encodes a directory's attributes for a status message, without xattrs, because one message may describe all
+     * subtrees.
+     */
     private static Bytes encode(Inode directory) {
         Encoder out = new Encoder();
         directory.attributes().encode(out, false);
         return out.toBytes();
     }
 
-    /** Takes the attributes of a directory that another rank serves. */
+    /**
+     * Applies the attributes that another rank has sent for one of its directories to the local replica and to the
+     * recursive statistics.
+     */
     private void take(long id, InodeAttributes attributes) {
         Subtree subtree = subtrees.self == 0 ? subtrees.get(id) : null;
         Inode copy = subtrees.self != 0
@@ -336,7 +355,10 @@ final class SubtreeMigrator {
         }
     }
 
-    /** Corrects the statistics of the directories above a subtree. */
+    /**
+     * Updates the recursive statistics of the directories above an exported subtree with the subtree's current
+     * statistics.
+     */
     void count(Subtree subtree, Inode parent, TreeStats tree) {
         fs.namespace().count(parent, tree.minus(subtree.counted()));
         subtree.setCounted(tree);

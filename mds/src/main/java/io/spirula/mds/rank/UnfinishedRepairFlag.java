@@ -27,7 +27,7 @@ final class UnfinishedRepairFlag {
         return isSet;
     }
 
-    /** Sets or clears the mark with the open batch. */
+    /** Sets or clears the flag in the open journal batch. */
     void set(boolean value) {
         isSet = value;
         if (value) {
@@ -37,7 +37,7 @@ final class UnfinishedRepairFlag {
         }
     }
 
-    /** Reports the mark as damage of the root, if it is set. */
+    /** Adds the unfinished repair to the damage table, as damage of the root, if the flag is set. */
     void report() {
         if (isSet) {
             fs.damage().report(FilePath.ROOT_INO, DamageTable.Kind.DIRECTORY, "a repair is unfinished: run it again");

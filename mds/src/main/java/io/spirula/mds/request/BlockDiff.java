@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * One page of the ranges in which a file differs between the snapshots of the request's two paths. Whoever copies these
- * ranges from the second version onto the first, and sets the size, has the second version. Ceph:
+ * One page of the byte ranges in which a file differs between the snapshots of the request's two paths. Copying these
+ * ranges from the second version onto the first, and setting the size, yields the second version. Ceph:
  * MDCache::file_blockdiff.
  */
 final class BlockDiff {
@@ -29,7 +29,7 @@ final class BlockDiff {
 
     private static final int RANGE_BYTES = 100;
 
-    /** The equivalent of a read at an OSD, for the scheduler. */
+    /** The cost in bytes that the fair scheduler charges for one OSD read. */
     private static final int READ_COST_BYTES = 4096;
 
     private final MdsRequest request;
@@ -87,7 +87,7 @@ final class BlockDiff {
         throw new RetryException();
     }
 
-    /** Reads one object after the other, and then runs the request again. */
+    /** Lists the clones of the page's objects one by one, and then retries the request. */
     private void scan(long end, LongConsumer cost) {
         if (failed || nextObject == end || ranges.ends().size() >= PAGE_RANGES) {
             request.run();

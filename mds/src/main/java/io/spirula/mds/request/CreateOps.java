@@ -85,7 +85,10 @@ final class CreateOps {
         return created(target, add(request, target, link));
     }
 
-    /** Returns whether a path may get heavier. An administrator can always move a tree, for example to the trash. */
+    /**
+     * Returns whether a tree of the given weight fits below a directory within {@link Inode#MAX_PATH_WEIGHT_BYTES}. The
+     * limit does not apply to an administrator, who must be able to move any tree to the trash.
+     */
     static boolean fitsBelow(MdsRequest request, @Nullable Inode directory, long branchBytes) {
         long bytes = branchBytes;
         for (Inode at = directory; at != null; at = at.parent()) {
@@ -98,7 +101,7 @@ final class CreateOps {
         return name.size() <= 2 && (name.equals(Bytes.of(".")) || name.equals(Bytes.of("..")));
     }
 
-    /** Refuses the names that a path cannot express. */
+    /** Fails with EINVAL if a dentry name is {@code .} or {@code ..}, or contains a NUL byte. */
     static void checkName(Bytes name) {
         boolean dots = isDots(name);
         for (int i = 0; i < name.size(); i++) {
@@ -106,7 +109,10 @@ final class CreateOps {
         }
     }
 
-    /** Checks that a name is valid and that its directory has room for it, and locks it. */
+    /**
+     * Checks that a new dentry's name is valid and that its directory is not full, and revokes the other clients'
+     * caching of the name.
+     */
     static void lockNewName(MdsRequest request, ResolvedPath target) {
         Bytes name = target.name();
         checkName(name);

@@ -22,7 +22,7 @@ final class FileLockOps {
         return RequestResult.EMPTY.withExtra(FileLock.CODEC.toBytes(answer));
     }
 
-    /** Returns null if the request ends by itself. */
+    /** Handles setfilelock. Returns null if the reply is sent by a callback, when the lock is granted or refused. */
     static @Nullable RequestResult set(MdsRequest request) {
         var args = (RequestArgs.Lock) request.message.args();
         FileLock lock = lock(request, args);

@@ -52,7 +52,10 @@ public final class FsEventLog {
         fs.journal().sync(() -> read(first, lastOfPage, new ArrayList<>(), PAGE_BYTES, then));
     }
 
-    /** Adds events of one table to a page, a few at a time, because clients choose the lengths of the paths. */
+    /**
+     * Appends the events from {@code first} to {@code end} to a page until its byte budget is used up. Reads them in
+     * small batches, because their paths may be long.
+     */
     private void read(long first, long end, List<FsEvent> page, long roomBytes, Consumer<List<FsEvent>> then) {
         if (first > end || roomBytes <= 0) {
             then.accept(page);

@@ -75,7 +75,7 @@ public final class FsHookRunner {
         report(change, logged, hooks);
     }
 
-    /** Reports that a client has flushed what it has written to a file. That cannot be refused any more. */
+    /** Reports a client's cap flush after writes to a file to the hooks and the event log. Hooks cannot veto it. */
     public void written(MdsSession session, Inode file) {
         ResolvedPath target = ResolvedPath.of(file);
         if (mayApply(target)) {
@@ -120,12 +120,17 @@ public final class FsHookRunner {
                 && !split(policy(target, HOOKS) + policy(target, EVENTS)).isEmpty();
     }
 
-    /** Returns whether an inode's changes make events. Rank 0 keeps those, so that they have one order. */
+    /**
+     * Returns whether an inode lies below a directory with {@code ceph.dir.events}. Such inodes stay on rank 0, so that
+     * all events have one order.
+     */
     public static boolean keepsEvents(Inode inode) {
         return Inode.nearest(inode, at -> at.attributes().policies().containsKey(EVENTS)) != null;
     }
 
-    /** Returns whether a directory above a name has any policy, which is rare. */
+    /**
+     * Returns whether any directory above a path has a policy xattr, so that hooks or events may apply. That is rare.
+     */
     static boolean mayApply(@Nullable ResolvedPath target) {
         return target != null
                 && Inode.nearest(
@@ -134,7 +139,7 @@ public final class FsHookRunner {
                         != null;
     }
 
-    /** Returns the values of a policy in all directories above a name, with commas between them. */
+    /** Returns the comma-separated values of a policy xattr in all directories above a path. */
     private static String policy(@Nullable ResolvedPath target, String name) {
         StringJoiner values = new StringJoiner(",");
         for (Inode at = target == null ? null : target.nearest(); at != null; at = at.parent()) {

@@ -91,7 +91,11 @@ final class LayoutOps {
         return apply(request, inode, checked(request, merge(inherited(inode), wanted)));
     }
 
-    /** @param value null to remove the attribute */
+    /**
+     * Sets or removes a layout vxattr of a file or directory.
+     *
+     * @param value null to remove the attribute
+     */
     static RequestResult set(MdsRequest request, Inode inode, String name, @Nullable String value) {
         String group = group(inode.attributes());
         if (!inode.attributes().isDirectory()) {

@@ -9,7 +9,7 @@ import io.spirula.mds.state.Inode;
 
 /** Handles link, unlink, rmdir and rename. */
 final class LinkOps {
-    /** The limit of an inode's names, which its record lists. */
+    /** The maximum number of hard links of an inode. The inode's record lists all of them. */
     private static final int MAX_LINKS = 32_000;
 
     private LinkOps() {}
@@ -109,7 +109,10 @@ final class LinkOps {
                 early ? RequestResult.Effect.REPLAYABLE : RequestResult.Effect.FINAL, target.with(inode));
     }
 
-    /** Makes the client look a file's names up again. After a rename onto one, libcephfs caches all as missing. */
+    /**
+     * Invalidates the client's cached dentries of a hard-linked file. After a rename onto one of its names, libcephfs
+     * caches all of them as missing.
+     */
     private static void correctNames(MdsRequest request, Inode replaced) {
         replaced.links().forEach(request.coherence.leases()::invalidate);
         replaced.links().stream()

@@ -24,13 +24,15 @@ final class LookupOps {
     private static final int PAGE_ENTRIES = 1024;
     static final int PAGE_BYTES = 512 << 10;
 
-    /** The size of the inodes that one page may read, usually and while many others are being read. */
+    /**
+     * The bytes of inode records that one readdir page may load: normally, and while many other inodes are being read.
+     */
     private static final long READ_BYTES = 5 << 20;
 
     private static final long BUSY_READ_BYTES = 64 << 10;
     private static final int PATIENT_READS = 32;
 
-    /** An upper bound for the encoding of an entry, without its parts of variable length. */
+    /** An upper bound in bytes for an encoded readdir entry, without its parts of variable length. */
     private static final int ENTRY_BYTES = 360;
 
     record Named(Bytes key, long ino) {}
@@ -129,7 +131,7 @@ final class LookupOps {
         return RequestResult.read(directory, target.snapshot()).withExtra(out.toBytes());
     }
 
-    /** Returns the number of bytes for the entries of a page. */
+    /** Returns the byte budget for the entries of one readdir reply. */
     static long pageRoom(RequestArgs.Readdir args) {
         return (args.maxBytes() > 0 ? Math.min(args.maxBytes(), PAGE_BYTES) : PAGE_BYTES) - 4096L;
     }
@@ -158,7 +160,10 @@ final class LookupOps {
         return page;
     }
 
-    /** Returns the size of the inodes that a page may read. It shrinks if a full cache keeps dropping them too soon. */
+    /**
+     * Returns the bytes of inode records that one readdir page may load. The budget shrinks if many reads are in
+     * flight, or if a full cache keeps evicting the page's inodes.
+     */
     static long readRoom(MdsRequest request) {
         return request.fs.cache().isReadingMany() || request.reads > PATIENT_READS ? BUSY_READ_BYTES : READ_BYTES;
     }
@@ -173,7 +178,10 @@ final class LookupOps {
         return entries.subList(0, count);
     }
 
-    /** Checks that this rank can list an inode that has been read. It lists the root of a subtree from a copy. */
+    /**
+     * Checks that this rank may list a loaded inode in a readdir reply. The root of an exported subtree is listed from
+     * its replica.
+     */
     private static void use(MdsRequest request, long ino, long snapshot) {
         Inode inode = request.fs.cache().cached(ino);
         if (inode == null) {

@@ -40,7 +40,10 @@ import org.jspecify.annotations.Nullable;
  * a revocation may throw {@link RetryException}, {@link WrongRankException} or {@link ErrnoException}. Ceph: MDRequest.
  */
 final class MdsRequest implements Runnable {
-    /** The time that a snapshot gets beyond two evictions: one for the return of subtrees, and one for the writers. */
+    /**
+     * The time that a snapshot request may wait beyond two revocation timeouts: one for the return of subtrees, and one
+     * for the writers.
+     */
     private static final Duration SNAPSHOT_SLACK = Duration.ofMinutes(5);
 
     private record Held(Inode inode, Inode.Hold hold) {}
@@ -54,34 +57,40 @@ final class MdsRequest implements Runnable {
     final @Nullable MdsOp op;
     final long startNanos;
 
-    /** The answers of hooks by their names. */
+    /** The results of the hooks that have answered for this request, by hook name: 0 or an errno. */
     final Map<String, Integer> verdicts = new HashMap<>(0);
 
-    /** Is called when the request has ended. */
+    /** The callback that runs when the request has finished or was forwarded. */
     final Runnable ended;
 
-    /** The inode that an earlier daemon created for this request, or 0; null unless it has carried the request out. */
+    /**
+     * Null unless this is a resent request that has completed before; then the number of the inode that it created, or
+     * 0.
+     */
     @Nullable
     Long createdBefore;
 
     boolean hasNewestOsdMap;
 
-    /** The number of times that a listing has waited for inodes. */
+    /** The number of times that this readdir request has waited for inodes to be read. */
     int reads;
 
-    /** The key of the entry up to which a diff of snapshots has found no difference. */
+    /** The dentry key up to which a snapdiff request has found no difference, or null. */
     @Nullable
     Bytes comparedKey;
 
-    /** The diff of a file for which objects have been read. */
+    /** The state of a blockdiff request while it reads the file's objects, or null. */
     @Nullable
     BlockDiff blockDiff;
 
-    /** An inode of this rank without which the request cannot be carried out, so that no other rank can do that. */
+    /** An inode of this rank that the request needs, so that it cannot be forwarded to another rank; or null. */
     @Nullable
     Inode home;
 
-    /** Whether the request needs subtrees that have to stay with rank 0 until it ends. */
+    /**
+     * Whether the request crosses a subtree boundary, so that the subtrees involved must stay with rank 0 until it
+     * ends.
+     */
     boolean crossesBorder;
 
     private final List<Held> held = new ArrayList<>(0);
@@ -90,7 +99,7 @@ final class MdsRequest implements Runnable {
     private CapIssuer.@Nullable Freeze frozen;
     private boolean hasDeadline;
 
-    /** The namespace's count of changes at the start of this attempt, plus the changes that are not the request's. */
+    /** The value of {@link FsNamespace#changeCount} that shows that this attempt has changed nothing yet. */
     private long expectedChangeCount;
 
     /** Whether this attempt has passed {@link #announce}, after which it may neither wait nor fail. */
@@ -116,7 +125,10 @@ final class MdsRequest implements Runnable {
         fs.scheduler().submit(session.account, 0, () -> server.run(this));
     }
 
-    /** Returns whether an earlier daemon has carried the request out. Clients cannot pretend that later. */
+    /**
+     * Returns whether this request is a replay during the recovery after a failover. The client's replay flag is not
+     * trusted.
+     */
     boolean isReplay() {
         return !coherence.caps().isActive();
     }
@@ -130,7 +142,7 @@ final class MdsRequest implements Runnable {
         return target;
     }
 
-    /** Returns the end of the second path. */
+    /** Resolves the request's second path, such as the source of a rename or link. */
     ResolvedPath source() {
         source = source == null ? ResolvedPath.resolve(this, message.path2()) : source;
         return source;
@@ -161,14 +173,17 @@ final class MdsRequest implements Runnable {
         }
     }
 
-    /** Runs work on capabilities or data objects. Its changes are complete in themselves, whatever the request does. */
+    /**
+     * Runs cap or purge queue work that may change inodes, and exempts it from the check that a request changes nothing
+     * before its last wait.
+     */
     private void independently(Runnable work) {
         long before = fs.namespace().changeCount();
         work.run();
         expectedChangeCount += fs.namespace().changeCount() - before;
     }
 
-    /** Returns the inode at which the path begins. */
+    /** Returns the base inode of the request's first path. */
     Inode base() {
         return inode(message.path().ino());
     }
@@ -188,7 +203,7 @@ final class MdsRequest implements Runnable {
         return inode;
     }
 
-    /** Checks that this rank serves an inode that the request needs, and returns the inode. */
+    /** Checks that this rank is authoritative for an inode, binds the request to this rank, and returns the inode. */
     Inode use(Inode inode) {
         fs.subtrees().check(inode);
         home = home == null ? inode : home;
@@ -198,14 +213,20 @@ final class MdsRequest implements Runnable {
         return inode;
     }
 
-    /** Makes the subtree of the inodes that the request uses return to rank 0, for a change that only it can make. */
+    /**
+     * Ensures that the request runs on rank 0. On another rank, ends the attempt, so that the subtree returns to rank 0
+     * first.
+     */
     void requireRankZero() {
         if (fs.subtrees().self != 0) {
             throw WrongRankException.rankZero();
         }
     }
 
-    /** Brings the subtrees at and below a directory back to rank 0, before a change of what they inherit. */
+    /**
+     * Recalls the subtrees at and below a directory to rank 0, before a change of the path or policies that they
+     * inherit.
+     */
     void recallBelow(Inode directory) {
         SubtreeMap subtrees = fs.subtrees();
         if (subtrees.self == 0 && (subtrees.isRoot(directory.ino) || subtrees.isAncestor(directory.ino))) {
@@ -248,7 +269,10 @@ final class MdsRequest implements Runnable {
         return op + " by client " + session;
     }
 
-    /** Returns the inode of a directory entry, or a copy. */
+    /**
+     * Returns the inode of a directory entry, which may be a replica of another rank's inode. Reports damage if the
+     * inode cannot be read.
+     */
     Inode entry(long ino) {
         try {
             return inodeOrCopy(ino);
@@ -262,7 +286,7 @@ final class MdsRequest implements Runnable {
         return fs.cache().entries(directory, this);
     }
 
-    /** Makes the attributes current that the shared capabilities in a mask cover. */
+    /** Revokes the other clients' conflicting caps, so that the attributes in a getattr mask are up to date. */
     void readAttributes(Inode inode, int mask) {
         int file = (mask & (CapBits.FILE_SHARED | CapBits.FILE_READ)) != 0 ? CapBits.FILE_SHARED : 0;
         acquire(inode, CapRules.conflicts(mask & CapBits.AUTH_SHARED | file), 0);
@@ -271,14 +295,22 @@ final class MdsRequest implements Runnable {
         }
     }
 
-    /** Takes capabilities away from the other clients, and from all clients, until the request ends. */
+    /**
+     * Revokes caps on an inode and keeps them from being issued until the request ends. Waits until the clients have
+     * released them.
+     *
+     * @param fromOthers the cap bits that only the request's client may keep
+     * @param fromAll the cap bits that no client may keep
+     */
     void acquire(Inode inode, int fromOthers, int fromAll) {
         if (!revoke(inode, fromOthers, fromAll)) {
             await(inode);
         }
     }
 
-    /** Starts what {@link #acquire} does, without waiting. Returns whether it is complete. */
+    /**
+     * Starts the revocations of {@link #acquire} without waiting. Returns whether the clients have released the caps.
+     */
     boolean revoke(Inode inode, int fromOthers, int fromAll) {
         var hold = new Inode.Hold(session, fromOthers, fromAll);
         if (isReplay() || CapIssuer.isClear(inode, hold)) {
@@ -294,7 +326,7 @@ final class MdsRequest implements Runnable {
         return CapIssuer.isClear(inode, hold);
     }
 
-    /** Waits for the next event on an inode. */
+    /** Ends this attempt, and retries the request after the next cap or data pool event on an inode. */
     void await(Inode inode) {
         ErrnoException.unless(!isReplay(), Errno.EINVAL); // No event comes before the recovery has ended.
         inode.addWaiter(this);
@@ -303,7 +335,10 @@ final class MdsRequest implements Runnable {
         throw new RetryException();
     }
 
-    /** Counts an inode that the request keeps in the cache. An administrator can freeze a tree of any size. */
+    /**
+     * Charges an inode that the request pins in the cache to its cephx key. An administrator's snapshot is exempt, so
+     * that it can freeze a tree of any size.
+     */
     private void charge(Inode inode) {
         charged = charged.isEmpty() ? new LinkedHashSet<>() : charged;
         if ((frozen == null || !session.access().allowsAll()) && charged.add(inode)) {
@@ -334,8 +369,8 @@ final class MdsRequest implements Runnable {
     }
 
     /**
-     * Waits until no snapshot is being taken of a directory or its ancestors. A file that moved there could prolong
-     * that snapshot.
+     * Waits until no snapshot is being taken of a directory or its ancestors. A file that is moved or linked there
+     * could delay that snapshot.
      */
     void awaitThaw(Inode directory) {
         Inode frozenAbove = coherence.caps().frozenAbove(directory);
@@ -352,7 +387,10 @@ final class MdsRequest implements Runnable {
         }
     }
 
-    /** Prepares the change of a name in a directory: checks it, and ends the other clients' caching of it. */
+    /**
+     * Prepares the change of a dentry: checks that its directory is writable, and revokes the other clients' Fs caps
+     * and dentry leases.
+     */
     void lockName(ResolvedPath target) {
         ErrnoException.unless(target.snapshot() == InodeStat.HEAD, Errno.EROFS);
         Inode directory = target.directory();
@@ -381,7 +419,7 @@ final class MdsRequest implements Runnable {
         unsettled.add(inode);
     }
 
-    /** Gives up what the request holds. */
+    /** Releases the request's cap holds, memory charges and snapshot freeze. */
     void release() {
         for (Held each : held) {
             each.inode.removeHold(each.hold);

@@ -66,7 +66,7 @@ final class OpenOps {
                 .withExtra(own == 0 ? Bytes.EMPTY : new Encoder(8).u64(own).toBytes());
     }
 
-    /** Records that the client has opened an inode. Returns the bits that it is offered beyond its due. */
+    /** Adds the caps of an open mode to the client's wanted caps. Returns further cap bits to offer in the reply. */
     static int want(MdsRequest request, Inode inode, RequestArgs.Open args) {
         request.settleLater(inode);
         if (!inode.attributes().isFile() || request.isReplay()) {
@@ -83,7 +83,10 @@ final class OpenOps {
         return mayChown && !buffersEncryption(request.session) ? CapBits.AUTH_EXCL : 0;
     }
 
-    /** From Ceph 18 on, libcephfs with Ax also sets {@code ceph.fscrypt.auth} itself, and a flush cannot be refused. */
+    /**
+     * Returns whether the client is libcephfs 18 or later. With Ax, such a client sets {@code ceph.fscrypt.auth}
+     * locally, and its flush cannot be refused.
+     */
     private static boolean buffersEncryption(MdsSession session) {
         return SINCE_REEF
                 .matcher(session.metadata().getOrDefault("ceph_version", ""))

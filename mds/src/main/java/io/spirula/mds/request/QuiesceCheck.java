@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Delays the requests that would change something below a quiesced directory. */
 final class QuiesceCheck {
-    /** Snapshots are the purpose of a pause, and change nothing below their directory. */
+    /**
+     * The snapshot operations, which may run in a quiesced directory: they are the purpose of a quiesce, and change
+     * nothing below it.
+     */
     private static final Set<MdsOp> EXEMPT = EnumSet.of(MdsOp.MKSNAP, MdsOp.RMSNAP, MdsOp.RENAMESNAP);
 
     private QuiesceCheck() {}

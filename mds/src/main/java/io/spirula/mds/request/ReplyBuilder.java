@@ -27,7 +27,10 @@ final class ReplyBuilder {
     private final RankContext fs;
     private final CacheCoherence coherence;
 
-    /** Rises with each inode that is sent, also across daemons, so that a client always takes the latest one. */
+    /**
+     * The inode version of the last reply. It rises with each inode that is sent, also across failovers, so that a
+     * client always accepts the latest one.
+     */
     long version;
 
     ReplyBuilder(RankContext fs, CacheCoherence coherence) {
@@ -61,7 +64,10 @@ final class ReplyBuilder {
                 coherence.realms().encodedTrace(session, inode != null ? inode : target.directory()));
     }
 
-    /** The root of a key's tree is described without its directory. */
+    /**
+     * Returns whether a reply includes the target's dentry and parent directory. It does not if the client may not read
+     * the parent.
+     */
     private static boolean showsParent(MdsSession session, ResolvedPath target) {
         return target.parent() != null
                 && (target.snapshot() != InodeStat.HEAD || session.access().mayRead(target.directory()));
@@ -73,7 +79,10 @@ final class ReplyBuilder {
         return new ClientReply(request.tid(), request.code(), -errno, epoch, true, null, null, extra, Bytes.EMPTY);
     }
 
-    /** A client caches a whole directory unless several clients change it; then it gets leases on single names. */
+    /**
+     * Builds the dentry part of a reply. The client gets Fs to cache the whole directory, or a lease on this dentry if
+     * several clients change the directory.
+     */
     private ClientReply.Dentry dentry(MdsSession session, ResolvedPath target, boolean changed) {
         Inode directory = target.directory();
         boolean contended = fs.nanoTime() < directory.contendedUntilNanos();
@@ -84,29 +93,34 @@ final class ReplyBuilder {
         return new ClientReply.Dentry(stat, place(directory), target.name(), lease);
     }
 
-    /** Returns the rank to which clients should send their requests on the names in a directory. */
+    /** Returns the dirfrag stat of a reply, which tells the client the rank for its requests in a directory. */
     DirStat place(Inode directory) {
         return new DirStat(0, directory.isCopy() ? 0 : fs.subtrees().self);
     }
 
-    /** Describes an inode that exists in a snapshot or in the head, with those of the offered bits that are free. */
+    /**
+     * Builds the inode stat of a reply, for a snapshot or the head, and issues the offered cap bits that conflict with
+     * no other client.
+     */
     InodeStat stat(MdsSession session, Inode inode, long snapshot, int offered) {
         return stat(session, inode, snapshot, offered, inode);
     }
 
     /**
-     * Describes an entry of a listing, whose reply describes only the realms of the directory. In a realm that it does
-     * not know, libcephfs would write without snapshots, and the kernel warns. So a file gets the directory's realm
-     * instead of that of its first link, and a directory with a realm of its own gets no capability.
+     * Builds the inode stat of a readdir entry. The reply's snap trace has only the realms of the directory. In a realm
+     * that it does not know, libcephfs would write without snapshots, and the kernel warns. So a file gets the
+     * directory's realm instead of that of its primary link, and a directory with a realm of its own gets no
+     * capability.
      */
     InodeStat entry(MdsSession session, Inode directory, Inode inode, long snapshot) {
         return stat(session, inode, snapshot, SHARED, directory);
     }
 
     /**
-     * With an authoritative capability the kernel opens a file for writing without a request. It would wait for ever
-     * for bits that its key cannot get, and its user would not be checked. With another capability it takes only the
-     * attributes whose bits a reply gives it. Source: ceph_open and ceph_fill_inode in Linux's fs/ceph.
+     * Returns whether a cap must not be marked authoritative, so that a kernel client sends a request before it opens
+     * the file for writing. Otherwise it would wait forever for caps that its key cannot get, and its user would not be
+     * checked. With a non-auth cap, the kernel accepts only the attributes whose bits a reply issues. Source: ceph_open
+     * and ceph_fill_inode in Linux's fs/ceph.
      */
     private static boolean mustAskToWrite(Cap cap) {
         return !(cap.isWritable() && cap.session.access().ignoresUsers())

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handler of a type of request, with all that it reads and writes. Handlers check no permissions, and nothing else
- * calls them.
+ * The handler of one MDS operation, with the permissions that it requires. The permissions are checked here; the
+ * handlers check none, and nothing else calls them.
  *
- * @param handler returns null if the request ends by itself
+ * @param handler returns null if it sends the reply later by itself
  */
 record RequestHandler(Function<MdsRequest, @Nullable RequestResult> handler, List<RequiredAccess> rights) {
     private static final Map<MdsOp, RequestHandler> ALL =
@@ -62,7 +62,7 @@ record RequestHandler(Function<MdsRequest, @Nullable RequestResult> handler, Lis
                 handler, Stream.concat(Stream.of(first), Stream.of(more)).toList());
     }
 
-    /** Authorizes a request and runs its handler. Both happen again after each wait. */
+    /** Authorizes a request and runs its handler. Both happen again on each retry. */
     static @Nullable RequestResult run(MdsRequest request) {
         RequestHandler operation = ErrnoException.ifNull(ALL.get(request.op), Errno.EOPNOTSUPP);
         for (RequiredAccess right : operation.rights) {

@@ -19,7 +19,7 @@ record RequestResult(
     /** The effect of a request, which decides when its reply may leave. */
     enum Effect {
         NONE,
-        /** A change that the client can replay. Its reply does not wait for the journal. */
+        /** A change that the client can replay, so that an unsafe reply may be sent before it is journaled. */
         REPLAYABLE,
         /** A change whose reply waits until it is durable. */
         FINAL
@@ -29,7 +29,7 @@ record RequestResult(
         return new RequestResult(Effect.NONE, errno, null, 0, Bytes.EMPTY, false);
     }
 
-    /** Says that the last name of a path does not exist, which the client may cache. */
+    /** Returns an ENOENT result with the parent directory, so that the client may cache the negative dentry. */
     static RequestResult missing(ResolvedPath target) {
         return new RequestResult(Effect.NONE, Errno.ENOENT, target, 0, Bytes.EMPTY, false);
     }

@@ -46,10 +46,15 @@ public final class RequestServer {
     private static final long MEMORY_WAIT_NANOS = Duration.ofSeconds(30).toNanos();
     private static final int MAX_USED_PINS = 1024;
 
-    /** The number of forwards after which the ranks may disagree, until they read their tables again. */
+    /**
+     * The number of forwards after which a request is forwarded only once a second, because the ranks disagree until
+     * they read their tables again.
+     */
     private static final int QUICK_FORWARDS = 6;
 
-    /** The number of forwards after which rank 0 takes the subtree back. Ranks never agree on a damaged tree. */
+    /**
+     * The number of forwards of a request after which rank 0 recalls the subtree. Ranks never agree on a damaged tree.
+     */
     private static final int MAX_FORWARDS = 12;
 
     final RankContext fs;
@@ -67,8 +72,10 @@ public final class RequestServer {
     private final Latency replyLatency;
 
     /**
+     * Creates the server.
+     *
      * @param sessions a view of all sessions
-     * @param isHandingOverTo tells whether a rank has yet to confirm subtrees that this one has given up
+     * @param isHandingOverTo returns whether a rank has yet to confirm subtrees that this rank has exported to it
      */
     public RequestServer(
             RankContext fs,
@@ -121,7 +128,10 @@ public final class RequestServer {
         }
     }
 
-    /** Requests that end locks, or the wait for them, get some more room, because they make others end. */
+    /**
+     * Returns whether a request fits within its cephx key's limit of request bytes in flight. Unlock requests get a
+     * higher limit, because they let other requests finish.
+     */
     private boolean admits(ResourceAccount account, ClientRequest message) {
         boolean frees =
                 message.args() instanceof RequestArgs.Lock args && args.lock().type() == FileLock.UNLOCK;
@@ -135,7 +145,10 @@ public final class RequestServer {
         request.session.account.addRequestBytes(-MessageSizes.of(request.message));
     }
 
-    /** Makes a request wait until the clients of its key have released inodes. Locks have a limit of their own. */
+    /**
+     * Delays a request while its cephx key is over its memory share, until its clients have released caps. File lock
+     * requests have a limit of their own.
+     */
     private void awaitMemory(MdsRequest request) {
         MdsSession session = request.session;
         if (session.account.hasRoomFor(session) || request.op == MdsOp.SETFILELOCK || request.isReplay()) {
@@ -180,7 +193,10 @@ public final class RequestServer {
         }
     }
 
-    /** Sends a request on to its rank. If it needs inodes of two ranks, both subtrees return to rank 0 first. */
+    /**
+     * Forwards a request to the authoritative rank. If it needs inodes of two ranks, their subtrees return to rank 0
+     * first.
+     */
     private void redirect(MdsRequest request, WrongRankException place) {
         if (request.isReplay()) {
             finish(request, RequestResult.error(Errno.ESTALE));
@@ -216,7 +232,7 @@ public final class RequestServer {
         request.ended.run();
     }
 
-    /** Returns whether a request waits that an export would starve, or make run twice. */
+    /** Returns whether exports must be delayed, because they would starve a waiting request or make it run twice. */
     public boolean holdsExportsUp() {
         return waiting.stream()
                 .anyMatch(request -> request.crossesBorder ? fs.subtrees().self == 0 : request.createdBefore != null);
@@ -235,12 +251,12 @@ public final class RequestServer {
         }
     }
 
-    /** Returns a number that the versions in all replies so far are not above. */
+    /** Returns the highest inode version that this rank has sent in a reply. */
     public long version() {
         return replies.version;
     }
 
-    /** Makes the versions in replies continue after those of another rank. */
+    /** Raises the inode version of this rank's replies to at least that of another rank, on an import. */
     public void continueVersions(long version) {
         replies.version = Math.max(replies.version, version);
     }
@@ -281,7 +297,10 @@ public final class RequestServer {
         request.ended.run();
     }
 
-    /** Each mount of a directory asks for the attributes of the directories above it, to find quotas. */
+    /**
+     * Returns whether a denied request is a client's routine lookup of quotas above its mount point, which is not
+     * written to the audit log.
+     */
     private boolean probesAncestor(MdsRequest request) {
         FilePath path = request.message.path();
         if (request.op == MdsOp.LOOKUPINO) { // The kernel asks for the roots of the realms.
@@ -323,7 +342,10 @@ public final class RequestServer {
         return requests.value();
     }
 
-    /** Returns whether the permissions of some client depend on the name of a directory. */
+    /**
+     * Returns whether a path in the MDS auth caps of some client leads through a directory, so that renaming it changes
+     * permissions.
+     */
     boolean isInGrants(ResolvedPath directory) {
         Bytes path = EscapedUtf8.encode(directory.path());
         return sessions.stream()

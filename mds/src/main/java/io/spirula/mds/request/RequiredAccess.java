@@ -18,36 +18,39 @@ import io.spirula.mds.state.Inode;
 import java.util.List;
 
 /**
- * An access that an {@link RequestHandler} declares. It is judged before the handler runs, in the same task and on the
- * same resolved paths.
+ * A permission that a {@link RequestHandler} requires. It is checked before the handler runs, in the same task and on
+ * the same resolved paths.
  */
 enum RequiredAccess {
     /** Reads the inode at the end of the path, or learns that there is none. */
     READ_TARGET,
-    /** Gets capabilities on the entries of the target, as a lookup of each would. */
+    /** Searches the target directory: the client gets caps on its entries, as a lookup of each would give it. */
     SEARCH_TARGET,
     /** Reads the inode at the end of the second path. */
     READ_SOURCE,
-    /** Reads the target in a snapshot to which the path does not lead, so its current place has to permit that. */
+    /** Reads the target in a second snapshot, so the client needs read access at the target's current path. */
     READ_ALL_VERSIONS,
     /** Reads an inode that is named by its number. */
     FIND_INODE,
-    /** Reads the directory of such an inode. */
+    /** Reads the parent directory of an inode that is named by its number. */
     FIND_PARENT,
     /** Reads the target, and writes it if the flags say so. */
     OPEN_TARGET,
     /** Opens the target if it exists, and else creates it. */
     OPEN_OR_CREATE,
-    /** Keeps others from reading a range of the target, which POSIX permits only writers. */
+    /** Takes a file lock on the target. An exclusive fcntl lock needs write access, as in POSIX. */
     LOCK_TARGET,
     WRITE_TARGET,
-    /** Gives the target another owner, group or mode, if the arguments say so. */
+    /** Changes the owner, group or mode of the request's target, if the arguments say so. */
     OWN_TARGET,
-    /** Sets or removes an attribute of the target that has a special meaning. */
+    /**
+     * Sets or removes an xattr of the target. The namespaces ceph, system and trusted, and security.capability, need
+     * more than write access.
+     */
     SET_XATTR,
     /** Changes the layout of the target. */
     SET_POLICY,
-    /** Changes the snapshots of the inode at which the path begins. */
+    /** Creates, renames or removes a snapshot of the request's base inode. */
     SNAPSHOT,
     /** Creates an inode under the last name of the path. */
     CREATE_INODE,
@@ -55,7 +58,7 @@ enum RequiredAccess {
     CHANGE_NAME,
     /** Removes the last name of the second path. */
     REMOVE_SOURCE,
-    /** Gives the inode of the second path another name. */
+    /** Creates a hard link to the inode of the second path. */
     LINK_SOURCE;
 
     private static final int STICKY = 0x200;
@@ -92,7 +95,10 @@ enum RequiredAccess {
         };
     }
 
-    /** Returns whether a path may lead through a directory. Outside the key's trees, it must lead towards one. */
+    /**
+     * Returns whether a client may traverse a directory to a name. Outside the paths of its MDS auth caps, the name
+     * must lead towards one of them.
+     */
     static boolean mayPass(MdsRequest request, Inode directory, Bytes name) {
         ClientPermissions access = request.session.access();
         if (!access.mayRead(directory)) {
@@ -111,7 +117,9 @@ enum RequiredAccess {
                 || may(request, directory, MdsCaps.EXECUTE);
     }
 
-    /** Returns whether a client that names an inode by its number has it already, or could have looked it up. */
+    /**
+     * Returns whether a client that names an inode by its number has a cap on it already, or could have looked it up.
+     */
     static boolean maySkipTo(MdsRequest request, Inode inode) {
         ClientPermissions access = request.session.access();
         return access.ignoresUsers()
@@ -130,12 +138,15 @@ enum RequiredAccess {
                 .allows(inode, request.caller, access, inode.attributes().owner());
     }
 
-    /** Returns the inode of a target, or the directory that lacks it. */
+    /** Returns the inode at a resolved path, or its parent directory if the name does not exist. */
     private static Inode subject(ResolvedPath target) {
         return target.inode() != null ? target.existing() : target.directory();
     }
 
-    /** In a snapshot, the path that leads to an inode suffices, because the inode may have been moved since. */
+    /**
+     * Returns whether the client may read a request's target. In a snapshot, read access to the start of the path
+     * suffices, because the inode may have been renamed since.
+     */
     private static boolean mayRead(MdsRequest request, ResolvedPath target, FilePath path) {
         ClientPermissions access = request.session.access();
         return may(request, subject(target), READ)
@@ -222,7 +233,10 @@ enum RequiredAccess {
                 && mayLend(request, inode, wanted, lent);
     }
 
-    /** Returns whether the key has the user and the group that the bits setuid and setgid in a mode pass on. */
+    /**
+     * Returns whether the client's cephx key may act as the user and the group that the setuid and setgid bits of a
+     * mode would confer.
+     */
     private static boolean mayLend(MdsRequest request, Inode place, Ownership owner, int mode) {
         ClientPermissions access = request.session.access();
         Caller caller = request.caller;

@@ -29,7 +29,7 @@ record ResolvedPath(
     static final int MAX_NAME_BYTES = 255;
     static final int MAX_PATH_BYTES = 4096;
 
-    /** The operations on the last name of a path. The rank of its directory carries them out. */
+    /** The operations on the last dentry of a path. The rank of the parent directory carries them out. */
     private static final Set<MdsOp> ON_NAMES = EnumSet.of(
             MdsOp.LOOKUP,
             MdsOp.CREATE,
@@ -96,7 +96,10 @@ record ResolvedPath(
         return at.snapshot == HEAD ? at.usedBy(request, earlier) : at;
     }
 
-    /** Binds a request to the end of its path. Only an operation on the name can do without the root of a subtree. */
+    /**
+     * Checks that this rank is authoritative for the end of a path, and binds the request to it. An operation on the
+     * dentry of a subtree's root needs only the parent directory.
+     */
     private ResolvedPath usedBy(MdsRequest request, @Nullable Inode earlier) {
         if (parent != null && ON_NAMES.contains(request.op)) {
             request.use(parent);

@@ -17,7 +17,7 @@ final class SetattrOps {
     private static final int EXECUTABLE = 0x49;
     private static final int GROUP_EXECUTES = 8;
 
-    /** The bits of the mask that set the context and the size of an encrypted file. */
+    /** The bits of the setattr mask that set the fscrypt context and the size of an encrypted file. */
     private static final int FSCRYPT = 3 << 11;
 
     private SetattrOps() {}
@@ -57,7 +57,10 @@ final class SetattrOps {
                 ResolvedPath.of(inode));
     }
 
-    /** Returns a file's owner without setuid and setgid, unless root asks. Clients leave that to an opening. */
+    /**
+     * Returns a file's owner and mode after an open with O_TRUNC, which clears setuid and setgid unless the caller is
+     * root. Clients leave that to the MDS.
+     */
     static Ownership afterTruncation(MdsRequest request, Inode file) {
         Ownership old = file.attributes().owner();
         if (request.message.caller().uid() == 0) {
@@ -108,7 +111,10 @@ final class SetattrOps {
         }
     }
 
-    /** Sets the size of a file, as part of an update. The data behind it is removed before anyone may write again. */
+    /**
+     * Sets the size of a file, within {@link FsNamespace#update}. The data beyond the new size is removed before any
+     * client may write again.
+     */
     static void resize(MdsRequest request, Inode inode, long size) {
         InodeAttributes now = inode.attributes();
         if (size < now.size().bytes()) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer) {
     private static final int STEP_NAMES = 1024;
 
-    /** A name with its inodes in the two snapshots, or 0. */
+    /** A dentry key with its inode numbers in the older and the newer snapshot; 0 where the name does not exist. */
     private record Name(Bytes key, long before, long after) {}
 
     private record Difference(Inode inode, long snapshot) {}
@@ -90,7 +90,7 @@ record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer)
         return new Listing(request.server.replies.place(directory), flags, entries);
     }
 
-    /** Returns the names of the next step, once their inodes are in the cache. */
+    /** Returns the next batch of names to compare. Retries the request until their inodes are in the cache. */
     private List<Name> readNames(Directory all, Bytes after) {
         List<Name> names = new ArrayList<>();
         List<LookupOps.Named> inodes = new ArrayList<>();
@@ -127,7 +127,10 @@ record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer)
         return differences;
     }
 
-    /** Ceph compares only the mtime, which a program may have set back. */
+    /**
+     * Returns whether a file's mtime or size differs between the two snapshots. Ceph compares only the mtime, which a
+     * program may have set back.
+     */
     private boolean isModified(Inode file) {
         InodeAttributes before = file.atOrNow(older);
         InodeAttributes after = file.atOrNow(newer);

@@ -31,10 +31,13 @@ final class SnapshotOps {
     private static final int MAX_NAME_BYTES = 240;
     private static final int MAX_METADATA_BYTES = 4096;
 
-    /** The limit for the whole file system. Each write to a file carries the ids of all snapshots. */
+    /** The maximum number of snapshots in the file system. Each write to a file carries the ids of all snapshots. */
     private static final int MAX_SNAPSHOTS = 4096;
 
-    /** The limit for a key without all rights. A snapshot counts once more for each KiB of its metadata. */
+    /**
+     * The maximum number of snapshots of a cephx key without {@code allow *}. A snapshot counts once more for each KiB
+     * of its metadata.
+     */
     private static final int MAX_PER_KEY = 512;
 
     private SnapshotOps() {}
@@ -183,7 +186,10 @@ final class SnapshotOps {
         }
     }
 
-    /** Records a change of the snapshots. In libcephfs 16 and the kernel, {@code .snap} shares the new ctime. */
+    /**
+     * Updates a directory's snapshot count and ctime. In libcephfs 16 and the kernel, {@code .snap} shares the new
+     * ctime.
+     */
     private static void count(MdsRequest request, Inode directory, int added) {
         var change = new TreeStats(0, 0, 0, added, request.time());
         request.fs.namespace().update(directory, null, now -> {
@@ -192,7 +198,7 @@ final class SnapshotOps {
         });
     }
 
-    /** Returns an id that no data pool has used, not even before it belonged to this file system. */
+    /** Returns a new snapshot id that no data pool has used, not even before it belonged to this file system. */
     private static long nextId(MdsRequest request) {
         long last = request.fs.snapshots().seq();
         for (long id : request.fs.map().dataPools()) {

@@ -30,7 +30,7 @@ final class VirtualXattrs {
     private static final String QUOTA = "ceph.quota";
     private static final int MAX_RANKS = 256;
 
-    /** The values of the policies that a directory has not set. */
+    /** The default values of the policy vxattrs, for directories that have not set them. */
     private static final Map<String, String> DEFAULTS = Map.of(
             PIN,
             "-1",
@@ -75,7 +75,11 @@ final class VirtualXattrs {
         };
     }
 
-    /** @param value null to remove the attribute. The errors are those of Ceph 20's Server::handle_client_setvxattr. */
+    /**
+     * Sets or removes a virtual xattr. The errors are those of Ceph 20's Server::handle_client_setvxattr.
+     *
+     * @param value null to remove the attribute
+     */
     static RequestResult set(MdsRequest request, Inode inode, String name, @Nullable String value) {
         ErrnoException.unless(!UNSUPPORTED.matcher(name).matches(), value == null ? Errno.ENODATA : Errno.EOPNOTSUPP);
         if (name.startsWith(LayoutOps.group(inode.attributes()))) {
@@ -103,7 +107,7 @@ final class VirtualXattrs {
         return update(request, inode, now -> now.setPolicies(policies));
     }
 
-    /** Returns the value of a policy in the form in which it is stored. */
+    /** Validates the value of a policy vxattr, and returns it in the form in which it is stored. */
     private static String checked(MdsRequest request, Inode inode, String name, String value) {
         return switch (name) {
             case PIN -> {
@@ -130,7 +134,10 @@ final class VirtualXattrs {
         };
     }
 
-    /** Refuses the pins that would have no effect: random ones, and those within the subtree of another. */
+    /**
+     * Fails with EOPNOTSUPP for export pins that would have no effect: random pins, and pins below a directory that is
+     * pinned to another rank.
+     */
     private static void checkPin(MdsRequest request, Inode directory, String name, String value) {
         double number = Double.parseDouble(value);
         boolean pins = name.equals(PIN) ? number >= 0 : number > 0;
@@ -181,7 +188,7 @@ final class VirtualXattrs {
         return result;
     }
 
-    /** Changes a policy. The change is durable before anything can depend on it. */
+    /** Changes a layout, quota or policy of an inode. The change is durable before any reply can depend on it. */
     static RequestResult update(MdsRequest request, Inode inode, Consumer<InodeAttributes> mutation) {
         request.recallBelow(inode);
         request.announce(ResolvedPath.of(inode), null);
@@ -190,7 +197,10 @@ final class VirtualXattrs {
         return RequestResult.of(RequestResult.Effect.FINAL, ResolvedPath.of(inode));
     }
 
-    /** Returns the fields that an attribute sets, each with its dot: its own, or the pairs in the group's value. */
+    /**
+     * Returns the fields that a quota or layout vxattr sets, by suffix such as {@code .max_bytes}: one field, or all
+     * {@code key=value} pairs if the name is the bare prefix.
+     */
     static Map<String, String> fields(String name, String group, String value) {
         if (!name.equals(group)) {
             return Map.of(name.substring(group.length()), value);

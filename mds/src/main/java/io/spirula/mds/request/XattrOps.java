@@ -28,7 +28,9 @@ final class XattrOps {
     private static final Pattern MIRROR_SOURCE =
             Pattern.compile("cluster_id=([a-f0-9]{8}(?:-[a-f0-9]{4}){3}-[a-f0-9]{12}) fs_id=(\\d+)");
 
-    /** The names with that prefix that are stored like any other. cephfs-mirror sets them on its target. */
+    /**
+     * The xattr names below {@code ceph.} that are stored like ordinary xattrs. cephfs-mirror sets them on its target.
+     */
     private static final Set<Bytes> ORDINARY = Set.of(MIRROR_INFO, Bytes.of("ceph.mirror.dirty_snap_id"));
 
     private XattrOps() {}

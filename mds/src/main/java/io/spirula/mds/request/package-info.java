@@ -1,5 +1,5 @@
 /**
- * Clients' requests. A request runs from its start until it has to wait, and changes nothing before its last wait, so
- * it needs no locks.
+ * The handlers of client requests. A request is retried from its start after each wait, and changes nothing before its
+ * last wait, so it needs no locks.
  */
 package io.spirula.mds.request;

@@ -7,7 +7,10 @@ import java.util.List;
 
 /** A client's capability on an inode. Ceph: Capability. */
 public final class Cap {
-    /** Bits that the client was told about with a sequence number, and that were revoked afterwards. */
+    /**
+     * Cap bits that were issued at a sequence number and revoked afterwards, without the client's acknowledgement so
+     * far.
+     */
     private record Told(int seq, int bits) {}
 
     public final MdsSession session;
@@ -43,7 +46,7 @@ public final class Cap {
                 inode);
     }
 
-    /** Returns the bits that the client needs for its open files. */
+    /** Returns the cap bits that the client needs for its open files. */
     public int wanted() {
         return wanted;
     }
@@ -57,7 +60,10 @@ public final class Cap {
         return writable;
     }
 
-    /** Lets the client write for as long as it has this capability, wherever the file is moved. */
+    /**
+     * Allows write caps for as long as the client has this capability, even if the file is renamed out of its permitted
+     * paths.
+     */
     public void permitWrites() {
         writable = true;
     }
@@ -89,7 +95,7 @@ public final class Cap {
         revokedAtNanos = nanos;
     }
 
-    /** Returns the transaction id of the last flush. */
+    /** Returns the transaction id of the client's last cap flush on this inode. */
     public long lastFlushTid() {
         return lastFlushTid;
     }
@@ -98,12 +104,12 @@ public final class Cap {
         lastFlushTid = tid;
     }
 
-    /** Returns the bits that the client may keep. Ceph: pending. */
+    /** Returns the cap bits that the client may keep. Ceph: pending. */
     public int issued() {
         return issued;
     }
 
-    /** Returns the bits that the client may still be using. Ceph: issued. */
+    /** Returns the cap bits that the client may still be using. Ceph: issued. */
     public int held() {
         return held;
     }
@@ -121,7 +127,7 @@ public final class Cap {
         return replySeq;
     }
 
-    /** Records the bits of the next message to the client. */
+    /** Sets the issued cap bits and advances the sequence number, for the next message to the client. */
     public void issue(int bits) {
         checkPermitted(bits);
         if ((issued & ~bits) != 0) {
@@ -137,7 +143,10 @@ public final class Cap {
         replySeq = seq;
     }
 
-    /** Records that the client had only {@code bits} left when it had seen the messages up to {@code seenSeq}. */
+    /**
+     * Handles a client's acknowledgement: it held only {@code bits} after it had seen the cap messages up to
+     * {@code seenSeq}.
+     */
     public void confirm(int seenSeq, int bits) {
         if (seenSeq == seq) {
             issued &= bits;

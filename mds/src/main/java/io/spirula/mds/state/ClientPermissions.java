@@ -9,7 +9,10 @@ import io.spirula.common.message.cephfs.Ownership;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The permissions of a client in this file system. Builds an inode's path only if the capabilities name one. */
+/**
+ * The permissions of a client in this file system, from its MDS auth caps. Builds an inode's path only if the auth caps
+ * name a path.
+ */
 public final class ClientPermissions {
     private static final int SEARCH_BY_ALL = 0b001_001_001;
 
@@ -42,7 +45,10 @@ public final class ClientPermissions {
         return caps.capAuths();
     }
 
-    /** Returns a caller with only the groups that matter. A request may list many, and is checked at each level. */
+    /**
+     * Returns a caller with only the supplementary groups that the MDS auth caps name. A request may list many groups,
+     * and is checked at each path component.
+     */
     public Caller reduce(Caller caller) {
         return dependsOnUser ? new Caller(caller.uid(), caller.gid(), caps.relevantGroups(caller.groups())) : caller;
     }
@@ -51,17 +57,23 @@ public final class ClientPermissions {
         return caps.allowsMount(Bytes.of(path));
     }
 
-    /** Returns whether the permissions can change if a directory gets or loses a path. */
+    /**
+     * Returns whether the client's MDS auth caps name a path at or below a directory, so that renaming it changes the
+     * permissions.
+     */
     public boolean dependsOn(Bytes directory) {
         return dependsOnPath && caps.hasGrantIn(directory);
     }
 
-    /** Returns whether some user may read an inode. */
+    /** Returns whether the client's MDS auth caps allow reading at an inode's path, for at least one user. */
     public boolean mayRead(Inode inode) {
         return readsAll || caps.allowsMount(pathOf(inode));
     }
 
-    /** Returns whether some user may search a directory and all above it, as far as they are in the key's trees. */
+    /**
+     * Returns whether at least one of the client's users has search permission on a directory and on its ancestors
+     * within the permitted paths.
+     */
     public boolean maySearch(@Nullable Inode directory) {
         return !dependsOnUser || Inode.nearest(directory, this::isClosed) == null;
     }
@@ -73,7 +85,7 @@ public final class ClientPermissions {
                 && !caps.allowsAnyUser(pathOf(directory), owner(owner), owner.mode(), MdsCaps.EXECUTE);
     }
 
-    /** Returns whether some user may read the contents of a file, by its owner and mode. */
+    /** Returns whether at least one of the client's users may read the contents of a file, given its owner and mode. */
     boolean mayReadData(Inode inode) {
         return !dependsOnUser
                 || caps.allowsAnyUser(
@@ -83,13 +95,14 @@ public final class ClientPermissions {
                         MdsCaps.READ);
     }
 
-    /** Returns whether a name in a directory is the tree of a grant, or lies above one. */
+    /** Returns whether a dentry is a path in the client's MDS auth caps, or an ancestor of one. */
     public boolean leadsToGrant(Inode directory, Bytes name) {
         return !name.isEmpty() && dependsOn(Bytes.concat(List.of(pathOf(directory), Bytes.of("/"), name)));
     }
 
     /**
-     * Returns whether the key may write at an inode's path as a user who is an owner, whatever the mode is.
+     * Returns whether the client's MDS auth caps allow it to write at an inode's path as the given owner, regardless of
+     * the mode.
      *
      * @param role {@link MdsCaps#CHOWN} for the user; {@link MdsCaps#CHGRP} for the user and the group
      */
@@ -98,7 +111,7 @@ public final class ClientPermissions {
                 || caps.allows(pathOf(place), owner(owner), -1, user(caller), MdsCaps.WRITE | role, owner(owner));
     }
 
-    /** Returns whether some user may write to an inode. */
+    /** Returns whether the client's MDS auth caps allow at least one user to write to an inode. */
     public boolean mayWrite(Inode inode) {
         return allowsAll
                 || caps.allowsWriter(

@@ -19,7 +19,7 @@ public interface ClusterServices {
 
     OsdMap osdMap();
 
-    /** Runs a task, later, when the OSD map is as new as that of the monitors now. */
+    /** Fetches the monitors' newest OSD map, and then runs a task asynchronously. */
     void withNewestOsdMap(Runnable then);
 
     /** Blocklists a client, and runs a task when the OSD map says so. */

@@ -20,7 +20,7 @@ public final class Directory {
     private static final int HASH_BYTES = 3;
 
     /**
-     * A name with its past.
+     * A dentry: the inode that a name refers to now, and the inodes that it referred to in snapshots.
      *
      * @param ino the current inode, or 0 if only snapshots have the name
      */
@@ -49,7 +49,7 @@ public final class Directory {
 
     private boolean damaged;
 
-    /** The sequence number of the snapshots at which all names were last found to be needed. */
+    /** The snapshot sequence number at which the dentries of removed snapshots were last pruned completely. */
     long prunedAt;
 
     /** Returns a read-only view of the entries by their {@linkplain #keyOf(Bytes) keys}. */
@@ -87,7 +87,7 @@ public final class Directory {
         return keyOf(ObjectHash.rjenkins(name), name);
     }
 
-    /** Returns a key from the low 24 bits of a hash, and a name. */
+    /** Returns the omap key of a dentry: the low 24 bits of the name's hash, followed by the name. */
     public static Bytes keyOf(int hash, Bytes name) {
         byte[] key = new byte[HASH_BYTES + name.size()];
         key[0] = (byte) (hash >> 16);
@@ -114,13 +114,16 @@ public final class Directory {
                         .allMatch(e -> e.getValue().encode().equals(records.getOrDefault(e.getKey(), Bytes.EMPTY)));
     }
 
-    /** Returns the entries that can be decoded. */
+    /**
+     * Decodes a directory from its omap records. Marks it as damaged if a record is invalid or the number of entries is
+     * not the expected one.
+     */
     public static Directory decode(Map<Bytes, Bytes> records, long expectedEntries) {
         Directory directory = new Directory();
         records.forEach((key, record) -> {
             try {
                 if (key.size() <= HASH_BYTES || !key.equals(keyOf(nameOf(key)))) {
-                    throw new MalformedInput("a key that is not of a name");
+                    throw new MalformedInput("an omap key that is not a valid dentry key");
                 }
                 directory.entries.put(key, Entry.decode(record));
             } catch (MalformedInput e) {

@@ -3,7 +3,7 @@ package io.spirula.mds.state;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory that belongs to a rank above 0.
+ * An export pin in effect: a directory that is assigned to a rank above 0.
  *
  * @param spread the number of ranks over which its parent distributes its children, or 0 if it names the rank itself
  */
@@ -29,7 +29,7 @@ public record ExportPin(Inode directory, int rank, int spread) {
         return topmost;
     }
 
-    /** Returns the rank that a directory names, or a negative number. */
+    /** Returns the rank in a directory's {@code ceph.dir.pin}, or a negative number if it has none. */
     public static int fixedRank(Inode directory) {
         String rank = directory.attributes().policies().get(FIXED);
         return rank == null ? -1 : Integer.parseInt(rank);

@@ -9,14 +9,17 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shares the reactor and the metadata pool among cephx keys. The tasks of a key run in their order, and at once while
- * no other key is active. Otherwise a key yields after each slice of time, and pauses for its expensive tasks: they get
- * an eighth of the time, and 8 MB/s of the journal. A key may be ahead of these rates by a burst.
+ * Shares the reactor and the metadata pool fairly among cephx keys. The tasks of a key run in order, and immediately
+ * while no other key is active. Otherwise a key yields after each time slice, and its expensive tasks are throttled to
+ * an eighth of the time and 8 MB/s of the journal, with a burst allowance.
  */
 public final class FairScheduler {
     private static final long SLICE_NANOS = 500_000;
 
-    /** The slice of a key that is alone. Beacons and the first messages of other keys need the reactor, too. */
+    /**
+     * The time slice of a cephx key while no other key is active. It is limited because beacons and the first messages
+     * of other keys need the reactor, too.
+     */
     private static final long LONE_SLICE_NANOS = 100_000_000;
 
     private static final long YIELD_NANOS = 50_000;
@@ -30,7 +33,7 @@ public final class FairScheduler {
 
     private record Task(Runnable work, long bytes) {}
 
-    /** The waiting tasks of a key. */
+    /** The waiting tasks of a cephx key. */
     static final class Queue {
         private final Deque<Task> tasks = new ArrayDeque<>();
         private long bytes;
@@ -59,12 +62,12 @@ public final class FairScheduler {
         this.isJournalBehind = isJournalBehind;
     }
 
-    /** Returns whether a new task of a key would have to wait. */
+    /** Returns whether a new task of a cephx key would have to wait. */
     public boolean isPaused(ResourceAccount account) {
         return !account.queue.isIdle();
     }
 
-    /** Returns whether the waiting tasks of a key take more memory than the messenger lets ordinary messages take. */
+    /** Returns whether the queued tasks of a cephx key exceed the memory limit of a queue. */
     public boolean isFull(ResourceAccount account) {
         return account.queue.bytes > queueBytesMax;
     }
@@ -74,7 +77,11 @@ public final class FairScheduler {
         return lastAtNanos < contendedUntilNanos;
     }
 
-    /** Runs a task that takes {@code bytes} of memory while it waits. */
+    /**
+     * Runs a task for a cephx key now, or queues it if the key is throttled.
+     *
+     * @param bytes the memory that the task takes while it is queued
+     */
     public void submit(ResourceAccount account, long bytes, Runnable work) {
         Queue queue = account.queue;
         if (running) {
@@ -87,14 +94,14 @@ public final class FairScheduler {
         }
     }
 
-    /** Counts bytes that the running task has the metadata pool write, or the equivalent in reads. */
+    /** Charges the running task's cephx key for bytes written to the metadata pool, or for the equivalent in reads. */
     public void spend(long bytes) {
         spentBytes += bytes;
     }
 
     /**
-     * Returns a callback that does what {@link #spend} does, later, for the key that runs now. The next task of that
-     * key pays.
+     * Returns a callback that charges bytes later to the cephx key whose task is running now, as {@link #spend} does.
+     * The key's next task pays for them.
      */
     public LongConsumer debtor() {
         Queue queue = running && last != null ? last.queue : new Queue();

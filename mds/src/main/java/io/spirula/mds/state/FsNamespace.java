@@ -80,14 +80,20 @@ public final class FsNamespace {
         count(inode.parent(), now.share().minus(before));
     }
 
-    /** Passes the weight of a directory on to its parent. {@link #count} takes it from there, and saves it. */
+    /**
+     * Propagates the path weight ({@link Inode#branchBytes}) of a directory to its parent. {@link #count} propagates it
+     * further up and journals it.
+     */
     public static void weighBranch(Inode inode) {
         if (inode.attributes().isDirectory() && inode.parent() != null) {
             inode.parent().belowBytes = Math.max(inode.parent().belowBytes, inode.branchBytes());
         }
     }
 
-    /** Prepares a change of an inode's record that does not concern statistics. */
+    /**
+     * Journals an inode for a change that clients can see and that does not affect recursive statistics. Call it before
+     * the change.
+     */
     public void change(Inode inode, @Nullable MdsSession by) {
         if (by != null) {
             by.observe(inode);
@@ -98,12 +104,15 @@ public final class FsNamespace {
         save(inode);
     }
 
-    /** Returns the number of changes so far that clients can see. */
+    /** Returns the number of client-visible inode changes so far. */
     public long changeCount() {
         return changeCount;
     }
 
-    /** Prepares a change of an inode's record that no client can see. */
+    /**
+     * Marks an inode dirty in the open journal batch, and preserves its old version for snapshots. Call it directly for
+     * changes that clients cannot see.
+     */
     public void save(Inode inode) {
         Invariant.check(!inode.isCopy(), "a rank does not change a copy", inode);
         inode.isDirty = true;
@@ -131,8 +140,8 @@ public final class FsNamespace {
     }
 
     /**
-     * Returns whether an inode's record has room for another version of its extended attributes or inline data. Drops
-     * the versions of removed snapshots if it is full.
+     * Returns whether an inode's record is small enough to keep another snapshot version of its xattrs or inline data.
+     * Drops the versions of removed snapshots first if it is too large.
      */
     public boolean hasRoom(Inode inode) {
         if (inode.historyBytes() > Inode.MAX_HISTORY_BYTES || inode.isOverweight()) {
@@ -146,12 +155,15 @@ public final class FsNamespace {
         inheritanceChangedIn = journal.openBatch();
     }
 
-    /** Returns the batch of the newest such change. A request that is replayed without it may have another result. */
+    /**
+     * Returns the journal batch of the newest change of an inherited layout, policy or path. A request that is replayed
+     * without that change may have another result.
+     */
     public long inheritanceChangedIn() {
         return inheritanceChangedIn;
     }
 
-    /** Adds to the statistics of a directory and its ancestors. */
+    /** Adds a delta to the recursive statistics (rstat) of a directory and its ancestors. */
     public void count(@Nullable Inode directory, TreeStats added) {
         for (Inode at = directory; at != null; at = at.parent()) {
             if (!at.isCopy()) {
@@ -165,7 +177,7 @@ public final class FsNamespace {
         }
     }
 
-    /** Gives an inode another name, which is free. */
+    /** Links an inode into a directory under a name that does not exist yet. */
     public void link(Inode directory, Bytes name, Inode inode, Instant time, @Nullable MdsSession by) {
         addEntry(directory, name, inode, time, by);
         change(inode, by);
@@ -209,7 +221,7 @@ public final class FsNamespace {
         }
     }
 
-    /** Replaces a name of an inode by another one, which is free. */
+    /** Moves a dentry of an inode to a name that does not exist yet. */
     public void rename(Inode from, Bytes oldName, Inode to, Bytes newName, Inode inode, Instant time, MdsSession by) {
         Invariant.check(from == to || !to.isIn(inode), "a directory does not move below itself", inode);
         snapshots.moved(from, to);
@@ -261,7 +273,7 @@ public final class FsNamespace {
         return entry == null ? 0 : entry.ino();
     }
 
-    /** Drops some of the names, and older inodes of names, that only removed snapshots had. */
+    /** Removes a batch of a directory's old dentry versions that only removed snapshots contained. */
     public void prune(Inode inode) {
         Directory directory = requireNonNull(inode.directory());
         if (directory.prunedAt != snapshots.seq()) {
@@ -293,7 +305,9 @@ public final class FsNamespace {
         directory.modified(time);
     }
 
-    /** Sets the inode of a key in a loaded directory, or 0 for none, without counting it. */
+    /**
+     * Points a dentry of a loaded directory to an inode, or to none for 0, without updating the directory's statistics.
+     */
     public void setEntry(Inode directory, Bytes key, long ino) {
         NavigableMap<Bytes, Directory.Entry> entries = requireNonNull(directory.directory()).entries;
         Directory.Entry old = entries.get(key);

@@ -26,10 +26,13 @@ import org.jspecify.annotations.Nullable;
 
 /** An inode in the cache: its record in the inode table, and its use by clients and requests. */
 public final class Inode implements Journal.Saved {
-    /** The size of an inode's older versions above which its large parts may not change any more. */
+    /** The size of an inode's snapshot versions above which its xattrs and inline data may not change any more. */
     public static final long MAX_HISTORY_BYTES = 8 << 20;
 
-    /** The weight of the directories of a path: 2,048 ordinary ones, or fewer large ones. */
+    /**
+     * The limit of the summed {@link #levelBytes} of the directories in one path. It allows 2,048 ordinary directories,
+     * or fewer with large records.
+     */
     public static final long MAX_PATH_WEIGHT_BYTES = 16 << 20;
 
     public static final String SUBVOLUME = "ceph.dir.subvolume";
@@ -53,10 +56,10 @@ public final class Inode implements Journal.Saved {
     public record Range(long client, long maxSize) {}
 
     /**
-     * The capabilities that a request keeps from being issued.
+     * A restriction by which a waiting request keeps caps on an inode from being issued.
      *
-     * @param fromOthers the bits that only the request's client may have
-     * @param fromAll the bits that no client may have
+     * @param fromOthers the cap bits that only the request's client may have
+     * @param fromAll the cap bits that no client may have
      */
     public record Hold(MdsSession session, int fromOthers, int fromAll) {
         public int forbids(Cap cap) {
@@ -66,7 +69,7 @@ public final class Inode implements Journal.Saved {
 
     public final long ino;
 
-    // The fields of the record. Namespace and InodeCache keep those consistent that are not private.
+    // The fields of the stored record. FsNamespace and InodeCache keep the non-private ones consistent.
     private InodeAttributes attributes;
     SnapshotHistory history;
     List<Link> links = List.of();
@@ -85,7 +88,7 @@ public final class Inode implements Journal.Saved {
     private boolean purged;
     long entryBytes;
 
-    /** The highest {@link #branchBytes} that a subdirectory has had. */
+    /** The highest {@link #branchBytes} that any subdirectory of this directory has had. */
     long belowBytes;
 
     // The other fields are not stored.
@@ -104,7 +107,7 @@ public final class Inode implements Journal.Saved {
     @Nullable
     MdsSession changedBy;
 
-    /** The size of the large parts and the entries that the cache has counted. */
+    /** The bytes of this inode's xattrs, history and directory entries that the cache's size currently includes. */
     long countedBytes;
 
     @Nullable
@@ -135,7 +138,7 @@ public final class Inode implements Journal.Saved {
         return new OmapTable(OmapTable.Kind.INODES, ino >>> PER_TABLE_BITS);
     }
 
-    /** Returns the highest number that a table can hold. */
+    /** Returns the highest inode number that belongs to the inode table with the given id. */
     public static long lastIn(long table) {
         return ((table + 1) << PER_TABLE_BITS) - 1;
     }
@@ -145,7 +148,10 @@ public final class Inode implements Journal.Saved {
         return attributes;
     }
 
-    /** Replaces the attributes of a copy by newer ones from its rank, which lack the extended attributes. */
+    /**
+     * Updates a replica of another rank's inode with newer attributes from that rank. Keeps the xattrs, which are not
+     * sent.
+     */
     public void refreshCopy(InodeAttributes newer) {
         Invariant.check(isCopy, "only a copy takes attributes from another rank", this);
         newer.keepXattrsOf(attributes);
@@ -153,13 +159,15 @@ public final class Inode implements Journal.Saved {
         attributes = newer;
     }
 
-    /** Replaces the recursive statistics of a copy by newer ones from its rank. */
+    /** Updates the recursive statistics of a replica of another rank's inode. */
     public void refreshCopy(TreeStats newer) {
         Invariant.check(isCopy, "only a copy takes statistics from another rank", this);
         attributes.replaceTree(newer);
     }
 
-    /** Returns the names. The first is the primary link, for paths and statistics. A deleted inode has none. */
+    /**
+     * Returns the inode's dentries. The first is the primary link, for paths and statistics. A deleted inode has none.
+     */
     public List<Link> links() {
         return links;
     }
@@ -179,12 +187,12 @@ public final class Inode implements Journal.Saved {
         return entryBytes;
     }
 
-    /** Returns the size of the older versions that snapshots contain. */
+    /** Returns the size in bytes of the inode's older versions that snapshots contain. */
     public long historyBytes() {
         return historyBytes;
     }
 
-    /** Returns whether the inode is another rank's. A copy may be out of date, and is never stored. */
+    /** Returns whether this is a replica of another rank's inode. A replica may be out of date, and is never stored. */
     public boolean isCopy() {
         return isCopy;
     }
@@ -194,7 +202,7 @@ public final class Inode implements Journal.Saved {
         return changedIn;
     }
 
-    /** Returns the newest journal batch that has the record. */
+    /** Returns the newest journal batch that contains this inode's record. */
     public long savedIn() {
         return savedIn;
     }
@@ -208,12 +216,15 @@ public final class Inode implements Journal.Saved {
         this.ranges = List.copyOf(ranges);
     }
 
-    /** Ends a client's range. The record need not be saved: a range that stays there only causes a size recovery. */
+    /**
+     * Removes a client's max_size range. The inode need not be journaled: a stale range in the stored record only
+     * causes a size recovery.
+     */
     public void removeRange(long client) {
         ranges = ranges.stream().filter(range -> range.client != client).toList();
     }
 
-    /** Returns the size before a truncation whose data is not removed yet, or 0. */
+    /** Returns the file's size before a truncation whose data has not been removed yet, or 0 if none is pending. */
     public long truncateFrom() {
         return truncateFrom;
     }
@@ -270,7 +281,7 @@ public final class Inode implements Journal.Saved {
         Invariant.check(caps.remove(cap), "an inode has each capability that its session has", this);
     }
 
-    /** Returns a read-only view of the holds of waiting requests. */
+    /** Returns a read-only view of the cap restrictions that waiting requests have placed on this inode. */
     public List<Hold> holds() {
         return Collections.unmodifiableList(holds);
     }
@@ -399,7 +410,10 @@ public final class Inode implements Journal.Saved {
         return path(Integer.MAX_VALUE);
     }
 
-    /** Returns the path, or that of an ancestor whose path is longer than {@code enoughChars}. */
+    /**
+     * Returns the inode's path. Stops at the first ancestor whose path is longer than {@code enoughChars}, and returns
+     * that prefix.
+     */
     String path(int enoughChars) {
         Deque<Inode> levels = new ArrayDeque<>();
         Inode at = this;
@@ -413,14 +427,16 @@ public final class Inode implements Journal.Saved {
         return at.isRoot() ? path.toString() : at.formerPath;
     }
 
-    /** Returns a path, or that of an ancestor if it is too long to be stored. */
+    /** Returns a path unchanged, or cuts it back to an ancestor if it is too long to be stored. */
     public static String shortened(String path) {
         return path.length() <= MAX_SHORT_PATH_CHARS
                 ? path
                 : path.substring(0, path.lastIndexOf('/', MAX_SHORT_PATH_CHARS));
     }
 
-    /** Returns roughly by how much the record is larger than an ordinary one. */
+    /**
+     * Estimates the bytes by which xattrs, inline data, snapshot versions and hard links enlarge the inode's record.
+     */
     public long extraBytes() {
         return attributes.bulkBytes()
                 + historyBytes
@@ -432,19 +448,22 @@ public final class Inode implements Journal.Saved {
         return MdsSettings.ITEM_BYTES + countedBytes;
     }
 
-    /** Returns the weight of a directory in each path through it. A change loads and writes its whole path. */
+    /**
+     * Returns this directory's weight towards {@link #MAX_PATH_WEIGHT_BYTES}: a fixed amount plus its
+     * {@link #extraBytes}. Paths are limited because a change loads and writes all ancestors.
+     */
     public long levelBytes() {
         return LEVEL_BYTES + extraBytes();
     }
 
-    /** Returns an upper bound for the weight of the paths from a directory downwards. */
+    /** Returns an upper bound for the summed {@link #levelBytes} of any path from this directory downwards. */
     public long branchBytes() {
         return levelBytes() + belowBytes;
     }
 
     /**
-     * Returns whether this is a large directory in a path that is above its weight. The top levels may be larger than
-     * the others, because they are shared by tenants who are not to blame.
+     * Returns whether this directory has a large record and lies on a path that exceeds {@link #MAX_PATH_WEIGHT_BYTES}.
+     * Directories near the root may be larger, because unrelated tenants share them.
      */
     boolean isOverweight() {
         if (!attributes.isDirectory() || extraBytes() <= LEVEL_BYTES / 2) {
@@ -486,14 +505,20 @@ public final class Inode implements Journal.Saved {
         return 0;
     }
 
-    /** Returns the size up to which objects may exist. */
+    /**
+     * Returns the file offset up to which RADOS objects may exist, including the clients' max_size and a pending
+     * truncation.
+     */
     public long extentBytes() {
         return ranges.stream()
                 .mapToLong(Range::maxSize)
                 .reduce(Math.max(attributes.size().bytes(), truncateFrom), Math::max);
     }
 
-    /** Returns whether a range belongs to a client that has lost its capability without reporting the size. */
+    /**
+     * Returns whether a max_size range belongs to a client that has lost its capability without reporting the file's
+     * size.
+     */
     public boolean isAbandoned(Range range) {
         for (Cap cap : caps) {
             if (cap.session.id == range.client) {
@@ -525,7 +550,7 @@ public final class Inode implements Journal.Saved {
         return isDeleted() ? !purged : truncateFrom > 0 || needsBacktrace;
     }
 
-    /** Returns whether nothing is left of a deleted inode. */
+    /** Returns whether a deleted inode is purged and in no snapshot, so that its record can be removed. */
     public boolean isGone() {
         return purged && !isInSnapshots();
     }
@@ -549,7 +574,10 @@ public final class Inode implements Journal.Saved {
         isInPurgeQueue = belongsInPurgeQueue();
     }
 
-    /** Returns the attributes as a version of the history holds them. A deleted inode has none. */
+    /**
+     * Encodes the attributes, without xattrs, symlink target and inline data, for the snapshot history. Returns no
+     * bytes for a deleted inode.
+     */
     Bytes encodeVersion() {
         Encoder out = new Encoder();
         if (!isDeleted()) {
@@ -608,7 +636,7 @@ public final class Inode implements Journal.Saved {
         }
         String pin = attributes.policies().get(ExportPin.FIXED);
         if (pin != null && !pin.matches("-?\\d{1,9}")) {
-            throw new MalformedInput("a pin that is not a rank");
+            throw new MalformedInput("an export pin that is not a rank");
         }
     }
 

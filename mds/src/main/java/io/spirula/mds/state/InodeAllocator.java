@@ -9,13 +9,17 @@ import io.spirula.mds.store.OmapTable;
 import java.util.Map;
 
 /**
- * Allocates inode numbers. A limit is made durable before the numbers below it are used, and the next daemon starts at
- * the limit. So it never allocates the number of a creation that a client will replay. Each rank has its own range.
+ * Allocates inode numbers. A limit is journaled before the numbers below it are used, and after a failover the next
+ * daemon starts at that limit. So it never allocates the number of a create that a client will replay. Each rank has
+ * its own range. Ceph: InoTable.
  */
 public final class InodeAllocator {
     public static final long FIRST = 0x100_0000_0000L;
 
-    /** The key of the count of numbers in each range that an earlier file system may have used. */
+    /**
+     * The omap key that stores how many inode numbers at the start of each rank's range an earlier file system may have
+     * used.
+     */
     private static final Bytes FLOOR = Bytes.of("inode_floor");
 
     private static final long STEP = 1 << 16;
@@ -28,7 +32,7 @@ public final class InodeAllocator {
     private long limit;
     private long durableLimit;
 
-    /** The number below which the reservations of sessions have ended. */
+    /** The inode number below which the sessions' preallocated numbers are no longer used. */
     private long closedBelow;
 
     public InodeAllocator(Journal journal) {
@@ -41,19 +45,19 @@ public final class InodeAllocator {
         return Bytes.of(rank == 0 ? "inode_limit" : "inode_limit." + rank);
     }
 
-    /** Returns the stored number below which a rank's inodes lie. */
+    /** Returns the stored upper limit of the inode numbers that a rank has allocated. */
     public static long limitOf(int rank, Map<Bytes, Bytes> globals) {
         Bytes limit = globals.get(keyOf(rank));
         long floor = FIRST * (rank + 1) + OmapTable.number(globals.getOrDefault(FLOOR, OmapTable.key(0)));
         return limit == null ? floor : Math.max(floor, new Decoder(limit).u64());
     }
 
-    /** Returns the number of rank 0 that has the same position in its range as another. */
+    /** Maps an inode number of any rank to the number at the same offset in rank 0's range. */
     public static long inFirstRange(long ino) {
         return FIRST + ino % FIRST;
     }
 
-    /** Returns the rank that allocates a number. */
+    /** Returns the rank whose range contains an inode number. */
     public static int rankOf(long ino) {
         return (int) Math.max(0, ino / FIRST - 1);
     }
@@ -75,12 +79,15 @@ public final class InodeAllocator {
         reserve();
     }
 
-    /** Returns whether a file or a directory other than the root can have a number. */
+    /** Returns whether a number is valid for an inode other than the root. */
     public static boolean isPossible(long ino) {
         return FIRST <= ino && ino < 1L << 52;
     }
 
-    /** Leaves out the numbers up to one of rank 0, and as many of each new rank. The journal has to be flushed next. */
+    /**
+     * Skips all inode numbers up to {@code ino} in rank 0's range, and as many in the range of each new rank. The
+     * caller must flush the journal next.
+     */
     public void skipPast(long ino) {
         journal.put(OmapTable.GLOBALS, FLOOR, OmapTable.key(ino + 1 - FIRST));
         if (ino >= next) {
@@ -92,9 +99,9 @@ public final class InodeAllocator {
     }
 
     /**
-     * Returns a new number.
+     * Allocates an inode number.
      *
-     * @throws RetryException if the limit has to become durable first
+     * @throws RetryException if the raised limit has to become durable first
      */
     public long allocate(Runnable retry) {
         if (next >= durableLimit) {
@@ -108,9 +115,9 @@ public final class InodeAllocator {
     }
 
     /**
-     * Returns one of a session's preallocated numbers.
+     * Allocates one of a session's preallocated inode numbers.
      *
-     * @throws RetryException if they have to become durable first
+     * @throws RetryException if the preallocation has to become durable first
      */
     public long allocate(MdsSession session, Runnable retry) {
         replenish(session);
@@ -121,7 +128,7 @@ public final class InodeAllocator {
         return session.numbers.take();
     }
 
-    /** Reserves numbers for a session with the open batch, unless it has enough. */
+    /** Preallocates inode numbers for a session in the open journal batch, unless it has enough. */
     public void replenish(MdsSession session) {
         session.numbers.dropBelow(Math.max(start, closedBelow));
         if (session.numbers.areRunningOut()) {
@@ -133,12 +140,15 @@ public final class InodeAllocator {
         }
     }
 
-    /** Returns whether an earlier daemon may have allocated a number. */
+    /** Returns whether a previous daemon of this rank may have allocated an inode number. */
     public boolean isFromEarlierDaemon(long ino) {
         return first <= ino && ino < start;
     }
 
-    /** Returns a number that all allocated ones are below, and that no later one will be below. */
+    /**
+     * Invalidates the sessions' preallocated inode numbers. Returns a number that is above all inodes allocated so far,
+     * and not above any later one.
+     */
     public long closeReservations() {
         closedBelow = next;
         return next;

@@ -213,20 +213,25 @@ public final class InodeAttributes {
         isReadOnly = true;
     }
 
-    /** Permits the setters while a mutation runs. */
+    /** Runs a mutation, during which the setters may be called. */
     void update(Consumer<InodeAttributes> mutation) {
         isReadOnly = false;
         mutation.accept(this);
         isReadOnly = true;
     }
 
-    /** Takes the extended attributes of an older copy, because ranks send each other attributes without them. */
+    /**
+     * Copies the xattrs from a replica's previous attributes, because ranks send each other attributes without xattrs.
+     */
     void keepXattrsOf(InodeAttributes older) {
         xattrs = older.xattrs;
         xattrVersion = older.xattrVersion;
     }
 
-    /** Replaces the recursive statistics without an update. Each change does so in all its ancestors. */
+    /**
+     * Replaces the recursive statistics outside {@link FsNamespace#update}, as is done for all ancestors of a changed
+     * inode.
+     */
     void replaceTree(TreeStats sum) {
         tree = sum;
     }
@@ -239,24 +244,24 @@ public final class InodeAttributes {
         return owner.type() == Ownership.FILE;
     }
 
-    /** Returns the inode's share of its ancestors' statistics. */
+    /** Returns what this inode contributes to its ancestors' recursive statistics. */
     public TreeStats share() {
         return isDirectory() ? tree : new TreeStats(size.bytes(), 1, 0, 0, times.ctime());
     }
 
-    /** Records a change of the inode. */
+    /** Sets the ctime and increments the change attribute. */
     public void changed(Instant time) {
         setTimes(times.changed(time));
         changeAttr++;
     }
 
-    /** Records a change of the contents. */
+    /** Sets the mtime and ctime and increments the change attribute. */
     public void modified(Instant time) {
         setTimes(times.modified(time));
         changeAttr++;
     }
 
-    /** Returns the size of the parts that can be large. */
+    /** Returns the total size in bytes of the symlink target, the xattrs and the inline data. */
     int bulkBytes() {
         return symlink.size() + xattrs.size() - NO_XATTRS.size() + inline.data().size();
     }

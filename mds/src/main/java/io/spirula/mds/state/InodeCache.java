@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The inodes and directories in memory. The ancestors of a cached inode are cached, too. Only cached inodes change, so
- * a record that is being read cannot become outdated. Reads that one task starts are combined by table.
+ * a record that is being read cannot become outdated. Reads that one task starts are batched by inode table. Ceph:
+ * MDCache.
  */
 public final class InodeCache {
     private static final int MANY_READS = 8192;
@@ -43,7 +44,7 @@ public final class InodeCache {
     private final DamageTable damage;
     private final SubtreeMap subtrees;
 
-    /** The least recently used inode comes first. */
+    /** The cached inodes by number, in LRU order. */
     private final Map<Long, Inode> inodes = new LinkedHashMap<>(1024, 0.75f, true);
 
     private final Map<Long, List<Runnable>> loading = new HashMap<>();
@@ -53,16 +54,25 @@ public final class InodeCache {
     /** The errors of the inodes that could not be read since the last trimming. */
     private final Map<Long, Integer> failed = new HashMap<>();
 
-    /** The places of the other ranks' inodes that have been asked for since the last trimming. */
+    /**
+     * The inodes that reads since the last cache trim have found to be another rank's, each with the exception that
+     * names the rank.
+     */
     private final Map<Long, WrongRankException> elsewhere = new HashMap<>();
 
-    /** The parents for which inodes wait that have been read. */
+    /** Maps each inode that has been read to the parent directory that must be loaded before it enters the cache. */
     private final Map<Long, Long> awaitedParents = new HashMap<>();
 
-    /** The inodes that were created while they were being read. Those reads may yield any of their records. */
+    /**
+     * The inodes that were created while a read of the same number was in flight. The result of such a read is
+     * discarded.
+     */
     private final Set<Long> createdDuringRead = new HashSet<>();
 
-    /** Counts the migrations. A record that was read before the last one may be another rank's outdated one. */
+    /**
+     * The number of subtree migrations so far. An inode record whose read began before the last migration may be
+     * outdated.
+     */
     private long generation;
 
     private final Deque<Runnable> ready = new ArrayDeque<>();
@@ -75,7 +85,7 @@ public final class InodeCache {
     private long extraBytes;
     private boolean waking;
 
-    /** The size that the last trimming has left, or the highest number while one is scheduled. */
+    /** The cache size after the last trim, or {@code Long.MAX_VALUE} while a trim is scheduled. */
     private long trimmedTo;
 
     InodeCache(
@@ -99,7 +109,7 @@ public final class InodeCache {
     }
 
     /**
-     * Returns an inode or a copy.
+     * Returns a cached inode, which may be a replica of another rank's.
      *
      * @throws RetryException if the inode has to be read first; {@code retry} runs afterwards
      * @throws WrongRankException if the inode is another rank's
@@ -170,7 +180,7 @@ public final class InodeCache {
         return known;
     }
 
-    /** Returns the size of an inode's large parts, or an upper bound if the inode has yet to be read. */
+    /** Returns an inode's {@link Inode#extraBytes}, or an upper bound if the inode has yet to be read. */
     public long expectedBytes(long ino) {
         Inode inode = inodes.get(ino);
         return inode == null ? reads.bound(ino) : inode.extraBytes();
@@ -272,7 +282,7 @@ public final class InodeCache {
         loaded(inode.ino, 0);
     }
 
-    /** Ends a read with the place of the inode, or else with an error. */
+    /** Completes the read of an inode that cannot be cached: with the rank that has it, or else with an errno. */
     private void refuse(long ino, @Nullable WrongRankException place, int errno) {
         if (place != null) {
             elsewhere.put(ino, place);
@@ -367,8 +377,8 @@ public final class InodeCache {
     }
 
     /**
-     * Makes room for more entries by dropping those of other directories, even of pinned ones. One inode keeps all its
-     * ancestors in the cache, and each of them may be full.
+     * Evicts the entries of other directories, even of pinned ones, until {@code neededBytes} more fit. One inode pins
+     * all its ancestors, and each of them may be a huge directory.
      */
     private void dropEntries(long neededBytes) {
         long excess = listedBytes + neededBytes - accounts.poolBytes * 3 / 4;
@@ -387,7 +397,7 @@ public final class InodeCache {
         }
     }
 
-    /** Counts the size of an inode that has changed. Returns by how much it has grown. */
+    /** Updates the cache's memory accounting for an inode that has changed. Returns the bytes by which it has grown. */
     long changed(Inode inode) {
         reads.cover(inode);
         return weigh(inode);
@@ -406,12 +416,12 @@ public final class InodeCache {
         return grown;
     }
 
-    /** Returns the size for which the heap has room. */
+    /** Returns the cache size that fits into the heap, in the unit of {@link #size}. */
     public long room() {
         return accounts.cacheBytes() / MdsSettings.ITEM_BYTES;
     }
 
-    /** Makes the inodes that could not be read worth another try, because an ancestor has been restored. */
+    /** Clears the cached read errors, so that those inodes are read again after an ancestor has been restored. */
     public void forgetFailures() {
         failed.clear();
     }
@@ -422,12 +432,15 @@ public final class InodeCache {
         forget(inode);
     }
 
-    /** Returns the cached inodes and copies that pass a test. */
+    /** Returns the cached inodes, including replicas, that pass a test. */
     public List<Inode> select(Predicate<Inode> test) {
         return inodes.values().stream().filter(test).toList();
     }
 
-    /** Handles a change of the ranks' subtrees. Drops the inodes that have left, and the copies that have ended. */
+    /**
+     * Handles a subtree migration: drops the given exported inodes and obsolete replicas, and invalidates the reads in
+     * flight.
+     */
     public void migrated(List<Inode> dropped) {
         generation++;
         failed.clear();

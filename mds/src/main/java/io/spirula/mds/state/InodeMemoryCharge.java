@@ -14,7 +14,10 @@ public final class InodeMemoryCharge {
     private final ResourceAccount account;
     private @Nullable InodeMemoryCharge next;
 
-    /** The number of the key's uses of the inode, plus that of the children with a charge of the key. */
+    /**
+     * The number of the cephx key's caps and requests on the inode, plus the number of its children that are charged to
+     * that key.
+     */
     private int references;
 
     private InodeMemoryCharge(ResourceAccount account, @Nullable InodeMemoryCharge next) {
@@ -32,7 +35,7 @@ public final class InodeMemoryCharge {
         release(cap.session.account, cap.inode);
     }
 
-    /** Moves the references of an inode to the parent that it is about to get. */
+    /** Moves an inode's memory charges from its old ancestors to the parent that it is about to get. */
     static void move(Inode inode, @Nullable Inode parent) {
         for (InodeMemoryCharge charge = inode.charges; charge != null; charge = charge.next) {
             retain(charge.account, parent);

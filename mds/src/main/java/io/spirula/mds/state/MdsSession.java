@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's session. Its messages leave in order, and each one only when the changes that it reveals cannot be lost
+ * A client's session. Its messages are sent in order, and each one only when the changes that it reveals cannot be lost
  * any more: they are durable, or this client itself would replay them.
  */
 public final class MdsSession implements Journal.Saved {
@@ -47,10 +47,10 @@ public final class MdsSession implements Journal.Saved {
 
     /** The states of a session. A session passes them in this order, and may skip some. */
     public enum State {
-        /** Known from the journal; the client has not come back yet. */
+        /** Loaded from the session table after a failover; the client has not reconnected yet. */
         RECONNECTING,
         OPEN,
-        /** Gets no more service, but keeps its capabilities until it is blocklisted. */
+        /** The client is being evicted: its messages are ignored, but it keeps its caps until it is blocklisted. */
         EVICTING,
         CLOSED
     }
@@ -64,7 +64,7 @@ public final class MdsSession implements Journal.Saved {
 
     private final Map<String, String> metadata;
 
-    /** The finished changes by transaction id, each with the number of the created inode or 0. */
+    /** The completed requests by transaction id, each with the number of the inode that it created, or 0. */
     private final NavigableMap<Long, Long> completedRequests = new TreeMap<>();
 
     private final NavigableSet<Long> completedFlushes = new TreeSet<>();
@@ -93,7 +93,11 @@ public final class MdsSession implements Journal.Saved {
     private boolean hasExpired;
     private long expiredIn;
 
-    /** @param metadata has the name of the key as {@link #ENTITY} */
+    /**
+     * Creates a session in the state RECONNECTING.
+     *
+     * @param metadata the client's metadata, with the name of its cephx key as {@link #ENTITY}
+     */
     public MdsSession(RankContext fs, long id, EntityAddr address, Map<String, String> metadata, long features) {
         this.features = features;
         journal = fs.journal();
@@ -160,7 +164,9 @@ public final class MdsSession implements Journal.Saved {
         changed();
     }
 
-    /** Returns whether the session has reserved an inode number, so that its client may replay a creation with it. */
+    /**
+     * Returns whether an inode number is preallocated to this session, so that its client may replay a create with it.
+     */
     public boolean hasReserved(long ino) {
         return numbers.contains(ino);
     }
@@ -205,18 +211,21 @@ public final class MdsSession implements Journal.Saved {
         return requests.size();
     }
 
-    /** Returns the inode that a finished change has created, or 0 if it has created none; null if it is unknown. */
+    /**
+     * Looks up a completed request. Returns the inode that it created, 0 if it created none, or null if it is not known
+     * as completed.
+     */
     public @Nullable Long completedRequest(long tid) {
         return completedRequests.get(tid);
     }
 
-    /** Remembers a finished change in the open batch, so that a repetition of its request has no effect. */
+    /** Journals a request as completed, so that resending it has no effect. */
     public void completeRequest(long tid, long createdIno) {
         completedRequests.put(tid, createdIno);
         changed();
     }
 
-    /** Forgets the finished changes before a transaction id, whose replies the client has. */
+    /** Forgets the completed requests below a transaction id, whose replies the client has received. */
     public void trimCompletedRequests(long oldestTid) {
         completedRequests.headMap(oldestTid).clear();
         weigh();
@@ -230,7 +239,7 @@ public final class MdsSession implements Journal.Saved {
         return completedFlushes.contains(tid);
     }
 
-    /** Remembers an applied flush in the open batch, so that its repetition has no effect. */
+    /** Journals a cap flush as applied, so that resending it has no effect. */
     public void completeFlush(long tid) {
         completedFlushes.add(tid);
         changed();
@@ -245,7 +254,7 @@ public final class MdsSession implements Journal.Saved {
         return completedFlushes.size();
     }
 
-    /** Brings the account up to date with the session's own size. */
+    /** Updates the memory that the session itself charges to its cephx key. */
     private void weigh() {
         long bytes = state == State.CLOSED ? 0 : SESSION_BYTES + metadataBytes + COMPLETED_BYTES * completed();
         account.charge(bytes - chargedBytes);
@@ -276,7 +285,10 @@ public final class MdsSession implements Journal.Saved {
         socket = link.isConnected() ? link.socketAddr() : socket;
     }
 
-    /** Returns the address from which the client has last connected, whichever it states. */
+    /**
+     * Returns the socket address from which the client has last connected, which may differ from the address that it
+     * states.
+     */
     public EntityAddr socket() {
         return socket;
     }
@@ -295,7 +307,7 @@ public final class MdsSession implements Journal.Saved {
         audit.denied(requireNonNull(connection), what);
     }
 
-    /** Returns the inline data for a message. A client gets attributes also of files that it may not open. */
+    /** Returns a file's inline data for a message to the client, or omits it if the client may not read the file. */
     public InlineData inlineDataOf(Inode inode, InodeAttributes attributes) {
         boolean shown = attributes.inline().data().isEmpty() || inode.maxSizeOf(id) != 0 || access().mayReadData(inode);
         return shown ? attributes.inline() : InlineData.OMITTED;
@@ -310,7 +322,10 @@ public final class MdsSession implements Journal.Saved {
         return state == State.OPEN;
     }
 
-    /** Returns for how long the client may be silent. An NFS server asks for more time than the file system gives. */
+    /**
+     * Returns the session timeout. A client such as an NFS server may ask for a longer one than the file system's, up
+     * to the autoclose time.
+     */
     public Duration timeout(MdsMap settings) {
         String asked = metadata.get("timeout");
         long usual = settings.sessionTimeoutSeconds();
@@ -319,12 +334,15 @@ public final class MdsSession implements Journal.Saved {
         return Duration.ofSeconds(isValid ? Math.max(usual, Math.min(Long.parseLong(asked), most)) : usual);
     }
 
-    /** Returns whether the client may ever have lost capabilities without learning of it. */
+    /** Returns whether the client's caps have ever expired without its acknowledgement. */
     public boolean hasExpired() {
         return hasExpired;
     }
 
-    /** Records that the client is about to lose capabilities unasked. Returns whether a successor would know that. */
+    /**
+     * Journals that the client's caps may expire without its acknowledgement. Returns whether that record is durable
+     * yet.
+     */
     public boolean expire() {
         if (!hasExpired) {
             hasExpired = true;
@@ -335,12 +353,15 @@ public final class MdsSession implements Journal.Saved {
         return journal.isDurable(expiredIn);
     }
 
-    /** Holds the following messages back until a batch is durable. */
+    /** Delays all further messages to the client until a journal batch is durable. */
     public void dependOn(long batch) {
         barrier = Math.max(barrier, batch);
     }
 
-    /** Records that the following messages may reveal the state of an inode. */
+    /**
+     * Delays all further messages to the client until an inode's last change is durable, unless this client made that
+     * change and would replay it.
+     */
     public void observe(Inode inode) {
         if (inode.changedBy != this) {
             dependOn(inode.changedIn());
@@ -364,7 +385,7 @@ public final class MdsSession implements Journal.Saved {
         }
     }
 
-    /** Sends a message that names another rank, after a map that has this rank. */
+    /** Sends a message that refers to another rank, preceded by the current MDS map if the client lacks it. */
     public void sendAfterMap(ClusterServices cluster, Message message) {
         if (mdsMapEpoch != cluster.mdsMap().epoch()) {
             mdsMapEpoch = cluster.mdsMap().epoch();
@@ -374,8 +395,8 @@ public final class MdsSession implements Journal.Saved {
     }
 
     /**
-     * Sends the acknowledgement of a flush when all changes so far are durable. Acknowledgements keep their order,
-     * because libcephfs forgets a flush that a later one overtakes, and counts its bits as dirty for ever.
+     * Sends the acknowledgement of a cap flush when all changes so far are durable. Acknowledgements keep their order,
+     * because libcephfs forgets a flush that a later one overtakes, and counts its caps as dirty forever.
      *
      * @param holdsBack whether all later messages have to wait for it
      */
@@ -419,7 +440,7 @@ public final class MdsSession implements Journal.Saved {
         }
     }
 
-    /** Stores the session with the open batch. */
+    /** Marks the session dirty, so that the open journal batch stores it. */
     public void changed() {
         if (completedRequests.size() > MAX_COMPLETED) {
             completedRequests.pollFirstEntry();

@@ -41,7 +41,11 @@ public record MdsSettings(
     /** The memory that an inode with a capability takes, or somewhat more. */
     static final int ITEM_BYTES = 1024;
 
-    /** @param heapBytes the size of the heap, of which the cache takes a third at most */
+    /**
+     * Reads the settings from the configuration.
+     *
+     * @param heapBytes the size of the heap, of which the cache takes a third at most
+     */
     public static MdsSettings of(Config config, long heapBytes) {
 
         double revoke = config.get(MDS_CAP_REVOKE_EVICTION_TIMEOUT);

@@ -1,7 +1,8 @@
 package io.spirula.mds.state;
 
 /**
- * The limits that the MDS derives from the size of its heap; docs/internals/mds.md lists them. All sizes are estimates of memory.
+ * The limits that the MDS derives from the size of its heap; docs/internals/mds.md lists them. All sizes are estimates
+ * of memory.
  */
 public record MemoryLimits(long heapBytes) {
     public MemoryLimits {
@@ -29,7 +30,10 @@ public record MemoryLimits(long heapBytes) {
         return heapBytes >> 13;
     }
 
-    /** Returns the number of levels in the paths of all exported subtrees. Each subtree stores its whole path. */
+    /**
+     * Returns the limit for the total number of path components of all exported subtrees. Each subtree stores its whole
+     * path.
+     */
     public long subtreeLevels() {
         return heapBytes >> 14;
     }

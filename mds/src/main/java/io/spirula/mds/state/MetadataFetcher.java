@@ -27,7 +27,7 @@ public final class MetadataFetcher {
     private static final long BATCH_BYTES = 1 << 20;
     private static final Bytes BOUND = Bytes.of("record_bound.");
 
-    /** A read costs a key this many times less than a write of the same size. */
+    /** The fair scheduler charges a read this many times less than a write of the same size. */
     private static final int DISCOUNT = 8;
 
     private record Read(long bytes, Consumer<Runnable> start) {}
@@ -70,7 +70,7 @@ public final class MetadataFetcher {
         this.scheduler = scheduler;
     }
 
-    /** Takes the bounds that all ranks have stored. */
+    /** Loads the upper bounds of inode record sizes that all ranks have stored for the inode tables. */
     public void load(Map<Bytes, Bytes> globals) {
         globals.forEach((key, value) -> {
             if (key.startsWith(BOUND)) {
@@ -79,12 +79,12 @@ public final class MetadataFetcher {
         });
     }
 
-    /** Returns a size that the large parts of an inode's record do not exceed. */
+    /** Returns an upper bound for the {@link Inode#extraBytes} of an inode that has not been read. */
     long bound(long ino) {
         return bounds.getOrDefault(Inode.tableOf(ino).id(), ORDINARY_RECORD_BYTES);
     }
 
-    /** Raises the bound of an inode that has changed. */
+    /** Raises and journals the record size bound of an inode's table if the inode has outgrown it. */
     void cover(Inode inode) {
         long bytes = inode.extraBytes();
         if (bytes > ORDINARY_RECORD_BYTES && bytes > bound(inode.ino)) {
@@ -100,7 +100,10 @@ public final class MetadataFetcher {
         }
     }
 
-    /** Counts an inode that will be read against the running key, by its own size: other keys raise the bound. */
+    /**
+     * Arranges that the read of a possibly large inode is charged to the current cephx key, by the record's actual
+     * size: other keys may have raised the table's bound.
+     */
     void expect(long ino) {
         if (bound(ino) > ORDINARY_RECORD_BYTES) {
             debtors.put(ino, scheduler.debtor());

@@ -6,14 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The unused inode numbers of one session. Its record stores them, so the stored ones include the numbers of all its
- * creations that are not durable, and none of another client. Ceph: prealloc_inos.
+ * The inode numbers that are preallocated to one session. The session's record stores them, so the stored ranges cover
+ * all its creates that are not durable yet, and no number of another client. Ceph: prealloc_inos.
  */
 final class PreallocatedInodes {
     private static final int FIRST_COUNT = 64;
     private static final int MAX_COUNT = 2048;
 
-    /** @param batch the batch of the journal that has reserved the range */
+    /**
+     * A range of preallocated inode numbers, with an exclusive end.
+     *
+     * @param batch the journal batch that has reserved the range
+     */
     private record Range(long first, long end, long batch) {}
 
     private final List<Range> ranges = new ArrayList<>(2);
@@ -25,7 +29,7 @@ final class PreallocatedInodes {
         return ranges.stream().anyMatch(range -> range.first <= ino && ino < range.end);
     }
 
-    /** Gives up the ranges that begin below a number. */
+    /** Discards the preallocated ranges that begin below an inode number. */
     void dropBelow(long ino) {
         ranges.removeIf(range -> range.first < ino);
     }
@@ -34,14 +38,14 @@ final class PreallocatedInodes {
         return ranges.isEmpty() || ranges.size() == 1 && ranges.getFirst().end - ranges.getFirst().first <= count / 2;
     }
 
-    /** Adds a range, and returns its end. */
+    /** Preallocates a range of inode numbers from {@code first} on, and returns its exclusive end. */
     long add(long first, long batch) {
         count = Math.min(2 * count, MAX_COUNT);
         ranges.add(new Range(first, first + count, batch));
         return first + count;
     }
 
-    /** Returns the batch that has to be durable before the next number is used. */
+    /** Returns the journal batch that must be durable before the next preallocated inode number is used. */
     long neededBatch() {
         return ranges.getFirst().batch;
     }

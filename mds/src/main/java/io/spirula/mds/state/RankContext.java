@@ -81,7 +81,10 @@ public record RankContext(
         return reactor.clock().now();
     }
 
-    /** Limits a client's time for a change to a day ahead, because the rctime of all ancestors keeps it. */
+    /**
+     * Returns a client's timestamp, or the current time if it is more than a day ahead, because the rctime of all
+     * ancestors would keep it.
+     */
     public Instant plausible(Instant stated) {
         Instant now = now();
         return stated.getEpochSecond() - now.getEpochSecond() > 86_400 ? now : stated;

@@ -16,10 +16,13 @@ import java.util.Set;
  * the cache, its sessions with their unsent messages, and its items in the purge queue.
  */
 public final class ResourceAccount {
-    /** The number of capabilities below which a session is not to blame for a full account. */
+    /**
+     * The number of caps below which a session may still start requests although its cephx key is slightly over its
+     * memory share.
+     */
     private static final int FEW_CAPS = 1000;
 
-    /** The size of the undelivered messages up to which a connection does not count. */
+    /** The bytes of unacknowledged messages up to which a connection is not charged to its cephx key. */
     public static final int FREE_UNDELIVERED_BYTES = 32 << 10;
 
     public final String key;
@@ -40,12 +43,12 @@ public final class ResourceAccount {
         this.key = key;
     }
 
-    /** Returns a read-only view of the key's sessions. */
+    /** Returns a read-only view of the cephx key's sessions. */
     public Set<MdsSession> sessions() {
         return Collections.unmodifiableSet(sessions);
     }
 
-    /** Returns the size of the requests that are in flight. */
+    /** Returns the memory in bytes of this cephx key's requests in flight. */
     public long requestBytes() {
         return requestBytes;
     }
@@ -73,7 +76,7 @@ public final class ResourceAccount {
         Invariant.check(lockCount >= 0, "a file lock ends once", key);
     }
 
-    /** Returns the time from which the key has its full allowance of session reclaims again. */
+    /** Returns the time from which the cephx key has its full allowance of session reclaims again. */
     public long reclaimsRestoredAtNanos() {
         return reclaimsRestoredAtNanos;
     }
@@ -82,19 +85,25 @@ public final class ResourceAccount {
         reclaimsRestoredAtNanos = nanos;
     }
 
-    /** Counts memory other than that of inodes. A negative size gives it back. */
+    /** Charges memory other than that of inodes to this cephx key. A negative size refunds it. */
     public void charge(long bytes) {
         usedBytes += bytes;
         accounts.otherBytes += bytes;
     }
 
-    /** Sends a message, which counts until the client has acknowledged it, even after the end of its session. */
+    /**
+     * Sends a message, and charges its memory to this cephx key until the client has acknowledged it, even after its
+     * session has ended.
+     */
     public void send(Connection client, Message message) {
         client.send(message);
         weigh(client);
     }
 
-    /** Notices acknowledgements. Closes a connection that lacks them if the key is overdrawn, or all keys are. */
+    /**
+     * Updates the charge for a connection's unacknowledged messages. Closes a connection with a large backlog if its
+     * cephx key, or all keys together, use far too much memory.
+     */
     private void weigh(Connection client) {
         long bytes = client.undeliveredBytes();
         if (bytes > FREE_UNDELIVERED_BYTES) {
@@ -122,7 +131,10 @@ public final class ResourceAccount {
         return usedBytes;
     }
 
-    /** Returns two thirds of the memory that the other keys leave, or else a small reserve. */
+    /**
+     * Returns this cephx key's memory share in bytes: two thirds of what the other keys leave free, or at least a small
+     * reserve.
+     */
     private long shareBytes() {
         long pool = accounts.poolBytes;
         long all = accounts.usedBytes();
@@ -130,7 +142,10 @@ public final class ResourceAccount {
         return Math.max(reserve, (pool - (all - usedBytes)) * 2 / 3);
     }
 
-    /** Returns the part of their capabilities that the clients should release, well before the account is full. */
+    /**
+     * Returns the fraction of their caps that this cephx key's clients should release to get down to 75 % of its memory
+     * share.
+     */
     public double excess() {
         return Math.max(0, 1 - 0.75 * shareBytes() / Math.max(1, usedBytes));
     }
@@ -139,12 +154,18 @@ public final class ResourceAccount {
         return usedBytes > shareBytes();
     }
 
-    /** Returns whether a session may start requests. One client that fills the account does not stop small ones. */
+    /**
+     * Returns whether a session may start requests within its cephx key's memory share. A session with few caps may
+     * exceed the share slightly, so that one large client does not block it.
+     */
     public boolean hasRoomFor(MdsSession session) {
         return !isFull() || session.caps().size() < FEW_CAPS && usedBytes < shareBytes() * 9 / 8;
     }
 
-    /** Returns whether messages that cannot be refused have taken the key beyond what requests can reach. */
+    /**
+     * Returns whether this cephx key is so far over its memory share that its clients must be evicted. Only messages
+     * that cannot be refused, such as flushes, get it there.
+     */
     public boolean isOverdrawn() {
         return isFull() && accounts.usedBytes() > accounts.poolBytes * 9 / 8 && usedBytes > accounts.poolBytes / 2;
     }

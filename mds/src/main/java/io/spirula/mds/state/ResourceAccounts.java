@@ -8,10 +8,10 @@ import java.util.TreeMap;
 public final class ResourceAccounts {
     final long poolBytes;
 
-    /** The size of the inodes that capabilities keep in the cache. Each counts once, however many keys hold it. */
+    /** The bytes of the inodes that caps pin in the cache. Each inode counts once, however many cephx keys pin it. */
     long pinnedBytes;
 
-    /** The size of everything else that the accounts count. */
+    /** The bytes other than inodes that all cephx keys are charged for, such as sessions and queued messages. */
     long otherBytes;
 
     private final Map<String, ResourceAccount> byKey = new TreeMap<>();
@@ -32,7 +32,7 @@ public final class ResourceAccounts {
         return pinnedBytes + otherBytes;
     }
 
-    /** Returns the part of the pool that is left for the cache. */
+    /** Returns the bytes of the shared memory budget that are left for the inode cache. */
     long cacheBytes() {
         return Math.max(poolBytes / 4, poolBytes - otherBytes);
     }
@@ -42,7 +42,7 @@ public final class ResourceAccounts {
         return pinnedBytes + Math.max(poolBytes / 3, 24 << 20);
     }
 
-    /** Notices delivered messages, and forgets the keys that use nothing. */
+    /** Refunds the messages that clients have acknowledged, and drops the accounts of idle cephx keys. */
     public void tick() {
         byKey.values().forEach(ResourceAccount::tick);
         byKey.values().removeIf(ResourceAccount::isIdle);

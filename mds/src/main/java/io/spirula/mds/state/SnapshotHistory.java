@@ -9,24 +9,27 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The earlier values of a record that snapshots contain.
+ * The earlier values of an inode or dentry that snapshots still contain.
  *
- * @param first the oldest snapshot that contains the record's current value
+ * @param first the oldest snapshot id that sees the current value
  */
 public record SnapshotHistory(long first, List<Version> versions) {
     /**
-     * An encoded value, for the snapshots from {@code first} to {@code last}.
+     * An encoded earlier value of an inode or dentry, for the snapshot ids from {@code first} to {@code last}.
      *
-     * @param bulk the large parts of the value, which are kept once for successive versions that agree in them
+     * @param bulk the xattrs, symlink target and inline data, which successive versions share if they are equal
      */
     record Version(long first, long last, Bytes value, Bytes bulk) {}
 
-    /** Returns the history of a record that no snapshot contains. */
+    /** Returns an empty history, for a record that was created after all existing snapshots. */
     static SnapshotHistory begin(SnapshotTable snapshots) {
         return new SnapshotHistory(snapshots.seq() + 1, List.of());
     }
 
-    /** Returns the history before a change of the current value, without the versions of removed snapshots. */
+    /**
+     * Returns the history to keep when the current value is about to change: with that value if a snapshot contains it,
+     * and without the versions of removed snapshots.
+     */
     SnapshotHistory preserving(SnapshotTable snapshots, Supplier<Bytes> current, Supplier<Bytes> currentBulk) {
         if (first > snapshots.seq()) {
             return this;
@@ -41,7 +44,10 @@ public record SnapshotHistory(long first, List<Version> versions) {
         return new SnapshotHistory(snapshots.seq() + 1, List.copyOf(all));
     }
 
-    /** Returns the history in which the last version but one also stands for the last, if their large parts agree. */
+    /**
+     * Returns the history without its newest version, whose snapshots then show the version before it. Changes nothing
+     * unless both versions have the same {@code bulk}.
+     */
     SnapshotHistory withLastMerged() {
         int last = versions.size() - 1;
         if (last < 1 || !sharesBulk(last)) {

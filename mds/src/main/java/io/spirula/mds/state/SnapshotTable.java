@@ -23,14 +23,19 @@ import org.jspecify.annotations.Nullable;
  * snapshots wherever it is renamed or linked to.
  */
 public final class SnapshotTable {
-    /** The charge for a change's work elsewhere: all clients learn of it, and every PG trims a removed snapshot. */
+    /**
+     * The cost in bytes that the fair scheduler charges for a snapshot change: all clients learn of it, and every PG
+     * trims a removed snapshot.
+     */
     private static final int CHANGE_COST_BYTES = 512 << 10;
 
     private static final Bytes KEY = Bytes.of("snapshots");
 
     /**
-     * @param key the name of the key that has taken the snapshot
-     * @param scattered whether something has been moved out of the directory since the snapshot was taken
+     * A snapshot of a directory tree.
+     *
+     * @param key the name of the cephx key that has taken the snapshot
+     * @param scattered whether an inode has been moved out of the directory since the snapshot was taken
      */
     public record Snapshot(
             long id,
@@ -94,7 +99,7 @@ public final class SnapshotTable {
         }
     }
 
-    /** Returns a number that no snapshot's id is above, and that grows with each change. */
+    /** Returns the snapshot sequence number, which is at least the highest snapshot id. */
     public long seq() {
         return seq;
     }
@@ -108,7 +113,7 @@ public final class SnapshotTable {
         return context;
     }
 
-    /** Returns the batch of the journal with the newest change. */
+    /** Returns the journal batch with the newest change of the snapshot table. */
     public long changedIn() {
         return changedIn;
     }
@@ -133,7 +138,10 @@ public final class SnapshotTable {
                 .toList();
     }
 
-    /** Returns whether a move between two directories is the first one out of the tree of some snapshot. */
+    /**
+     * Returns whether a rename between two directories would be the first to move an inode out of the tree of some
+     * snapshot.
+     */
     public boolean isScatteredBy(Inode from, Inode to) {
         Set<Long> left = left(from, to);
         return !left.isEmpty() && all().stream().anyMatch(s -> !s.scattered && left.contains(s.directory));
@@ -150,7 +158,7 @@ public final class SnapshotTable {
         return left;
     }
 
-    /** Records a move between two directories in the snapshots whose trees it leaves. */
+    /** Marks the snapshots whose trees a rename leaves as scattered. */
     void moved(Inode from, Inode to) {
         if (isScatteredBy(from, to)) {
             Set<Long> left = left(from, to);
@@ -160,7 +168,10 @@ public final class SnapshotTable {
         }
     }
 
-    /** Returns whether a snapshot may contain an inode in a directory that has never had a second link. */
+    /**
+     * Returns whether a snapshot may contain a file or subdirectory of a directory, given that this inode has never had
+     * a second hard link.
+     */
     boolean mayContain(Inode directory) {
         if (byId.isEmpty()) {
             return false;
@@ -186,7 +197,7 @@ public final class SnapshotTable {
         saveModified(time);
     }
 
-    /** Leaves out the ids up to one that objects may have seen. */
+    /** Skips the snapshot ids up to {@code id}, which the objects of an earlier file system may have seen. */
     public void skipPast(long id) {
         seq = Math.max(seq, id);
         save();

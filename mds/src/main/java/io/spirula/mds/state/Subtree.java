@@ -10,22 +10,22 @@ import java.util.stream.Collectors;
 
 /**
  * A directory and everything below it, for the time from its export by rank 0 until its return. The inodes that are
- * deleted in it meanwhile belong to it, too. Its path, and all that it inherits, stay the same.
+ * deleted in it meanwhile belong to it, too. Its path, and the policies that it inherits, do not change in that time.
  */
 public final class Subtree {
     public static final Codec<Subtree> CODEC = Codec.struct(1, 1, Subtree::encode, Subtree::decode);
 
-    /** The place of a subtree, as one of its two ranks sees it. */
+    /** The migration state of a subtree, as its exporter or importer sees it. */
     public enum Phase {
         HERE,
-        /** Frozen, until the clients have given their capabilities back. */
+        /** Being exported: frozen until the clients have released their caps. */
         LEAVING,
         AWAY,
-        /** Frozen, until the clients have confirmed their new capabilities. */
+        /** Being imported: frozen until the clients have confirmed their new caps. */
         ARRIVING
     }
 
-    /** A number that no other export has, not even of the same directory. */
+    /** The unique id of this export. Another export of the same directory gets a new one. */
     public final long id;
 
     public final long root;
@@ -47,12 +47,12 @@ public final class Subtree {
         this.path = List.copyOf(path);
     }
 
-    /** Returns the names of the root and of its ancestors, upwards. */
+    /** Returns the dentries of the subtree's root and of its ancestors, from the bottom up. */
     public List<Inode.Link> path() {
         return path;
     }
 
-    /** Returns the share of the subtree that the statistics of its ancestors contain. */
+    /** Returns the subtree's recursive statistics as they were last added to its ancestors. */
     public TreeStats counted() {
         return counted;
     }
@@ -85,7 +85,7 @@ public final class Subtree {
                 .collect(Collectors.joining());
     }
 
-    /** Returns whether a directory is the root or one of its ancestors. */
+    /** Returns whether a directory is the subtree's root or one of its ancestors. */
     public boolean isIn(long directory) {
         return root == directory || path.stream().anyMatch(link -> link.directory() == directory);
     }

@@ -21,11 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which inodes this rank serves. Rank 0 serves all but the subtrees that it has exported; another rank serves
- * the subtrees that it has imported. Subtrees never nest.
+ * Decides for which inodes this rank is authoritative. Rank 0 has all but the subtrees that it has exported; another
+ * rank has the subtrees that it has imported. Subtrees never nest.
  *
- * <p>The tables show other ranks' inodes as they were some time ago. That suffices to tell whose they are, because an
- * inode changes its rank only after its record has been written to its table.
+ * <p>The inode tables may show outdated records of other ranks' inodes. Those suffice to find the authoritative rank,
+ * because an inode migrates only after its record has been written to its table.
  */
 public final class SubtreeMap {
     private static final Logger LOG = LoggerFactory.getLogger(SubtreeMap.class);
@@ -35,7 +35,7 @@ public final class SubtreeMap {
     /** The number of this rank. */
     public final int self;
 
-    /** The table of this rank's records. */
+    /** The omap table in which this rank stores its subtrees and unfinished migrations. */
     public final OmapTable table;
 
     private final Reactor reactor;
@@ -43,7 +43,10 @@ public final class SubtreeMap {
     private final SortedMap<Long, Subtree> byId = new TreeMap<>();
     private final Map<Long, Subtree> byRoot = new HashMap<>();
 
-    /** The directories above the subtrees, and their entries that lead to the subtrees. */
+    /**
+     * The inode numbers of the directories above the subtrees. {@link #steps} has their dentries that lead to the
+     * subtrees.
+     */
     private final Set<Long> ancestors = new HashSet<>();
 
     private final Map<Inode.Link, Long> steps = new HashMap<>();
@@ -68,12 +71,15 @@ public final class SubtreeMap {
         put(stored, self == 0 ? Subtree.Phase.AWAY : Subtree.Phase.HERE);
     }
 
-    /** Returns the logical time, which is above that at which any other rank has served one of this rank's inodes. */
+    /**
+     * Returns this rank's Lamport clock, which advances with each migration. Clients get it as the migrate_seq of their
+     * caps.
+     */
     public long clock() {
         return clock;
     }
 
-    /** Returns a new logical time, which is after {@code seen}, too. */
+    /** Advances and journals the Lamport clock beyond its current value and {@code seen}, and returns the new value. */
     public long advanceClock(long seen) {
         clock = Math.max(clock, seen) + 1;
         journal.put(table, CLOCK, OmapTable.key(clock));
@@ -147,7 +153,9 @@ public final class SubtreeMap {
         whenRecalled = listener;
     }
 
-    /** Makes some subtrees return to rank 0, and logs the cause. Returns whether there are any. */
+    /**
+     * Marks the matching subtrees for their return to rank 0, and logs the cause. Returns whether any subtree matches.
+     */
     public boolean recall(Predicate<Subtree> which, String cause) {
         List<Subtree> chosen = byId.values().stream().filter(which).toList();
         List<Subtree> added =
@@ -174,7 +182,7 @@ public final class SubtreeMap {
         return self != 0 && byId.isEmpty();
     }
 
-    /** Returns whether requests may use a cached inode: it is neither a copy nor frozen. */
+    /** Returns whether requests may use a cached inode: it is neither a replica nor frozen for a migration. */
     public boolean serves(Inode inode) {
         return !inode.isCopy() && !isMoving(inode);
     }
@@ -218,18 +226,24 @@ public final class SubtreeMap {
         return ancestors.contains(ino);
     }
 
-    /** Returns the inode of an entry that leads to a subtree, or else 0. */
+    /** Returns the inode of a dentry on the path to a subtree's root, or 0 for any other dentry. */
     public long step(Inode.Link entry) {
         return steps.getOrDefault(entry, 0L);
     }
 
-    /** Returns whether this rank may cache a copy of another's directory: an exported root, or an import's ancestor. */
+    /**
+     * Returns whether this rank may cache a replica of another rank's directory: the root of an exported subtree, or an
+     * ancestor of an imported one.
+     */
     public boolean keepsCopyOf(long ino) {
         Subtree subtree = byRoot.get(ino);
         return self == 0 ? subtree != null && subtree.phase == Subtree.Phase.AWAY : ancestors.contains(ino);
     }
 
-    /** Returns the place of an inode that has been read, or null if it belongs into this rank's cache. */
+    /**
+     * Returns the exception that redirects requests for a loaded inode to its rank, or null if this rank may cache the
+     * inode.
+     */
     @Nullable
     WrongRankException placeOf(Inode inode, @Nullable Inode parent) {
         if (self != 0) {
@@ -240,7 +254,10 @@ public final class SubtreeMap {
         return subtree != null && subtree.phase == Subtree.Phase.AWAY ? placeOf(subtree) : null;
     }
 
-    /** Returns the rank whose journal alone may have an inode that its table lacks, or null if it does not exist. */
+    /**
+     * For an inode that its table lacks, returns the exception that redirects to the rank whose journal may still have
+     * it; null if the inode does not exist.
+     */
     @Nullable
     WrongRankException placeOfMissing(long ino) {
         int creator = InodeAllocator.rankOf(ino);
@@ -254,8 +271,8 @@ public final class SubtreeMap {
     }
 
     /**
-     * Returns the place of an inode whose ancestors do not lead to the root, or null if that is damage. Another rank's
-     * records can look so during a checkpoint.
+     * For an inode whose ancestors do not lead to the root, returns the exception that redirects the request, or null
+     * if this is damage. Another rank's records can look like this during a checkpoint.
      */
     @Nullable
     WrongRankException placeOfOrphan() {

@@ -5,7 +5,7 @@ package io.spirula.mds.state;
  * is forwarded, or waits for a migration.
  */
 public final class WrongRankException extends RuntimeException {
-    /** The rank of an inode whose place cannot be told. */
+    /** The value of {@link #rank} if the inode's authoritative rank is unknown. */
     public static final int UNKNOWN = -1;
 
     private static final long serialVersionUID = 1;
@@ -15,7 +15,11 @@ public final class WrongRankException extends RuntimeException {
 
     private final long subtree;
 
-    /** @param subtree the id of the inode's subtree, or 0 if that is unknown */
+    /**
+     * Creates a redirection to a rank.
+     *
+     * @param subtree the id of the inode's subtree, or 0 if that is unknown
+     */
     WrongRankException(int rank, long subtree) {
         super(null, null, false, false);
         this.rank = rank;
@@ -26,7 +30,7 @@ public final class WrongRankException extends RuntimeException {
         return new WrongRankException(0, 0);
     }
 
-    /** Returns whether the inode may lie in a subtree. */
+    /** Returns whether the inode that caused this exception may lie in a subtree. */
     public boolean mayBeIn(Subtree candidate) {
         return subtree != 0 ? candidate.id == subtree : rank == UNKNOWN || candidate.rank == rank;
     }

@@ -17,11 +17,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write-ahead log of all tables.
+ * The write-ahead log of a rank's changes to the omap tables in the metadata pool. Ceph: MDLog.
  *
- * <p>Changes gather in the open batch, which is written atomically, so the changes of one task of the reactor are
- * durable together. One batch is in flight at a time. Batches have rising numbers, by which callers wait for them. A
- * batch is written at once if someone {@linkplain #hurry hurries} it, and otherwise after a short delay.
+ * <p>Changes gather in the open batch, which is written atomically, so the changes of one reactor task are durable
+ * together. One batch is in flight at a time. Batches have rising numbers, by which callers wait for them. A batch is
+ * written after a short delay, or immediately after {@link #hurry}.
  */
 public final class Journal {
     private static final Duration DELAY = Duration.ofMillis(25);
@@ -38,7 +38,7 @@ public final class Journal {
     private final MetadataPool pool;
     private final long segmentBytes;
 
-    /** The segments that the tables' objects may not have yet. The last one is being written. */
+    /** The segments whose changes have not been checkpointed to the omap tables yet. The last one is being written. */
     final Deque<JournalSegment> segments = new ArrayDeque<>();
 
     private final List<Saved> unsaved = new ArrayList<>();
@@ -47,13 +47,13 @@ public final class Journal {
     private final JournalBatchAssembler split = new JournalBatchAssembler();
     private Encoder changes = new Encoder();
 
-    /** The size of the unsaved objects beyond that of ordinary ones. */
+    /** The extra bytes that callers have announced with {@link #expect} for the open batch. */
     private long expectedBytes;
 
     private long open = 1;
     private long durable;
 
-    /** The number of the segment of which the last batch is not durable yet. */
+    /** The number of the oldest segment that may still get writes, and so cannot be checkpointed yet. */
     private long incomplete;
 
     /** Whether this daemon has taken the journal over. Until then it only reads. */
@@ -87,8 +87,8 @@ public final class Journal {
     }
 
     /**
-     * Ends the ranks above 0 of an earlier file system in the pool: writes their journals to the tables, and removes
-     * their subtrees. The order does not matter, because no two journals have changes of the same key.
+     * Dissolves the ranks above 0 that an earlier file system has left in the pool: checkpoints their journals and
+     * removes their subtrees. The order does not matter, because no two journals have changes of the same omap key.
      */
     public void dissolveHigherRanks(Runnable then) {
         pool.higherRanks(ranks -> AsyncForEach.run(
@@ -163,13 +163,17 @@ public final class Journal {
         use();
     }
 
-    /** Saves an object when the open batch is closed. Callers do so once for each batch. */
+    /**
+     * Encodes a dirty object into the open batch when that batch is submitted. Callers call this once for each batch.
+     */
     public void saveLater(Saved object) {
         unsaved.add(object);
         use();
     }
 
-    /** Announces that the objects which are saved later are larger than usual, by so many bytes. */
+    /**
+     * Adds to the estimated size of the open batch, for an unusually large object that is passed to {@link #saveLater}.
+     */
     public void expect(long bytes) {
         expectedBytes += bytes;
     }
@@ -204,7 +208,7 @@ public final class Journal {
         return batch <= durable;
     }
 
-    /** Runs a task when a batch is durable, or at once if it is already. */
+    /** Runs a task when a journal batch is durable, or immediately if it already is. */
     public void whenDurable(long batch, Runnable task) {
         Invariant.check(batch <= open, "no task waits for a batch that has not begun", batch);
 
@@ -221,7 +225,10 @@ public final class Journal {
         whenDurable(newestBatch(), task);
     }
 
-    /** Writes a batch as soon as the tasks that are due have added their changes. */
+    /**
+     * Submits the open journal batch without the usual delay, as soon as the queued reactor tasks have added their
+     * changes.
+     */
     public void hurry(long batch) {
         if (batch == open && used && !hurried) {
             hurried = true;
@@ -245,7 +252,7 @@ public final class Journal {
         }
     }
 
-    /** Writes all changes so far to the tables' objects, and then runs a task. */
+    /** Checkpoints all changes so far to the omap tables, and then runs a task. */
     public void flush(Runnable task) {
         checkpointWaiters
                 .computeIfAbsent(segments.getLast().number, n -> new ArrayList<>())
@@ -289,7 +296,7 @@ public final class Journal {
         AsyncForEach.run(1, writes.iterator(), Consumer::accept, this::written);
     }
 
-    /** Reserves the room for a batch or a part of one, and returns the write. */
+    /** Reserves space in the current segment for a batch or a part of one, and returns the function that writes it. */
     private Consumer<Runnable> append(Bytes part, int position) {
         JournalSegment segment = segments.getLast();
         boolean isLast = rolling || segment.lengthBytes + part.size() >= segmentBytes;

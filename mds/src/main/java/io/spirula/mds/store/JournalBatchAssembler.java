@@ -23,7 +23,10 @@ final class JournalBatchAssembler {
         return applied;
     }
 
-    /** Takes a part, and applies the batch if it is complete. A first part ends a batch whose writer has failed. */
+    /**
+     * Adds a part of a journal batch, and applies the batch if it is complete. A first part discards an incomplete
+     * batch of a writer that has failed.
+     */
     void add(JournalSegment segment, int position, Bytes part) {
         if ((position & FIRST) != 0) {
             parts.clear();

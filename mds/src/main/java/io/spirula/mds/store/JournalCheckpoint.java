@@ -8,16 +8,23 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the changes of a complete segment to the tables' objects, and removes the segment from the journal. */
+/** Writes the changes of a complete journal segment to the omap tables, and trims the segment from the journal. */
 final class JournalCheckpoint {
     private static final int WRITES_AT_ONCE = 8;
 
-    /** The weight that an OSD adds to each pair. It refuses a request that is too heavy for its heap. */
+    /**
+     * The overhead in bytes that an OSD counts for each omap entry of a request. It refuses a request that is too large
+     * for its heap.
+     */
     private static final long PAIR_BYTES = 128;
 
     private JournalCheckpoint() {}
 
-    /** @param writeBytes the size of a write, which only a single value may exceed */
+    /**
+     * Checkpoints and deletes a segment, and then runs a task.
+     *
+     * @param writeBytes the maximum size of one OSD write, which only a single value may exceed
+     */
     static void run(MetadataPool pool, JournalSegment segment, long writeBytes, Runnable then) {
         Runnable delete = () -> pool.write(pool.segment(segment.number), List.of(ObjectOps.DELETE), then);
         AsyncForEach.run(

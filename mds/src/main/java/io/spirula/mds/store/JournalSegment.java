@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The changes in one object of the journal, kept in memory until the tables' objects have them. */
+/** The changes in one RADOS object of the journal, kept in memory until they are checkpointed to the omap tables. */
 final class JournalSegment {
     static final int PUT = 1;
     static final int REMOVE = 2;
@@ -16,7 +16,7 @@ final class JournalSegment {
 
     /** The changes of one table. */
     static final class Changes {
-        /** Whether the table was emptied before the other changes. */
+        /** Whether the omap table was dropped before the other changes in this segment. */
         boolean dropped;
 
         /** The newest value of each key; null if the key was removed. */
@@ -46,7 +46,7 @@ final class JournalSegment {
     final long number;
     final Map<OmapTable, Changes> tables = new LinkedHashMap<>();
 
-    /** The length of the object, with the write that is in flight. */
+    /** The length in bytes of the segment's RADOS object, including the write that is in flight. */
     long lengthBytes;
 
     JournalSegment(long number) {
@@ -71,7 +71,7 @@ final class JournalSegment {
     }
 
     /**
-     * Returns encoded changes as the journal stores them.
+     * Frames encoded changes as a journal batch, with a checksum.
      *
      * @param position a constant of {@link JournalBatchAssembler}, or 0 for a part in the middle
      * @param isLast whether the segment is complete afterwards
@@ -84,7 +84,10 @@ final class JournalSegment {
         return batch.toBytes();
     }
 
-    /** Applies the batches that follow the known ones. Returns whether the segment is complete. */
+    /**
+     * Replays the encoded batches that were appended since the last read of this segment. Returns whether the segment
+     * is complete.
+     */
     boolean replay(Bytes batches, JournalBatchAssembler split) {
         boolean complete = false;
         for (Decoder in = new Decoder(batches); in.hasRemaining(); ) {

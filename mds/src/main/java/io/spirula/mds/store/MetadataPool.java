@@ -42,7 +42,7 @@ public record MetadataPool(RadosIo pools, long id, int rank, Failures failures) 
         return rank == 0 ? "journal." : "journal-" + rank + ".";
     }
 
-    /** Passes the output on, which is empty if the object is missing. */
+    /** Runs a read op on a metadata object. {@code then} gets its output, which is empty if the object is missing. */
     void read(String name, ObjectOp op, Consumer<Bytes> then) {
         pools.read(place(name), op, answer -> {
             try {
@@ -68,7 +68,10 @@ public record MetadataPool(RadosIo pools, long id, int rank, Failures failures) 
         list(Pattern.quote(prefix) + "([0-9a-f]{1,15})", name -> Long.parseLong(name.group(1), 16), then);
     }
 
-    /** Passes on the pool as each rank above 0 sees it that has a journal or subtrees. */
+    /**
+     * Finds the ranks above 0 that have a journal or subtrees in the pool, and passes a {@code MetadataPool} for each
+     * to {@code then}.
+     */
     void higherRanks(Consumer<List<MetadataPool>> then) {
         list(
                 "journal-([1-9]\\d{0,3})\\..+|" + Pattern.quote(OmapTable.Kind.SUBTREES.prefix())
@@ -102,7 +105,7 @@ public record MetadataPool(RadosIo pools, long id, int rank, Failures failures) 
                 });
     }
 
-    /** Stores the number of the first segment whose changes may be missing in the tables. */
+    /** Writes the journal's head object, which names the first segment that has not been checkpointed. */
     void writeHead(long firstSegment, Runnable then) {
         Bytes record = new Encoder().struct(1, 1, o -> o.u64(firstSegment)).toBytes();
         write(head(), List.of(ObjectOps.write(0, record)), then);

@@ -14,13 +14,16 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Reads tables: the entries of their objects, with the journal's changes on top. A read returns the state at its start,
- * or a newer one of each key. Callbacks run in a later task.
+ * Reads omap tables from the metadata pool, and applies the journal's changes that are not checkpointed yet. A read
+ * returns the state at its start, or a newer one of each key. Callbacks run in a later task.
  */
 public record OmapTableReader(MetadataPool pool, Journal journal) {
     private static final int PAGE = 1024;
 
-    /** Lists the tables of a kind that have an object. Those that only the journal has are missing. */
+    /**
+     * Lists the ids of the omap tables of a kind that have a RADOS object. Tables that exist only in the journal are
+     * left out.
+     */
     public void ids(OmapTable.Kind kind, Consumer<NavigableSet<Long>> then) {
         pool.numbers(kind.prefix(), then);
     }
@@ -53,8 +56,8 @@ public record OmapTableReader(MetadataPool pool, Journal journal) {
     }
 
     /**
-     * Passes on the keys of a table that may not fit into memory, a page at a time. A key may come twice, or although
-     * it has been removed.
+     * Iterates page by page over the keys of an omap table that may not fit into memory. A key may come twice, or
+     * although it has been removed.
      *
      * @param page gets some keys, and a task that continues with the next ones
      */
@@ -93,7 +96,7 @@ public record OmapTableReader(MetadataPool pool, Journal journal) {
         });
     }
 
-    /** Returns whether this rank has changed a key so recently that the table's object may not show it. */
+    /** Returns whether the journal has a change of an omap key that has not been checkpointed yet. */
     public boolean isInJournal(OmapTable table, Bytes key) {
         return changes(table).anyMatch(changes -> changes.values.containsKey(key));
     }

@@ -1,2 +1,2 @@
-/** Tables of keys and values in the metadata pool, with a write-ahead journal. Knows nothing of files or clients. */
+/** Omap tables in the metadata pool, with a write-ahead journal. This package knows nothing of files or clients. */
 package io.spirula.mds.store;
