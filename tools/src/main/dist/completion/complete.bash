@@ -1,5 +1,5 @@
 # Completion of @PROGRAM@ for bash 3.2 and later. It needs no other package, and may simply be sourced.
-# The program lists the candidates itself: see io.spirula.tools.cli.Completion.
+# The program lists the candidates itself: see io.spirula.tools.cli.ShellCompletion.
 
 _spirula_complete() {
   local words candidate kept newline=$'\n'

@@ -1,5 +1,5 @@
 #compdef @PROGRAM@
-# Completion of @PROGRAM@ for zsh. The program lists the candidates itself: see io.spirula.tools.cli.Completion.
+# Completion of @PROGRAM@ for zsh. The program lists the candidates itself: see io.spirula.tools.cli.ShellCompletion.
 
 local -a typed candidates
 typed=("${(@Q)words[1,CURRENT-1]}" "${(Q)PREFIX}")

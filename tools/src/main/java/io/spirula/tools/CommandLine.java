@@ -19,7 +19,10 @@ public final class CommandLine {
         this.missingValue = missingValue;
     }
 
-    /** Offers each word before {@code --} to a parser, which says whether it is an option. Returns the other words. */
+    /**
+     * Passes each word before {@code --} to a predicate that parses it if it is an option. Returns the words that are
+     * not options.
+     */
     public List<String> parse(Predicate<String> isOption) {
         List<String> others = new ArrayList<>();
         while (hasNext() && !next().equals("--")) {
@@ -46,7 +49,7 @@ public final class CommandLine {
         return word.startsWith("--") ? word.split("=", 2)[0] : word;
     }
 
-    /** Takes the value of the current option. */
+    /** Consumes and returns the value of the current option. Fails with the program's error if it is missing. */
     public String value() {
         String value = valueIf(next -> true);
         if (value == null) {
@@ -55,7 +58,10 @@ public final class CommandLine {
         return value;
     }
 
-    /** Takes the value of the current option, or returns null. The next word counts only if it passes a test. */
+    /**
+     * Consumes and returns the value of the current option, or returns null. The next word is a value only if it passes
+     * {@code isValue}.
+     */
     public @Nullable String valueIf(Predicate<String> isValue) {
         if (word.contains("=")) {
             return word.split("=", 2)[1];

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 
-/** Provides the functions that the programs for the command line share. */
+/** Helper functions that the command-line programs share. */
 public final class Tool {
     private Tool() {}
 
@@ -24,7 +24,11 @@ public final class Tool {
         System.exit(code);
     }
 
-    /** Takes the options of a client's configuration from a command line. Throws ConfigException if they are wrong. */
+    /**
+     * Parses a client's common options, such as {@code -c} and {@code --id}, from a command line.
+     *
+     * @throws ConfigException if they are invalid
+     */
     public static CommonOptions clientOptions(List<String> args, Map<String, String> environment) {
         boolean needsNoCluster = !args.contains("--") && (wantsHelp(args) || args.contains("--version"));
         if (needsNoCluster && !new File(environment.getOrDefault("CEPH_CONF", ".")).exists()) {

@@ -20,8 +20,9 @@ import java.util.Map;
  */
 record AdminClient(Path socket) {
     /**
-     * Returns the client for a daemon's name or for the path of a socket. Throws ConfigException if the name is
-     * invalid.
+     * Returns the client for a daemon's name or for the path of a socket.
+     *
+     * @throws ConfigException if the name is invalid
      */
     static AdminClient of(String nameOrPath, Config config) {
         if (nameOrPath.indexOf('/') >= 0) {

@@ -47,7 +47,11 @@ enum ArgumentType {
         this.placeholder = placeholder;
     }
 
-    /** Returns the type with one of Ceph's names. Throws IllegalArgumentException if it is unknown. */
+    /**
+     * Returns the type with one of Ceph's names.
+     *
+     * @throws IllegalArgumentException if it is unknown
+     */
     static ArgumentType of(String cephName) {
         for (ArgumentType type : values()) {
             if (type.cephName.equals(cephName)) {

@@ -64,7 +64,7 @@ public final class CephCommand {
     /**
      * Runs the command.
      *
-     * @return the exit code: 0, or an errno as stock's command returns
+     * @return the exit code: 0, or an errno as in upstream Ceph
      */
     public static int run(
             String[] args, Map<String, String> environment, InputStream in, PrintStream out, PrintStream err) {
@@ -153,7 +153,7 @@ public final class CephCommand {
         }
     }
 
-    /** Connects to the cluster. The error message begins like stock's. */
+    /** Connects to the cluster. An error message begins like that of upstream Ceph. */
     private Rados connect() {
         try {
             return RadosInternals.connect(options.config);
@@ -356,7 +356,7 @@ public final class CephCommand {
             }
         } else {
             if (options.format != null && options.format.startsWith("json")) {
-                out.println(); // Stock's command prints an empty line there, which some programs expect.
+                out.println(); // Upstream Ceph prints an empty line here, which some programs expect.
             }
             if (!output.isEmpty()) {
                 out.print(prefix);

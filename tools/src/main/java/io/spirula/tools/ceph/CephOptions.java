@@ -41,7 +41,12 @@ final class CephOptions {
     boolean verbose;
     boolean completion;
 
-    /** Parses the command line. Throws CommandFailed or ConfigException with a message for the user. */
+    /**
+     * Parses the command line.
+     *
+     * @throws CommandFailed if an option of {@code ceph} itself is invalid
+     * @throws ConfigException if a common option or the configuration is invalid
+     */
     CephOptions(List<String> arguments, Map<String, String> environment) {
         // The remaining options are for the daemon that the command addresses.
         int injected = arguments.indexOf("injectargs");
@@ -61,7 +66,7 @@ final class CephOptions {
         }
     }
 
-    /** Returns the error about an option, which shows all its forms. */
+    /** Returns the usage error for an option, in the format of Python's argparse. */
     private static CommandFailed misuse(String option, String problem) {
         String shown = Stream.of("-f/--format", "-i/--in-file", "-o/--out-file", "-W/--watch-channel")
                 .filter(forms -> List.of(forms.split("/")).contains(option))

@@ -16,7 +16,11 @@ import java.util.Map;
 final class CommandDescriptions {
     private CommandDescriptions() {}
 
-    /** Parses the descriptions. Throws IOException if they are invalid. */
+    /**
+     * Parses the descriptions.
+     *
+     * @throws IOException if they are invalid
+     */
     static List<CommandSignature> parse(byte[] json) throws IOException {
         List<CommandSignature> all = new ArrayList<>();
         try (JsonParser in = Jackson.factory().createParser(json)) {

@@ -53,7 +53,10 @@ record CommandLink(Rados rados, Config config) {
         }
     }
 
-    /** Replaces a target that stands for all daemons of a type by the single daemons. */
+    /**
+     * Expands a wildcard target such as {@code osd.*} to one target for each daemon. Returns any other target
+     * unchanged.
+     */
     List<CommandTarget> expand(CommandTarget target) throws IOException {
         if (!target.id().equals("*")) {
             return List.of(target);

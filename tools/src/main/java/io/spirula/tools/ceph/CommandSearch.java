@@ -55,8 +55,7 @@ record CommandSearch(List<CommandSignature> commands, PrintStream err) {
     }
 
     /**
-     * Returns the commands that match the most words. Those that match the last word completely precede those that
-     * match only its beginning.
+     * Returns the commands that match the most typed words. A full match of the last word ranks above a prefix match.
      */
     private List<CommandSignature> closest(List<String> words) {
         double bestCount = 0;

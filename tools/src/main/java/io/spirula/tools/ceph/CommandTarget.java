@@ -15,8 +15,9 @@ record CommandTarget(String service, String id) {
     static final CommandTarget MANAGER = new CommandTarget("mgr", "");
 
     /**
-     * Returns the target of typed words, without the descriptions of the commands. Throws CommandFailed if {@code tell}
-     * has no valid target.
+     * Returns the daemon or PG that a command line addresses, judging by its words alone.
+     *
+     * @throws CommandFailed if {@code tell} has no valid target
      */
     static CommandTarget of(List<String> words) {
         if (words.size() >= 2 && words.get(0).equals("tell")) {

@@ -24,7 +24,7 @@ record DaemonPerf(AdminClient daemon, PrintStream out) {
     private record Column(String group, String counter, String heading, int type) {}
 
     /**
-     * Prints the lines.
+     * Prints the headings, and then one line of counter values per interval.
      *
      * @param count the number of lines; negative for no limit
      */

@@ -22,8 +22,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows who uses an rbd image, and shuts the holder of its lock out. Stock Ceph has no such commands: there, an
- * operator has to find the holder's address, add it to the blocklist and break the lock, in this order.
+ * The commands {@code ceph rbd who} and {@code ceph rbd take-over}, which list an image's clients and fence the holder
+ * of its exclusive lock. Upstream Ceph has no such commands: there, an operator has to find the holder's address,
+ * blocklist it and break the lock, in this order.
  */
 final class RbdHolders {
     /** The name of the lock that librbd takes on an image's header. */
@@ -38,10 +39,12 @@ final class RbdHolders {
     static final String TAKE_OVER = "take-over";
     private static final String SURE = "--yes-i-really-mean-it";
     private static final String USAGE = "usage: ceph rbd who|take-over [POOL/[NAMESPACE/]]IMAGE [" + SURE + "]";
-    /** The time for which a holder is blocked. A host may stand still for long and then go on writing. */
+    /**
+     * The time for which a lock holder is blocklisted. It is long because a frozen host may resume writing much later.
+     */
     private static final Duration BLOCKED = Duration.ofDays(50 * 365);
 
-    /** The longest time that the monitors grant to a key with {@code profile rbd}. */
+    /** The longest blocklist duration that the monitors allow a key with {@code profile rbd}. */
     private static final Duration BLOCKED_BY_TENANT = Duration.ofDays(365);
 
     private final Rados rados;
@@ -50,7 +53,11 @@ final class RbdHolders {
     private final IoCtx io;
     private final Bytes header;
 
-    /** Throws RadosException, with ENOENT if the image does not exist. */
+    /**
+     * Opens the pool of an rbd image and finds its header object.
+     *
+     * @throws RadosException with ENOENT if the image does not exist
+     */
     private RbdHolders(Rados rados, String image, PrintStream out) {
         this.rados = rados;
         this.image = image;

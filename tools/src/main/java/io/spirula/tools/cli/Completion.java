@@ -22,7 +22,7 @@ public record Completion(List<String> before, String prefix) {
     private static final String REQUEST = "--complete=";
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /** If the arguments are a request, prints the candidates that begin with its prefix and returns true. */
+    /** If the arguments are a shell completion request, prints the matching candidates and returns true. */
     public static boolean answer(List<String> args, PrintStream out, Function<Completion, Stream<String>> candidates) {
         if (args.size() != 1 || !args.getFirst().startsWith(REQUEST)) {
             return false;

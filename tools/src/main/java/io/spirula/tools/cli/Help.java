@@ -20,7 +20,10 @@ public record Help(String program, Class<?> owner) {
         return new HelpTable(program, Resources.text(owner, "help.txt"));
     }
 
-    /** Answers a request for information. Returns false if the arguments are none. */
+    /**
+     * Handles shell completion, {@code --version} or a subcommand's {@code --help}. Returns false if the arguments ask
+     * for none of these.
+     */
     public boolean answer(List<String> args, Map<String, String> environment, PrintStream out) {
         if (Completion.answer(args, out, request -> table().complete(request, environment)) || version(args, out)) {
             return true;
@@ -41,14 +44,20 @@ public record Help(String program, Class<?> owner) {
         });
     }
 
-    /** Answers for a program without subcommands, whose options are those that its usage text names. */
+    /**
+     * Handles shell completion and {@code --version} for a program without subcommands, whose options are taken from
+     * its usage text. Returns whether it did.
+     */
     public static boolean answerFromUsage(Supplier<String> usage, List<String> args, PrintStream out) {
         return Completion.answer(
                         args, out, request -> request.isOption() ? Completion.optionsIn(usage.get()) : Stream.empty())
                 || version(args, out);
     }
 
-    /** After a path or a subcommand, the option may have another meaning, so the program decides. */
+    /**
+     * Prints the version and returns true if the command line has {@code --version} and begins with an option. After a
+     * path or a subcommand, the option may have another meaning.
+     */
     private static boolean version(List<String> args, PrintStream out) {
         boolean isAsked =
                 beforeDashes(args).contains("--version") && args.getFirst().startsWith("-");

@@ -47,7 +47,11 @@ public final class HelpTable {
         }
     }
 
-    /** @param value the placeholder of its value; empty for a flag */
+    /**
+     * An option in a program's help text.
+     *
+     * @param value the placeholder of its value; empty for a flag
+     */
     private record Option(List<String> names, String value, String summary) {
         static Option parse(String syntax, String summary) {
             List<String> words = List.of(syntax.split(",? "));
@@ -133,7 +137,7 @@ public final class HelpTable {
                 + "\nExample:\n  " + program + " " + command.example + "\n";
     }
 
-    /** Returns the words that may stand at the cursor. */
+    /** Returns the shell completion candidates for the word at the cursor. */
     Stream<String> complete(Completion request, Map<String, String> environment) {
         return expected(request).distinct().flatMap(word -> {
             if (word.startsWith("-")) {
@@ -176,7 +180,10 @@ public final class HelpTable {
         return words;
     }
 
-    /** Returns whether words fit a syntax as far as both go. A placeholder fits any word but an option. */
+    /**
+     * Returns whether the typed words match the beginning of a subcommand's syntax. A placeholder matches any word but
+     * an option.
+     */
     private static boolean agree(List<String> syntax, List<String> words) {
         return IntStream.range(0, Math.min(syntax.size(), words.size()))
                 .allMatch(i -> syntax.get(i).matches("[a-z0-9-]+")

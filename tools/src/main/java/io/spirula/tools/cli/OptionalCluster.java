@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /** A cluster that help and completion query if it answers in time. Both also work without one. */
 public record OptionalCluster(Supplier<Config> config, Duration timeout) {
-    /** A request that changes nothing. */
+    /** A read-only request to a connected cluster. */
     public interface Query<T> {
         T run(Rados rados, Config config) throws IOException;
     }

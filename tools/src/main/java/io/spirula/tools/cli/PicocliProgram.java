@@ -58,7 +58,10 @@ public final class PicocliProgram {
                 .setExpandAtFiles(false);
     }
 
-    /** Avoids {@code mixinStandardHelpOptions}, which shifts the parameters of a method if it is called this late. */
+    /**
+     * Adds {@code --help} and {@code --version} to a command. Avoids picocli's {@code mixinStandardHelpOptions}, which
+     * shifts the parameters of a method if it is called this late.
+     */
     private static CommandSpec addStandardOptions(CommandLine command) {
         return command.getCommandSpec()
                 .addOption(OptionSpec.builder("-h", "--help")

@@ -52,7 +52,7 @@ final class Arguments {
         return text == null ? missing : (int) parseNumber(text, Integer.SIZE);
     }
 
-    /** Returns the option's number. Exits if it or any number before it is invalid, as the next two methods do. */
+    /** Returns the current option's value as an integer. Fails the command if this or an earlier number is invalid. */
     int number() {
         return checked(text -> (int) parseNumber(text, Integer.SIZE));
     }

@@ -240,7 +240,9 @@ final class CrushTester {
         return named.values().stream().reduce(Math.max(map.maxBuckets(), map.maxDevices()), Math::min);
     }
 
-    /** Returns the steps that Ceph's tester takes for choices. They include those that change a setting. */
+    /**
+     * Returns the rule steps that Ceph's CrushTester treats as choose steps. They include the steps that set a tunable.
+     */
     static List<RuleStep> choices(Rule rule) {
         return rule.steps().stream()
                 .filter(step -> step.op() >= RuleStep.CHOOSE_FIRSTN && step.op() != RuleStep.EMIT)

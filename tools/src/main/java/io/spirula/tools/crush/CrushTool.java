@@ -60,7 +60,7 @@ public final class CrushTool {
         System.exit(exitCode);
     }
 
-    /** Runs the command and returns the exit code of stock's crushtool. */
+    /** Runs the command and returns the same exit code as upstream Ceph's crushtool. */
     public static int run(String[] args, InputStream in, PrintStream out, PrintStream err) {
         if (Help.answerFromUsage(() -> Resources.text(CrushTool.class, "usage.txt"), List.of(args), out)) {
             return 0;
@@ -187,11 +187,11 @@ public final class CrushTool {
                 try {
                     editor.rebuildShadowTrees();
                 } catch (CrushEditException e) {
-                    throw new CommandFailed("failed to rebuidl roots with classes"); // The spelling is stock's.
+                    throw new CommandFailed("failed to rebuidl roots with classes"); // The typo is upstream Ceph's.
                 }
             }
             options.subtreeClasses.forEach((bucket, name) -> {
-                if (editor.itemId(bucket) != null) { // Like stock, ignores a missing name.
+                if (editor.itemId(bucket) != null) { // Like upstream Ceph, ignores a missing name.
                     editor.setSubtreeClass(bucket, name);
                 }
             });

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 record MapChanges(Options options, CrushEditor editor, PrintStream out, PrintStream err) {
     private static final String ME = "crushtool";
 
-    /** Applies the changes in stock's order: reweight, remove, add or update, add bucket, move. */
+    /** Applies the changes in upstream Ceph's order: reweight, remove, add or update, add bucket, move. */
     void items() {
         if (!options.reweightItem.isEmpty()) {
             out.println(

@@ -1,4 +1,4 @@
-/** The {@code crushtool} command, with the options, output and exit codes of stock's. */
+/** The {@code crushtool} command, with the options, output and exit codes of upstream Ceph. */
 @NullMarked
 package io.spirula.tools.crush;
 

@@ -99,9 +99,7 @@ public final class ErasureCodeTool {
         return 0;
     }
 
-    /**
-     * Prints whether a plugin exists. The exit code is the low byte of the negative error number, as from stock's tool.
-     */
+    /** Prints whether a plugin exists. The exit code is the low byte of the negative errno, as in upstream Ceph. */
     private static int testPlugin(String plugin, PrintStream err) {
         boolean exists = PLUGINS.contains(plugin);
         err.println(exists ? "load: " + plugin + " " : "there is no erasure code plugin '" + plugin + "'");

@@ -32,7 +32,7 @@ record Stripes(ErasureCode code, int unit) {
     }
 
     /**
-     * Returns the object of some chunks, with the zeros at its end.
+     * Decodes an object from some of its chunks. The result includes the zero padding of the last stripe.
      *
      * @throws IllegalArgumentException if the chunks do not suffice, or have no valid length
      */

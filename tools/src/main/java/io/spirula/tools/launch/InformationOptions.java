@@ -57,7 +57,7 @@ record InformationOptions(EntityType type, PrintStream out, PrintStream err) {
 
     private static final String RGW_USAGE = """
             usage: radosgw -i ID [options]          serve S3 from a cluster
-                   radosgw --standalone DIR         serve S3 from a folder, without a cluster
+                   radosgw --standalone DIR         serve S3 from a directory, without a cluster
               --port PORT       listen on this port, on all addresses (default: 7480);
                                 replaces the ports without TLS of --rgw-frontends
               --rgw-frontends "port=7480 ssl_port=7443 ssl_certificate=FILE [ssl_private_key=FILE]"

@@ -38,7 +38,7 @@ record LogTargets(@Nullable String file, Level stderr, String prefix) {
 
     /**
      * Returns the targets according to {@code log_file}, {@code log_to_file}, {@code log_to_stderr},
-     * {@code err_to_stderr} and {@code log_stderr_prefix}. If there is no log file or its folder does not exist, the
+     * {@code err_to_stderr} and {@code log_stderr_prefix}. If there is no log file or its directory does not exist, the
      * daemon logs to standard error.
      */
     static LogTargets of(Config config) {

@@ -24,8 +24,9 @@ record PidFile(Path path, FileChannel file, CountDownLatch removed) implements A
     private static final long END_SECONDS = 10;
 
     /**
-     * Creates and locks the file. Returns null if the configuration names none. Throws ConfigException if another
-     * process has locked it.
+     * Creates and locks the file. Returns null if the configuration names none.
+     *
+     * @throws ConfigException if another process has locked it
      */
     static @Nullable PidFile write(Config config) {
         String name = config.get(PID_FILE);

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The {@code monmaptool} command, which shows and edits a monitor map in a file. Source of its behaviour:
  * tools/monmaptool.cc. {@code --add} and {@code --addv} parse addresses like {@code mon_host}: an address without a
- * port stands for both protocols at their default ports. Stock's {@code --add} uses only msgr1 for it, and its
+ * port stands for both protocols at their default ports. Upstream Ceph's {@code --add} uses only msgr1 for it, and its
  * {@code --addv} port 0.
  */
 public final class MonMapTool {
@@ -143,8 +143,8 @@ public final class MonMapTool {
     private void edit(Path file, @Nullable Uuid fsid, Instant now, RandomGenerator random) throws IOException {
         boolean isChanged = create || !added.isEmpty() || !removed.isEmpty();
         MonMap map = create ? created(file, fsid, now, random) : read(file);
-        // Stock's tool shows every map with the configuration's fsid, even with --print. The map of another cluster
-        // then looks like this cluster's.
+        // Upstream Ceph's tool shows every map with the configuration's fsid, even with --print. The map of another
+        // cluster then looks like this cluster's.
         boolean isFsidWanted = isFsidGiven || isChanged && map.fsid().isZero();
         if (fsid != null && isFsidWanted && !map.fsid().equals(fsid)) {
             map = map.withFsid(fsid);

@@ -42,7 +42,12 @@ public record BackupFile(Backup monitors, @Nullable GatewayBackup gateway) {
     private static final int DIGEST_BYTES = 32;
     private static final int BYTES_MAX = 1 << 30;
 
-    /** Asks a running cluster. Throws ConfigException and RadosException. */
+    /**
+     * Takes a backup from a running cluster.
+     *
+     * @throws ConfigException if the monitors refuse it, or the gateway's records cannot be read
+     * @throws RadosException if the cluster cannot be reached
+     */
     static BackupFile take(Config config) {
         try (NettyReactor reactor = NettyReactor.start("backup")) {
             RadosEnvironment environment = RadosEnvironment.on(reactor);
@@ -72,7 +77,7 @@ public record BackupFile(Backup monitors, @Nullable GatewayBackup gateway) {
         }
     }
 
-    /** Replaces a file in one step. Only its owner can read it. */
+    /** Writes the backup to a file, atomically and readable only by its owner. */
     void write(Path file) throws IOException {
         Encoder out = new Encoder().raw(MAGIC).bytes(monitors.encode()).bool(gateway != null);
         if (gateway != null) {
@@ -91,7 +96,11 @@ public record BackupFile(Backup monitors, @Nullable GatewayBackup gateway) {
         }
     }
 
-    /** Reads a backup. Throws ConfigException if the file is none. */
+    /**
+     * Reads a backup file.
+     *
+     * @throws ConfigException if the file is missing, damaged or not a backup
+     */
     public static BackupFile read(Path file) throws IOException {
         if (!Files.isRegularFile(file)) {
             throw new ConfigException("there is no file " + file);

@@ -30,8 +30,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The {@code ceph-monstore-tool} command for Spirula's stores. It has those commands of stock's tool that are needed to
- * repair a cluster. Source of its behaviour: tools/ceph_monstore_tool.cc.
+ * The {@code ceph-monstore-tool} command for Spirula's stores. It has the subcommands of upstream Ceph's tool that are
+ * needed to repair a cluster. Source of its behaviour: tools/ceph_monstore_tool.cc.
  */
 public final class MonstoreTool {
     private static final Help HELP = new Help("ceph-monstore-tool", MonstoreTool.class);

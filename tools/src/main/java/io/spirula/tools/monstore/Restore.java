@@ -26,7 +26,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The command {@code restore}, which makes a monitor's folder of a backup and the OSDs' stores. */
+/**
+ * The command {@code ceph-monstore-tool restore}, which rebuilds a monitor's data directory from a backup and the OSDs'
+ * stores.
+ */
 final class Restore {
     private final List<String> files = new ArrayList<>();
     private final Set<Integer> lost = new TreeSet<>();
@@ -34,7 +37,11 @@ final class Restore {
     private @Nullable String address;
     private Keyring keys = Keyring.EMPTY;
 
-    /** Reads the command's arguments. Throws ConfigException if they are wrong. */
+    /**
+     * Reads the command's arguments.
+     *
+     * @throws ConfigException if they are wrong
+     */
     Restore(List<String> words) throws IOException {
         while (!words.isEmpty()) {
             String word = words.removeFirst();
@@ -71,7 +78,7 @@ final class Restore {
         Restoration restoration = new Restoration(backup);
         MonInfo monitor = monitor(restoration.monitors());
         if (files.size() == 1 && !RocksKeyValueStore.exists(folder.resolve("store.db"))) {
-            throw new ConfigException("a backup alone is older than the cluster: name the OSDs' folders after it");
+            throw new ConfigException("a backup alone is older than the cluster: name the OSDs' directories after it");
         }
         if (!Files.exists(folder)) {
             Files.createDirectories(folder);

@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
 final class ExportFile {
     private static final Bytes MAGIC = Bytes.of("spirula-pg-export 1\n");
 
-    /** More than a batch of changes and the largest value that a client can store. */
+    /** The size limit of a section. It exceeds a batch of changes plus the largest value that a client can store. */
     private static final int MAX_SECTION_BYTES = 256 << 20;
 
     private static final int BEGIN = 1;
@@ -105,7 +105,10 @@ final class ExportFile {
         }
     }
 
-    /** All methods throw MalformedInput if the input is no export, is damaged, or ends too early. */
+    /**
+     * Reads the sections of an export file. All methods throw {@link MalformedInput} if the input is no export, is
+     * damaged, or is truncated.
+     */
     static final class Reader {
         private final InputStream in;
         private final CRC32C crc = new CRC32C();

@@ -34,7 +34,11 @@ record ObjectActions(
         OfflineStore store, CollectionId collection, ObjectId object, boolean force, InputStream in, PrintStream out) {
     private static final int PAIRS_AT_ONCE = 1000;
 
-    /** Runs an action on an object. Throws CommandFailed if it is not possible. */
+    /**
+     * Runs an action on an object.
+     *
+     * @throws CommandFailed if it is not possible
+     */
     void run(List<String> words) throws IOException {
         Iterator<String> rest = words.iterator();
         String verb = rest.next();

@@ -37,8 +37,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code ceph-objectstore-tool} command for Spirula's stores. It has those operations of stock's tool that apply to
- * them. Source of its behaviour: tools/ceph_objectstore_tool.cc.
+ * The {@code ceph-objectstore-tool} command, with the operations of upstream Ceph's tool that apply to Spirula's
+ * stores. Source of its behaviour: tools/ceph_objectstore_tool.cc.
  */
 public final class ObjectstoreTool {
     private static final Help HELP = new Help("ceph-objectstore-tool", ObjectstoreTool.class);
@@ -184,7 +184,7 @@ public final class ObjectstoreTool {
         return 0;
     }
 
-    /** Keeps root from creating files in a store that its OSD could not open. */
+    /** Refuses to run as root on another user's store, because the OSD could not open the files that root creates. */
     private static void requireOwner(Path directory) throws IOException {
         String owner = Files.getOwner(directory).getName();
         if ("root".equals(System.getProperty("user.name")) && !owner.equals("root")) {
@@ -304,7 +304,10 @@ public final class ObjectstoreTool {
         return id;
     }
 
-    /** Returns the chosen group, with all of its shards in this store if none of them is named, or all groups. */
+    /**
+     * Returns the PG of {@code --pgid}, or all its shards in this store if no shard is named. Without the option,
+     * returns all PGs.
+     */
     private List<CollectionId> chosen(OfflineStore store) {
         if (group == null) {
             return groups(store);

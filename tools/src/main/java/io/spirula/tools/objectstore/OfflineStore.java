@@ -27,10 +27,11 @@ final class OfflineStore implements AutoCloseable {
     private final ObjectStore store;
 
     /**
-     * Opens a store. Throws StoreException if it cannot be opened.
+     * Opens a store.
      *
      * @param isReadOnly whether nothing is written, so that the store may be damaged and its disk full
-     * @param warnings gets a line for each damage that a read-only store goes past
+     * @param warnings gets a line for each damage that a read-only store skips
+     * @throws StoreException if the store cannot be opened
      */
     OfflineStore(Path directory, boolean isReadOnly, Consumer<String> warnings) {
         reactor = NettyReactor.start("objectstore", broken::completeExceptionally);
@@ -48,7 +49,7 @@ final class OfflineStore implements AutoCloseable {
         return await(CompletableFuture.supplyAsync(task, reactor));
     }
 
-    /** Waits for a result. Throws the exception of the task, or the failure of the store in the meantime. */
+    /** Waits for a result, and rethrows the task's exception or a failure of the store in the meantime. */
     private <T> T await(CompletableFuture<T> result) {
         try {
             // Unlike a callback of the lasting future, anyOf lets go of the result.

@@ -35,7 +35,8 @@ import java.util.SortedMap;
  * Writes a stored PG to an {@link ExportFile}, a few mebibytes at a time.
  *
  * <p>Damage ends the export unless it is forced. A forced export never presents a loss as a deletion: a damaged object
- * enters the copy's missing set. If not even the version of an object is known, the copy is incomplete.
+ * enters the exported PG's missing set. If not even the version of an object is known, the exported PG is marked
+ * incomplete.
  */
 final class PgExport {
     private static final int BATCH_BYTES = 4 << 20;
@@ -51,7 +52,11 @@ final class PgExport {
     private boolean isIncomplete;
     private long losses;
 
-    /** @param force whether damaged objects are left out, and named on {@code err} */
+    /**
+     * Prepares the export of a PG.
+     *
+     * @param force whether damaged objects are left out, and named on {@code err}
+     */
     PgExport(OfflineStore store, ShardPgId pg, boolean force, PrintStream err) {
         this.store = store;
         this.pg = pg;
@@ -134,7 +139,10 @@ final class PgExport {
                 _ -> StoreException.unlessFailed(() -> meta.full(epoch)).orElse(Bytes.EMPTY));
     }
 
-    /** Returns the next objects after one; none at the end. Jumps over hashes that cannot be listed, ever farther. */
+    /**
+     * Returns the next page of the PG's objects after {@code after}; empty at the end. Skips hash ranges that cannot be
+     * listed, doubling the skip each time.
+     */
     private List<ObjectId> page(ObjectId after) {
         ObjectId from = after;
         for (long jump = 1; !from.max(); jump *= 2) {
@@ -161,7 +169,7 @@ final class PgExport {
                 .withSnap(0);
     }
 
-    /** Lists objects, and fewer of them if damage follows. */
+    /** Lists up to {@code max} objects of the PG. If the listing hits damage, retries with half as many. */
     private List<ObjectId> list(ObjectId from, int max) {
         try {
             return store.ask(s -> s.list(collection, from, ObjectId.MAX, max));

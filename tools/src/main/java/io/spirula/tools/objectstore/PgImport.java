@@ -43,7 +43,11 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
     private static final int NO_POOL = 10;
     private static final int SPLIT_OR_MERGE = 12;
 
-    /** @param expected the PG that the file must have, or null for any */
+    /**
+     * Imports a PG from an export file.
+     *
+     * @param expected the PG that the file must have, or null for any
+     */
     void run(InputStream in, @Nullable ShardPgId expected) throws IOException {
         ExportFile.Reader file = new ExportFile.Reader(in);
         if (!(file.next() instanceof ExportFile.Begin begin)) {
@@ -76,7 +80,8 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
     }
 
     /**
-     * Adds the creation of the PG to a transaction, and has the store compress as the pool's properties say.
+     * Checks that this OSD can take the PG, adds its creation to a transaction, and applies the pool's compression
+     * settings to the store.
      *
      * @throws CommandFailed if the OSD could not start with the PG
      */
@@ -187,7 +192,10 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
         }
     }
 
-    /** Refuses changes that could remove the mark of the import, or that the store does not accept. */
+    /**
+     * Rejects an imported change that is outside the PG, is of an unexpected type, or would remove the pgmeta object
+     * with its import marker.
+     */
     private static void check(ObjectChange change, ShardPgId pg, CollectionRange range) {
         boolean isExpected = switch (change) {
             case ObjectChange.Touch _,
@@ -208,7 +216,7 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
     private void apply(CollectionId collection, List<ObjectChange> changes) {
         Transaction transaction = new Transaction().addAll(collection, changes);
         if (store.ask(ObjectStore::usage).availableBytes() <= 2 * transaction.dataBytes()) {
-            throw new CommandFailed("this OSD has no room for the PG");
+            throw new CommandFailed("this OSD has too little free space for the PG");
         }
         store.submit(transaction);
         for (ObjectChange change : changes) {
@@ -220,7 +228,10 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
         }
     }
 
-    /** Shares the equal data of an object's clones again, which the export has once for each of them. */
+    /**
+     * Makes an imported object's clones share their overlapping extents again. The export has a full copy for each
+     * clone.
+     */
     private void shareClones(CollectionId collection, ObjectId head, SnapSet snapSet) {
         List<Long> clones = snapSet.clones();
         for (int i = clones.size() - 1; i >= 0; i--) {

@@ -21,8 +21,9 @@ record StoredObjectName(@Nullable CollectionId collection, ObjectId object) {
     private static final ObjectMapper JSON = Jackson.mapper();
 
     /**
-     * Parses the name of an object. Returns null if it has another form. Throws IllegalArgumentException if the id of
-     * the placement group is invalid.
+     * Parses the name of an object. Returns null if it has another form.
+     *
+     * @throws IllegalArgumentException if the id of the placement group is invalid
      */
     static @Nullable StoredObjectName parse(String text) {
         JsonNode node;

@@ -12,7 +12,11 @@ import java.nio.file.Path;
 final class MapFiles {
     private MapFiles() {}
 
-    /** Reads a whole file. Throws IOException with Ceph's message. */
+    /**
+     * Reads a whole file.
+     *
+     * @throws IOException with Ceph's message
+     */
     static Bytes read(String file) throws IOException {
         try {
             return Bytes.wrap(Files.readAllBytes(Path.of(file)));

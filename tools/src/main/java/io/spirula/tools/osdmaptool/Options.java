@@ -50,7 +50,7 @@ final class Options {
     int rangeLast = -1;
     String applyIncremental = "";
     String output = "";
-    /** An option of stock's tool that this one does not support, or an empty text. */
+    /** An option of upstream Ceph's tool that this one does not support, or an empty text. */
     String unsupported = "";
 
     Options(List<String> words) {

@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 public final class OsdMapTool {
     private static final String ME = "osdmaptool: ";
     private static final int FAILURE = 1;
-    /** The exit code for an unreadable map. Stock's tool returns -1. */
+    /** The exit code for an unreadable map. Upstream Ceph's tool returns -1. */
     private static final int UNREADABLE = 255;
 
     private final Options options;
@@ -221,7 +221,7 @@ public final class OsdMapTool {
             out.println("marking OSD@" + options.markUp + " as up");
             osds.set(options.markUp, up(osds.get(options.markUp)));
         }
-        if (options.markIn && exists(options.markUp)) { // The bug is stock's: it uses the number of --mark-up.
+        if (options.markIn && exists(options.markUp)) { // The bug is upstream Ceph's: it uses the number of --mark-up.
             out.println("marking OSD@" + options.markUp + " as up");
             osds.set(options.markUp, in(osds.get(options.markUp)));
         }

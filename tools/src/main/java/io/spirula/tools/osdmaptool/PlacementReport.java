@@ -30,7 +30,7 @@ final class PlacementReport {
     /**
      * Creates the report.
      *
-     * @param random the source of random numbers for {@code --test-random}, which places the groups at random
+     * @param random the source of random numbers for {@code --test-random}, which places the PGs at random
      */
     PlacementReport(OsdMap map, Options options, RandomGenerator random, PrintStream out) {
         this.map = map;

@@ -2,7 +2,7 @@ package io.spirula.tools.osdmaptool;
 
 /** The usage text of osdmaptool. */
 final class Usage {
-    /** The options of stock's tool, with stock's descriptions. */
+    /** The options of upstream Ceph's osdmaptool, with its descriptions. */
     static final String TEXT = """
          usage: [--print] <mapfilename>
            --create-from-conf      creates an osd map with default configurations
@@ -42,7 +42,7 @@ final class Usage {
            --save                  write modified osdmap with upmap or crush-adjust changes
         """;
 
-    /** The differences from stock's tool. */
+    /** The part of the usage text that lists the differences from upstream Ceph's osdmaptool. */
     static final String OURS = """
            --apply-incremental <file> -o <out> apply an incremental map to <mapfilename>, writing the next epoch to <out>
          The options --upmap* are not supported: use 'ceph balancer' instead.

@@ -1,5 +1,5 @@
 /**
  * The {@code osdmaptool} command, which shows, tests and creates OSD maps in files, with the options and texts of
- * stock's.
+ * upstream Ceph.
  */
 package io.spirula.tools.osdmaptool;

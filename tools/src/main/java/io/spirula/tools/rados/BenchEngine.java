@@ -49,7 +49,7 @@ final class BenchEngine {
     private @Nullable RadosException error;
 
     /**
-     * Creates the engine and starts the time.
+     * Creates the engine and starts the benchmark's clock.
      *
      * @param maxOperations the maximum number of operations; 0 for no limit
      */
@@ -103,7 +103,7 @@ final class BenchEngine {
         return new Snapshot(elapsed, started, finished, last, min, max, latencies.getSum(), squares);
     }
 
-    /** Waits for the end or for a time after the start, whichever is first. Returns true at the end. */
+    /** Waits until the benchmark has ended or has run for {@code secondsFromStart}. Returns whether it has ended. */
     synchronized boolean awaitEnd(double secondsFromStart) {
         long until = startNanos + (long) (secondsFromStart * 1e9);
         try {

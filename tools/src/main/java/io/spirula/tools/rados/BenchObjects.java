@@ -74,7 +74,7 @@ record BenchObjects(String prefix, long objectSize, int operations, int pid, lon
         return String.format("I'm the %16dth op!\0", operation).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Returns whether the data is that of a write operation. */
+    /** Returns whether data that was read equals what the benchmark's write with this number has written. */
     boolean matches(int operation, Bytes data) {
         if (data.size() != operationSize) {
             return false;

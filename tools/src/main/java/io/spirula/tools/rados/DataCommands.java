@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 /** The commands that read and write an object's data. */
 final class DataCommands {
     private static final long DEFAULT_BLOCK = 4 << 20;
-    /** The number of blocks of one object that are in flight at once. */
+    /** The number of blocks of one object that are in flight concurrently. */
     static final int BLOCKS_AT_ONCE = 4;
 
     private DataCommands() {}

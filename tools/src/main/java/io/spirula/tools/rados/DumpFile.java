@@ -35,7 +35,7 @@ final class DumpFile {
     private static final int HEADER = 18;
 
     private static final int FOOTER = 10;
-    /** The largest section that is read. Those of stock's tools have a few megabytes. */
+    /** The size limit of a section that is read. Upstream Ceph's tools write sections of a few megabytes. */
     private static final long MAX_SECTION = 512L << 20;
 
     private DumpFile() {}
@@ -71,7 +71,7 @@ final class DumpFile {
         }
     }
 
-    /** A section that was read, with one of the types above or an unknown one. */
+    /** A section that was read from a dump. Its type is a constant of {@link DumpFile}, or an unknown one. */
     record Section(int type, Bytes body) {}
 
     /** Reads the sections of a dump. All methods throw MalformedInput if the input is no dump, or ends too early. */

@@ -14,7 +14,10 @@ import java.util.OptionalLong;
  * operations that extend the object and then fail on purpose. An operation is atomic, so a probe changes nothing.
  */
 record ObjectSizeLimit(IoCtx io, Bytes object) {
-    /** Returns the limit in bytes if it is below {@code sizeBytes}. Takes one request if it is not. */
+    /**
+     * Returns {@code osd_max_object_size} in bytes if it is below {@code sizeBytes}, and else empty. The latter case
+     * takes a single request.
+     */
     OptionalLong below(long sizeBytes) {
         // A hook may answer any write with EFBIG, which says nothing about the limit.
         if (!refuses(sizeBytes) || refuses(1)) {

@@ -118,7 +118,7 @@ final class PoolCommands {
         s.out().println("successfully purged pool " + pool);
     }
 
-    /** Removes the listed objects, several at once. Returns the line that reports their number. */
+    /** Removes the listed objects concurrently. Returns the line that reports their number. */
     static String removeAll(Stream<ListedObject> listed, IoCtx io) {
         Iterator<ListedObject> objects = listed.iterator();
         ArrayDeque<CompletableFuture<Void>> underWay = new ArrayDeque<>();

@@ -22,7 +22,9 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The command {@code rados export}, which writes all objects of a pool to a file that stock's tool reads, too. */
+/**
+ * The command {@code rados export}, which writes all objects of a pool to a file that upstream Ceph's tool reads, too.
+ */
 final class PoolExport {
     private static final int BLOCK = 4 << 20;
     /** The number of omap entries in a section. */

@@ -71,7 +71,7 @@ final class PoolImport {
             DumpFile.Section section = dump.next();
             switch (section.type()) {
                 case DumpFile.OBJECT_BEGIN -> object(section.body());
-                case DumpFile.PG_METADATA -> {} // describes the group on its old OSD
+                case DumpFile.PG_METADATA -> {} // describes the PG on its old OSD
                 case DumpFile.PG_END, DumpFile.POOL_END -> {
                     return;
                 }
@@ -91,7 +91,11 @@ final class PoolImport {
         });
     }
 
-    /** Passes a section of a later version of the format over. Throws MalformedInput if the type is a known one. */
+    /**
+     * Skips a section that a later version of the dump format has added.
+     *
+     * @throws MalformedInput if the section's type is a known one
+     */
     private void skip(DumpFile.Section section) {
         if (section.type() <= DumpFile.POOL_END) {
             throw new MalformedInput("Unexpected section type " + section.type());
@@ -128,7 +132,7 @@ final class PoolImport {
         }
     }
 
-    /** Reads the sections up to the object's end, and writes them unless they are only to be passed over. */
+    /** Reads an object's sections from the dump, and writes them to the pool if {@code isWritten} is set. */
     private void contents(IoCtx io, Bytes object, WriteOperation start, boolean isWritten) throws IOException {
         WriteOperation changes = start;
         long size = 0;

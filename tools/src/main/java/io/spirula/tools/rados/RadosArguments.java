@@ -28,7 +28,10 @@ record RadosArguments(List<String> words, Map<String, String> values, Set<String
             --yes-i-really-really-mean-it --striper
             """.split("\\s+"));
 
-    /** Options of stock's command that choose objects or keys. If they were ignored, commands would act on others. */
+    /**
+     * The options of upstream Ceph's {@code rados} that select objects or keys and are not supported. They are refused,
+     * because ignoring them would make commands act on other objects.
+     */
     private static final Set<String> UNSUPPORTED = Set.of("--obj-name-file", "--omap-key-file", "--pgid");
 
     static RadosArguments parse(List<String> arguments) {
@@ -45,7 +48,7 @@ record RadosArguments(List<String> words, Map<String, String> values, Set<String
             } else if (FLAGS.contains(word)) {
                 flags.add(word);
             } else {
-                return false; // As in stock's command, an unknown option counts as a word.
+                return false; // As in upstream Ceph, an unknown option counts as a word.
             }
             return true;
         });
@@ -53,10 +56,11 @@ record RadosArguments(List<String> words, Map<String, String> values, Set<String
     }
 
     /**
-     * Refuses options that were meant to change a command, which would otherwise run without them.
+     * Fails on unknown options, and on import's options with other commands, instead of silently running the command
+     * without them.
      *
      * @param given the command line, in which the words after {@code --} are no options
-     * @throws CommandFailed with the nearest option
+     * @throws CommandFailed with the nearest known option
      */
     void refuseIgnoredOptions(List<String> given) {
         for (String flag : List.of("--dry-run", "--no-overwrite")) {

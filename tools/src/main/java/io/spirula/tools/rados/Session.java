@@ -54,7 +54,9 @@ record Session(
     }
 
     /**
-     * Returns the words after the name of the operation. Throws CommandFailed if there are fewer than {@code atLeast}.
+     * Returns the words after the name of the operation.
+     *
+     * @throws CommandFailed if there are fewer than {@code atLeast}
      */
     List<String> words(int atLeast) {
         if (words().size() < atLeast) {
@@ -63,7 +65,11 @@ record Session(
         return words();
     }
 
-    /** Returns one of the words after the name of the operation. Throws CommandFailed if it is missing. */
+    /**
+     * Returns one of the words after the name of the operation.
+     *
+     * @throws CommandFailed if it is missing
+     */
     String word(int index) {
         return words(index + 1).get(index);
     }

@@ -28,7 +28,7 @@ final class SnapCommands {
     /**
      * Returns the pool at the snapshot that the options {@code --snap} or {@code --snapid} select.
      *
-     * @param messages gets the name of the snapshot. Stock prints it to standard output, among the data.
+     * @param messages gets the name of the snapshot. Upstream Ceph prints it to standard output, among the data.
      */
     static IoCtx selected(IoCtx io, RadosArguments arguments, PrintStream messages) {
         PoolSnap snap = select(io, arguments);
@@ -89,7 +89,7 @@ final class SnapCommands {
         try {
             s.io().rollback(s.object(), snapshot);
         } catch (RadosException e) {
-            // Stock's message has the object's name here, and no separator.
+            // Upstream Ceph's message has the object's name here, and no separator.
             throw new CommandFailed("error rolling back pool " + pool + " to snapshot " + s.object() + Texts.error(e));
         }
         s.out().println("rolled back pool " + pool + " to snapshot " + snapshot);
@@ -136,7 +136,7 @@ final class SnapCommands {
         return isHead ? json : json.put("overlaps", overlaps);
     }
 
-    /** Returns a snapshot's id, and its name if it is one of the whole pool. */
+    /** Returns a snapshot's id as JSON, with its name if it is a pool snapshot. */
     private static Json snapshot(long id, List<PoolSnap> named) {
         Json json = Json.object().put("id", id);
         named.stream().filter(snap -> snap.id() == id).forEach(snap -> json.put("name", snap.name()));

@@ -9,7 +9,8 @@ import java.util.concurrent.CompletableFuture;
 /** The object of a command: one RADOS object, or with {@code --striper} many. Failures throw RadosException. */
 sealed interface StoredObject permits PlainObject, StripedObject {
     /**
-     * Returns the length in bytes, near {@code wantedBytes}, of a write at an offset that the next write can follow.
+     * Returns the length in bytes of the block to write at an offset: {@code wantedBytes}, rounded up so that the next
+     * write is aligned as the pool requires.
      */
     int blockBytes(long offset, int wantedBytes);
 

@@ -29,7 +29,10 @@ record StripedObject(Striper striper, Bytes object) implements StoredObject {
         }
     }
 
-    /** Ends each block with a RADOS object, so that an erasure-coded pool of any stripe width accepts the next. */
+    /**
+     * Rounds a block up to the end of a RADOS object, so that an erasure-coded pool of any stripe width accepts the
+     * next write.
+     */
     @Override
     public int blockBytes(long offset, int wantedBytes) {
         return wantedBytes + Math.floorMod(-offset - wantedBytes, StripeLayout.DEFAULT.objectSize());

@@ -62,7 +62,11 @@ final class Upload {
         }
     }
 
-    /** @param sizeBytes the size of the input; negative if unknown */
+    /**
+     * Copies a stream into the object, block by block.
+     *
+     * @param sizeBytes the size of the input; negative if unknown
+     */
     private void copy(InputStream in, long sizeBytes) throws IOException {
         long start = appends ? currentSize() : session.arguments().size("offset", 0);
         int wanted = DataCommands.blockSize(session);

@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 
 /** The command {@code rados df}, which prints the space usage of pools and of the cluster. */
 final class UsageReport {
-    /** A number about a pool, with its name in JSON and its heading in the table, which omits it if that is empty. */
+    /**
+     * One statistic of a pool, with its JSON name and its column heading. The table omits statistics with an empty
+     * heading.
+     */
     private record Figure(String name, String heading, long value) {
         String text() {
             return name.contains("bytes") ? Numbers.bytes(value) : Long.toString(value);

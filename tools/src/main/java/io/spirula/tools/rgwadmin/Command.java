@@ -1,6 +1,6 @@
 package io.spirula.tools.rgwadmin;
 
-/** A function of the command line. Ends with a {@link Failure} if it is refused. */
+/** A subcommand of {@code radosgw-admin}. It throws a {@link Failure} to end with an error. */
 @FunctionalInterface
 interface Command {
     void run(Session session);

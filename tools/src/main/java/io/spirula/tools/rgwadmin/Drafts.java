@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds the realm, the zone group and the zone that a command's options name. The commands change a draft, which takes
- * effect when the period is committed. A cluster has one realm and one zone, so {@code --default} changes nothing.
+ * Finds the realm, the zone group and the zone that a command's options name. The commands change the staging period,
+ * which takes effect when it is committed. A cluster has one realm and one zone, so {@code --default} changes nothing.
  */
 final class Drafts {
     static final String NOT_FOUND = "(2) No such file or directory";
@@ -31,7 +31,10 @@ final class Drafts {
         return Session.await(session.store().draft());
     }
 
-    /** Stores a draft if it has changed. One without changes would only be outdated by the next commit elsewhere. */
+    /**
+     * Stores the staging period if it has changed. An unchanged one would only become outdated by the next commit in
+     * another zone.
+     */
     static Period save(Session session, Period draft) {
         if (!draft.equals(draft(session))) {
             Session.await(session.store().put(ZoneStore.DRAFT, realm(session, draft, NO_REALM)));
@@ -53,7 +56,10 @@ final class Drafts {
         return options.text(options.has(kind + "-id") ? kind + "-id" : "rgw-" + kind);
     }
 
-    /** Returns a period. Fails unless it has a realm, and the one that the options name. */
+    /**
+     * Returns {@code period} after checking that it belongs to a realm, and to the one that the options name. Fails
+     * with ENOENT otherwise.
+     */
     static Period realm(Session session, Period period, String failure) {
         if (period.realmId().isEmpty()
                 || !List.of("", period.realmId(), period.realmName()).contains(named(session, "realm"))) {
@@ -66,7 +72,10 @@ final class Drafts {
         return group(session, "failed to init zonegroup: ");
     }
 
-    /** Returns the zone group that the options name, or else this zone's, a new one without zones, or the master. */
+    /**
+     * Returns the zone group that the options name. Without a name, returns this zone's zone group, or else one without
+     * zones, or else the master zone group.
+     */
     static Period.Group group(Session session, String failure) {
         Period draft = draft(session);
         String name = named(session, "zonegroup");
@@ -86,15 +95,15 @@ final class Drafts {
         return zone(session, "unable to initialize zone: ");
     }
 
-    /** Returns the zone that the options name, or this one. */
+    /** Returns the zone of the staging period that the options name, or else this cluster's zone. */
     static Period.Member zone(Session session, String failure) {
         String name = named(session, "zone");
         return Failure.found(draft(session).zone(name.isEmpty() ? self(session).id() : name), failure + NOT_FOUND);
     }
 
     /**
-     * Returns whether the options name Ceph's default zone or zone group in a realm that has none. Ceph's guides rename
-     * or remove both after they have created the realm. Here they ended with its creation.
+     * Returns whether the options name the zone or zone group {@code default} after a realm has been created. Ceph's
+     * guides rename or remove both at that point, but here the realm's creation has already removed them.
      */
     static boolean namesFormerDefault(Session session, String kind) {
         Period draft = draft(session);
@@ -103,7 +112,10 @@ final class Drafts {
                 && (kind.equals("zone") || draft.group(Period.DEFAULT_NAME).id().isEmpty());
     }
 
-    /** Fails if the options name another zone than the one of this cluster, which is then the wrong cluster. */
+    /**
+     * Fails if the options name another zone than this cluster's, because the command then runs against the wrong
+     * cluster.
+     */
     static void requireOwnZone(Session session) {
         String name = named(session, "zone");
         if (name.isEmpty()) {
@@ -119,7 +131,10 @@ final class Drafts {
         }
     }
 
-    /** Returns an option that is a new name. */
+    /**
+     * Returns the value of a required option that names a new realm, zone group or zone, after validating its
+     * characters.
+     */
     static String name(Session session, String option, String missing) {
         return checkName(session.required(option, missing));
     }
@@ -146,7 +161,10 @@ final class Drafts {
         return urls.stream().map(url -> url.replaceFirst("/$", "")).toList();
     }
 
-    /** Waits for a step that another zone, or the state of this one, may refuse. */
+    /**
+     * Waits for a multisite operation. If another zone or the local state refuses it, fails with EINVAL and a message
+     * that begins with {@code failure}.
+     */
     static <T> T await(String failure, CompletableFuture<T> result) {
         try {
             return Session.await(result);

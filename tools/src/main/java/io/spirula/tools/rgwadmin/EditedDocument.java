@@ -34,7 +34,10 @@ record EditedDocument(JsonNode root) {
         return array.valueStream().map(JsonNode::asText).toList();
     }
 
-    /** Fails if this document asks for something that the resulting one does not have. */
+    /**
+     * Fails with EOPNOTSUPP if the edited JSON has a value that differs from the document that the command would
+     * produce.
+     */
     void requireSame(Consumer<Formatter> result) {
         Formatter out = JsonFormatter.compact();
         result.accept(out);

@@ -110,7 +110,9 @@ final class GroupCommands {
         }
     }
 
-    /** Changes a group to an edited copy of the output of {@code zonegroup get}. */
+    /**
+     * Runs {@code zonegroup set}, which replaces a zone group by an edited copy of the output of {@code zonegroup get}.
+     */
     private static void set(Session session) {
         EditedDocument edited = EditedDocument.read(session);
         JsonNode wanted = edited.root();
@@ -184,7 +186,7 @@ final class GroupCommands {
         print(session, remove(session, zone));
     }
 
-    /** Takes a zone out of its group, and returns that group. */
+    /** Removes a zone from its zone group in the staging period, and returns that zone group. */
     static Period.Group remove(Session session, Period.Member zone) {
         Period draft = draft(session);
         if (zone.id().equals(current(session).master())) {
@@ -196,8 +198,9 @@ final class GroupCommands {
     }
 
     /**
-     * Prints the targets with a storage class, or without it if {@code pool} is null. Ceph needs this step before
-     * {@code zone placement}. Here a group has the classes that the zone has, so nothing is stored.
+     * Prints the placement targets with the given storage class added, or removed if {@code pool} is null. Ceph needs
+     * this step before {@code zone placement}. Here a zone group has the storage classes of its zone, so nothing is
+     * stored.
      */
     private static void announceClass(Session session, @Nullable String pool) {
         SortedMap<String, String> pools =

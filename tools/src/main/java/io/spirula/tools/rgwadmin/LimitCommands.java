@@ -130,7 +130,10 @@ final class LimitCommands {
                 session.number("max-write-bytes", limit.writeBytes()));
     }
 
-    /** Returns whether the limit is one of a bucket; otherwise it is one of a user. */
+    /**
+     * Returns whether the options address a bucket's rate limit rather than a user's. Fails if they do not fit
+     * together.
+     */
     private static boolean isOfBucket(Session session) {
         AdminParameters parameters = session.parameters();
         String scope = parameters.text("ratelimit-scope");

@@ -20,7 +20,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The commands for garbage, lifecycles, usage, metadata and storage classes. */
+/**
+ * The {@code radosgw-admin} commands {@code gc}, {@code lc}, {@code usage} and {@code metadata}, and those that change
+ * storage classes.
+ */
 final class OtherCommands {
 
     private static final String TRIMS_ALL =
@@ -142,7 +145,11 @@ final class OtherCommands {
         session.show(out -> Session.await(document.write(session.gateway().usageLog(), out)));
     }
 
-    /** @param warning the message if the filter selects everything and the operator has not confirmed that */
+    /**
+     * Removes the usage log entries that match a filter.
+     *
+     * @param warning the message if the filter selects everything and the operator has not confirmed that
+     */
     private static void trimUsage(Session session, UsageFilter filter, String warning) {
         if (filter.equals(UsageFilter.ALL) && !session.isForced()) {
             throw new Failure(1, warning + "\ndo you really mean it? (requires --yes-i-really-mean-it)");
@@ -150,7 +157,7 @@ final class OtherCommands {
         Session.await(session.gateway().usageLog().trim(filter));
     }
 
-    /** Lists the names in a section of the metadata. */
+    /** Prints the keys of a metadata section, such as {@code user} or {@code bucket}. */
     static void listNames(Session session, String section, String failure) {
         session.show(out -> session.await(
                 failure, () -> new MetadataAdmin(session.gateway()).list(section, session.parameters(), out)));

@@ -27,9 +27,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands for sync policies. With the option {@code --bucket} they change the policy of a bucket at once, and
- * without it that of the zone group, which takes effect when the period is committed. As in Ceph, a flow or a pipe that
- * is created again gets more zones, and one that is removed with zones loses only these.
+ * The commands for sync policies. With {@code --bucket} they change a bucket's policy immediately; without it they
+ * change the zone group's policy, which takes effect when the period is committed. As in Ceph, creating an existing
+ * flow or pipe adds zones to it, and removing one with a list of zones removes only these.
  */
 final class PolicyCommands {
     private static final String STATES = " (options: forbidden, allowed, enabled)";
@@ -193,7 +193,7 @@ final class PolicyCommands {
     }
 
     /**
-     * Returns the ids of the zones that an option names, or its twin for ids.
+     * Returns the ids of the zones that an option such as {@code --zones}, or its variant {@code --zone-ids}, names.
      *
      * @param missing the end of the message if there are none; empty if that is permitted
      */
@@ -235,7 +235,10 @@ final class PolicyCommands {
                 : zones.stream().filter(zone -> !fewer.contains(zone)).toList();
     }
 
-    /** Returns a list in which one element is edited. Null stands for one that is missing, before or afterwards. */
+    /**
+     * Returns a copy of a list in which the first matching element is edited. {@code edit} gets null if none matches,
+     * and returns null to remove the element.
+     */
     private static <T> List<T> with(List<T> all, Predicate<T> isMeant, Function<@Nullable T, @Nullable T> edit) {
         List<T> changed = new ArrayList<>(all);
         int index = (int) all.stream().takeWhile(isMeant.negate()).count();

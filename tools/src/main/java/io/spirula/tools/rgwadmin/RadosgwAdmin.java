@@ -46,7 +46,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * The command {@code radosgw-admin}. Works on a cluster, or with {@code --standalone DIR} on the folder of a gateway
+ * The command {@code radosgw-admin}. Works on a cluster, or with {@code --standalone DIR} on the directory of a gateway
  * that does not run. Texts and exit codes follow Ceph's rgw_admin.cc.
  */
 public final class RadosgwAdmin {
@@ -68,11 +68,11 @@ public final class RadosgwAdmin {
 
     private static final Duration GARBAGE_DELAY = Duration.ofHours(2);
 
-    /** The commands that may be about another zone. */
+    /** Matches the commands whose {@code --rgw-zone} may name another zone than this cluster's. */
     private static final Pattern OF_REALM =
             Pattern.compile("(realm|period|zonegroup|zone(?! placement)|sync group|sync policy) .*");
 
-    /** Ceph's commands for the logs and the positions of its replication. */
+    /** Matches upstream Ceph's commands for sync logs and markers, which do not exist here. */
     private static final Pattern OF_SYNC_LOGS = Pattern.compile(
             "(data sync|metadata sync|sync error|bilog|datalog|mdlog|bucket sync (init|run|markers))( .*)?");
 
@@ -130,8 +130,9 @@ public final class RadosgwAdmin {
             err.println("ERROR: " + e.getMessage());
             return e.error().exitCode();
         } catch (StoreException.InUse e) {
-            err.println("radosgw-admin: a gateway is running on this folder: stop it first, or send the request to its"
-                    + " REST API below /admin");
+            err.println(
+                    "radosgw-admin: a gateway is running on this directory: stop it first, or send the request to its"
+                            + " REST API below /admin");
             return 1;
         } catch (ConfigException | StoreException | RadosException | S3Exception e) {
             err.println("radosgw-admin: " + e.getMessage());
@@ -140,7 +141,8 @@ public final class RadosgwAdmin {
     }
 
     /**
-     * Returns the command's own words. Those that name zones are options of the configuration, too, which takes them.
+     * Returns the arguments that are left after the common options, plus {@code --rgw-realm}, {@code --rgw-zonegroup}
+     * and {@code --rgw-zone}, which the configuration parser has consumed.
      */
     private static List<String> withZoneOptions(List<String> args, CommonOptions common) {
         List<String> words = new ArrayList<>(common.rest());
@@ -153,7 +155,10 @@ public final class RadosgwAdmin {
         return words;
     }
 
-    /** Finds a command by its words. Metadata commands take the key as a last word, and one takes a bucket. */
+    /**
+     * Finds a command by its words. The metadata commands take a key as their last word, and {@code sync verify} a
+     * bucket.
+     */
     private static Command find(List<String> words) {
         for (int count = Math.min(4, words.size()); count > 0; count--) {
             String name = String.join(" ", words.subList(0, count));
@@ -191,7 +196,7 @@ public final class RadosgwAdmin {
                         + String.join("\n  ", next(words.subList(0, known))));
     }
 
-    /** Returns the words that may follow. */
+    /** Returns the words that may follow the given beginning of a command name. */
     private static SortedSet<String> next(List<String> words) {
         String prefix = words.isEmpty() ? "" : String.join(" ", words) + " ";
         SortedSet<String> found = new TreeSet<>();

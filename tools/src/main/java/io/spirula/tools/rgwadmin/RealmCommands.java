@@ -94,7 +94,7 @@ final class RealmCommands {
         }
     }
 
-    /** Renames the realm in this cluster. The next commit of a period tells all zones the name of its cluster. */
+    /** Renames the realm in this cluster. The next period commit from this cluster passes the name to all zones. */
     private static void rename(Session session) {
         String name = Drafts.name(session, "realm-new-name", "missing realm new name");
         Period draft = realm(session, draft(session), "realm.init failed: ");
@@ -135,7 +135,10 @@ final class RealmCommands {
         printPeriod(session, Failure.found(found, NO_PERIOD + NOT_FOUND), false);
     }
 
-    /** Makes this zone the master. A draft that somebody has left is not committed with that. */
+    /**
+     * Makes this zone the master, and commits the period. Earlier uncommitted changes of the staging period are
+     * discarded.
+     */
     private static void promote(Session session) {
         preparePromotion(session);
         Period period = realm(session, current(session), NO_REALM);
@@ -169,7 +172,9 @@ final class RealmCommands {
                 session.site().periods().commit(Drafts.endpoints(session, "url", List.of()), session.isForced()));
     }
 
-    /** Commits the draft, which is a promotion after {@code zone modify --master}. */
+    /**
+     * Commits the staging period. After {@code zone modify --master}, first copies the old master's users and buckets.
+     */
     private static Period commitDraft(Session session) {
         if (!session.membership().isMaster()
                 && draft(session).master().equals(self(session).id())) {

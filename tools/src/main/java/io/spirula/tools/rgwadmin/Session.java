@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The objects that a command works with.
+ * One run of a {@code radosgw-admin} command: the gateway, the parsed options and the output streams.
  *
  * @param err for messages that accompany a success
  */
@@ -113,17 +113,17 @@ record Session(MultisiteAgent site, UserAdmin users, AdminParameters parameters,
                 .toList();
     }
 
-    /** Returns the bucket that the option names. */
+    /** Returns the bucket that {@code --bucket} names. Fails if there is none. */
     Bucket bucket() {
         return bucket("could not get bucket info for bucket=" + required("bucket"));
     }
 
-    /** Returns the bucket that the option names. Fails with the message {@code missing} if there is none. */
+    /** Returns the bucket that {@code --bucket} names. Fails with the message {@code missing} if there is none. */
     Bucket bucket(String missing) {
         return await("", () -> buckets().find(parameters, AdminError.NO_SUCH_BUCKET.exception(missing)));
     }
 
-    /** Returns the number that an option has. */
+    /** Returns the value of a numeric option, or {@code otherwise} if the option is absent. */
     long number(String option, long otherwise) {
         return await("ERROR: ", () -> CompletableFuture.completedFuture(parameters.number(option, otherwise)));
     }

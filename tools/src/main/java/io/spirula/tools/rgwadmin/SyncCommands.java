@@ -26,12 +26,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that tell where the replication between zones stands. */
+/** The commands that show and verify the state of multisite replication, such as {@code sync status}. */
 record SyncCommands(Session session, RealmMembership membership, Period period, String ownZone, long nowMs) {
-    /** The age from which a status or a count says more about the gateways than about the replication. */
+    /**
+     * The age in seconds above which a gateway's sync status report counts as stale. Also the clock skew that is
+     * reported.
+     */
     private static final long STALE_SECONDS = 30;
 
-    /** The lag up to which changes are just on their way. */
+    /** The replication lag in seconds up to which a zone counts as caught up. */
     private static final long USUAL_SECONDS = 5;
 
     private static final int MAX_LISTED = 100;
@@ -140,7 +143,7 @@ record SyncCommands(Session session, RealmMembership membership, Period period, 
         }
     }
 
-    /** Returns another zone's backlog with its times by this zone's clock. */
+    /** Returns another zone's sync backlog with its timestamps corrected for the clock skew between the two zones. */
     private static SyncBacklog ownClock(SyncBacklog other, SyncStatus.@Nullable Peer peer) {
         long ahead = peer == null ? 0 : peer.clockAheadMs();
         return new SyncBacklog(
@@ -273,7 +276,9 @@ record SyncCommands(Session session, RealmMembership membership, Period period, 
         }
     }
 
-    /** Returns what another zone has last said about its changes of a bucket. */
+    /**
+     * Describes the changes of a bucket that another zone has yet to send to this one, according to its last report.
+     */
     private String incoming(@Nullable SyncBacklog backlog, String bucket, SyncStatus.@Nullable Peer peer) {
         if (backlog == null) {
             return summary(SyncBacklog.UNKNOWN);
@@ -319,7 +324,7 @@ record SyncCommands(Session session, RealmMembership membership, Period period, 
         return peer.delay().isEmpty() ? "it is on its way, or waits for its turn" : peer.delay();
     }
 
-    /** Waits until this zone has all that the other zones have of a bucket. */
+    /** Runs {@code bucket sync checkpoint}: waits until this zone has received the other zones' changes of a bucket. */
     private void checkpoint() {
         session.required("bucket", "ERROR: bucket not specified");
         Bucket bucket = session.bucket();
@@ -334,7 +339,7 @@ record SyncCommands(Session session, RealmMembership membership, Period period, 
         }
     }
 
-    /** Returns the other zones of this zone's group, or the one that an option names. */
+    /** Returns the other zones of this zone's zone group, or the one that an option names. */
     private List<Period.Member> peers(String option) {
         String name = session.text(option);
         List<Period.Member> peers = membership.neighbours().stream()
@@ -378,7 +383,10 @@ record SyncCommands(Session session, RealmMembership membership, Period period, 
         return key.replaceAll("\\p{Cntrl}", "?");
     }
 
-    /** Prints what this zone lacks, as far as the other zones have told it. They need not exist any more. */
+    /**
+     * Runs {@code sync missing}: prints the changes that have not reached this zone, according to the other zones' last
+     * reports. Works even if those zones are lost.
+     */
     private void missing() {
         PrintStream out = session.out();
         for (Period.Member zone : peers("source-zone")) {

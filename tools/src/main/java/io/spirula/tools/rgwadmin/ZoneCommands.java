@@ -54,7 +54,9 @@ final class ZoneCommands {
         commands.put("zone placement get", s -> s.show(out -> ZoneDocument.placementPool(out, placement(s))));
     }
 
-    /** Returns the storage classes. Fails unless the option names the one placement target. */
+    /**
+     * Returns the pools of the storage classes. Fails unless {@code --placement-id} names the only placement target.
+     */
     static StorageClassPlacement placement(Session session) {
         if (!session.text("placement-id").equals(ZoneDocument.PLACEMENT)) {
             throw Failure.invalid("ERROR: --placement-id must be " + ZoneDocument.PLACEMENT);
@@ -91,7 +93,10 @@ final class ZoneCommands {
         return change(session, group, new Period.Member(session.site().periods().newId(), name, List.of()), name);
     }
 
-    /** Changes a zone of a group. A zone is in a group from its creation on, and stays there. */
+    /**
+     * Runs {@code zonegroup add}, which only modifies a zone: a zone is in its zone group from its creation on, and
+     * cannot move.
+     */
     private static void addToGroup(Session session) {
         Period.Group group = group(session);
         Period.Member zone = zone(session);
@@ -114,7 +119,7 @@ final class ZoneCommands {
         change(session, draft(session).groupOf(zone.id()), zone, name);
     }
 
-    /** Sets the zone's key to that in an edited copy of the output of {@code zone get}. */
+    /** Runs {@code zone set}, which takes the system key from an edited copy of the output of {@code zone get}. */
     private static void set(Session session) {
         Period.Member zone = own(session);
         EditedDocument edited = EditedDocument.read(session);
@@ -140,7 +145,10 @@ final class ZoneCommands {
         }
     }
 
-    /** Applies the options to a zone. One that the draft does not have becomes the zone of this cluster. */
+    /**
+     * Applies the command's options to a zone in the staging period. A zone that the period lacks becomes this
+     * cluster's zone.
+     */
     private static Period.Member change(Session session, Period.Group group, Period.Member old, String name) {
         AdminParameters options = session.parameters();
         Period draft = draft(session);
@@ -183,7 +191,10 @@ final class ZoneCommands {
         return zone;
     }
 
-    /** Applies the option master. With false, a zone gives the role back to the one that has it in the period. */
+    /**
+     * Applies {@code --master} to a zone group. With {@code --master=false}, the master zone of the committed period
+     * becomes the master again.
+     */
     private static Period.Group withMaster(Session session, Period.Group group, Period.Member zone) {
         if (session.parameters().isOn("master")) {
             return group.withMaster(zone.id());
@@ -193,7 +204,7 @@ final class ZoneCommands {
         return resigns && group.zone(committed) != null ? group.withMaster(committed) : group;
     }
 
-    /** Prints this zone, or the group of another one, whose pools and key are not known here. */
+    /** Prints this cluster's zone. For another zone, whose pools and key are not known here, prints its zone group. */
     private static void print(Session session, Period.Member zone) {
         if (zone.id().equals(self(session).id())) {
             printZone(session, session.gateway().placement());

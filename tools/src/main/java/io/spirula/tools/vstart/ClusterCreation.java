@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Creates the folder of a new cluster, with its configuration, its keys and the stores of all daemons. */
+/** Creates the directory of a new cluster, with its configuration, its keys and the stores of all daemons. */
 record ClusterCreation(ClusterFolder folder, ClusterPlan plan) {
     private static final long MKFS_SECONDS = 60;
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -48,7 +48,7 @@ record ClusterCreation(ClusterFolder folder, ClusterPlan plan) {
             folder.writeGatewayConf(plan.gatewayPort(), secret(10), secret(20));
         }
         writeKeyrings();
-        // An exception would end the stream while other threads still write to the folder.
+        // An exception would end the stream while other threads still write to the directory.
         List<String> failed = CompletableFuture.supplyAsync(() -> plan.daemons().parallelStream()
                         .filter(daemon -> makeStore(daemon) != 0)
                         .toList())
@@ -59,7 +59,7 @@ record ClusterCreation(ClusterFolder folder, ClusterPlan plan) {
         }
     }
 
-    /** Returns so many random bytes in hexadecimal digits. */
+    /** Returns the given number of random bytes as hexadecimal digits. */
     static String secret(int bytes) {
         byte[] secret = new byte[bytes];
         RANDOM.nextBytes(secret);

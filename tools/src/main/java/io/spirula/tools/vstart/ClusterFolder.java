@@ -16,15 +16,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The folder of a cluster. Contains {@code ceph.conf}, two keyrings, {@code run/NAME.pid}, {@code log/NAME.log}, and a
- * data folder for each daemon.
+ * The directory of a cluster. Contains {@code ceph.conf}, two keyrings, {@code run/NAME.pid}, {@code log/NAME.log}, and
+ * a data directory for each daemon.
  */
 record ClusterFolder(Path root) {
     private static final String DAEMONS = "vstart daemons";
     private static final String ACCESS_KEY = "vstart access key";
     private static final String SECRET_KEY = "vstart secret key";
 
-    /** The file with the names that the folder had before the cluster, separated by slashes. */
+    /** The file that lists, separated by slashes, the entries that the directory had before the cluster was created. */
     private static final String KEPT = "vstart.kept";
 
     /** The characters that separate files, or start a comment or an escape, in the value of an option. */
@@ -162,7 +162,7 @@ record ClusterFolder(Path root) {
         }
     }
 
-    /** Writes the configuration file for the daemons and for clients, including stock ones. */
+    /** Writes the configuration file for the daemons and for clients, including those of upstream Ceph. */
     void writeConf(ClusterPlan plan, String fsid) throws IOException {
         List<String> hosts = new ArrayList<>();
         List<String> names = new ArrayList<>();
@@ -177,7 +177,7 @@ record ClusterFolder(Path root) {
                 .collect(Collectors.joining());
         String replicas = Integer.toString(Math.min(3, plan.osds()));
         Files.writeString(conf(), """
-            # A cluster made by vstart. Stock clients use it as it is: ceph -c %1$s/ceph.conf -s
+            # A cluster made by vstart. Upstream Ceph's clients can use it: ceph -c %1$s/ceph.conf -s
             [global]
             fsid = %2$s
             %3$s = %4$s
@@ -236,7 +236,11 @@ record ClusterFolder(Path root) {
         return Math.max(1, Files.getFileStore(root).getUsableSpace() / Math.max(1, osds) >> 30) + "G";
     }
 
-    /** Throws VstartException if a new cluster must not be created in this folder. */
+    /**
+     * Checks that ceph.conf can name paths in this directory.
+     *
+     * @throws VstartException if the directory's path has a character of the configuration syntax
+     */
     void requireUsable() {
         if (root.toString().chars().anyMatch(c -> CONF_SYNTAX.indexOf(c) >= 0)) {
             throw new VstartException(
@@ -244,7 +248,10 @@ record ClusterFolder(Path root) {
         }
     }
 
-    /** Notes what the folder holds already, which is never deleted. Fails if another command creates a cluster here. */
+    /**
+     * Records the directory's existing entries, so that {@link #clear} never deletes them. Fails if another command is
+     * creating a cluster here.
+     */
     void claim() throws IOException {
         List<String> kept = new ArrayList<>();
         for (Path entry : contents(Files.createDirectories(root))) {
@@ -257,7 +264,7 @@ record ClusterFolder(Path root) {
         Files.writeString(root.resolve(KEPT), String.join("/", kept), StandardOpenOption.CREATE_NEW);
     }
 
-    /** Deletes the cluster's files, except for those that the folder had before {@link #claim}. */
+    /** Deletes the cluster's files, except for those that the directory had before {@link #claim}. */
     void clear() throws IOException {
         Path note = root.resolve(KEPT);
         List<String> kept = Files.exists(note) ? List.of(Files.readString(note).split("/", -1)) : List.of();
@@ -285,7 +292,7 @@ record ClusterFolder(Path root) {
         }
     }
 
-    /** Deletes a cluster that vstart has created, and its folder unless that has other files. */
+    /** Deletes a cluster that vstart has created, and its directory unless that has other files. */
     void delete() throws IOException {
         daemons();
         clear();

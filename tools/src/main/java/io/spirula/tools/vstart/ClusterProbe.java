@@ -24,9 +24,10 @@ record ClusterProbe(ClusterFolder folder, List<DaemonProcess> daemons) {
 
     /**
      * Waits until the given daemons have joined the cluster. If these are all daemons, also waits until the cluster is
-     * healthy or does not change any more. Throws VstartException if a daemon ends or does not join within a minute.
+     * healthy or does not change any more.
      *
      * @return the remaining health problems
+     * @throws VstartException if a daemon ends or does not join within a minute
      */
     List<String> await(List<DaemonProcess> chosen) throws InterruptedException {
         List<String> troubles = awaitCluster(chosen);

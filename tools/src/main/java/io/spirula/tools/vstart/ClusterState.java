@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 record ClusterState(JsonNode status, JsonNode osdDump) {
     private static final String NO_UP = "noup";
-    /** The states of placement groups that end automatically when all daemons run. */
+    /** Matches the transient PG states, which end by themselves when all daemons run. */
     private static final Pattern PASSING = Pattern.compile(".*(unknown|creating|peering|activating|stale).*");
 
     /** Returns a message for each daemon that has not joined the cluster yet but can. */

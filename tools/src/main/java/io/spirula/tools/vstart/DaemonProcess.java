@@ -21,7 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * The process of one daemon. It is identified by its pid file and by its command line, which contains the cluster's
- * folder.
+ * directory.
  */
 record DaemonProcess(ClusterFolder folder, String name, Path bin) {
     /**
@@ -68,7 +68,10 @@ record DaemonProcess(ClusterFolder folder, String name, Path bin) {
         return line;
     }
 
-    /** Linux shows nothing, or the first character only, until the process executes the other program. */
+    /**
+     * Returns whether a process's command line is still incomplete. During exec, Linux shows nothing or only the first
+     * character.
+     */
     private static boolean isIncomplete(String commandLine) {
         return commandLine.length() <= 1;
     }
@@ -107,8 +110,8 @@ record DaemonProcess(ClusterFolder folder, String name, Path bin) {
     }
 
     /**
-     * Returns the daemon's arguments. A keyring in the daemon's folder has priority over the cluster's, which lacks the
-     * daemon's key. A keyring that the configuration names for the daemon has priority over both.
+     * Returns the daemon's arguments. A keyring in the daemon's directory has priority over the cluster's, which lacks
+     * the daemon's key. A keyring that the configuration names for the daemon has priority over both.
      */
     List<String> arguments() {
         List<String> arguments =
@@ -130,7 +133,10 @@ record DaemonProcess(ClusterFolder folder, String name, Path bin) {
                         < bin.resolve(program()).toFile().lastModified();
     }
 
-    /** Stops the gateway first, because it needs the OSDs, and the monitors last, because the others notify them. */
+    /**
+     * Stops daemons: the gateway first, because it needs the OSDs, and the monitors last, because the others notify
+     * them.
+     */
     static void stopAll(List<DaemonProcess> daemons) {
         daemons.stream().filter(d -> d.program().equals("radosgw")).forEach(DaemonProcess::stop);
         try (ExecutorService stops = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -175,7 +181,7 @@ record DaemonProcess(ClusterFolder folder, String name, Path bin) {
                 // The file does not exist; try the next one.
             }
         }
-        return "it said nothing";
+        return "its output and its log are empty";
     }
 
     String program() {

@@ -60,7 +60,7 @@ record Demo(ClusterFolder folder, Path bin, PrintStream out) {
         printUsage(dashboard);
     }
 
-    /** Returns the dashboard's address and login. */
+    /** Starts the cluster and its dashboard, and stores the file. Returns the dashboard's address and login. */
     private String demonstrate(DemoCluster cluster, Path file) throws IOException, InterruptedException {
         List<DaemonProcess> daemons = cluster.start();
         ClusterProbe probe = new ClusterProbe(folder, daemons);
@@ -102,7 +102,11 @@ record Demo(ClusterFolder folder, Path bin, PrintStream out) {
         out.println(action + " '" + FILES + "' and read the same " + read.size() + " bytes back");
     }
 
-    /** @throws RadosException if the monitors refuse the command */
+    /**
+     * Runs a monitor command.
+     *
+     * @throws RadosException if the monitors refuse the command
+     */
     static void command(Rados rados, String prefix, Json arguments, String input) {
         String json = Json.render(arguments.put("prefix", prefix), "json").utf8();
         rados.monCommand(json, Bytes.of(input)).orThrow();

@@ -155,7 +155,10 @@ final class DemoCluster implements AutoCloseable {
         started.clear();
     }
 
-    /** Halts the JVM with the lock held, because the main thread would report the end of the daemons as a failure. */
+    /**
+     * The shutdown hook: stops the started daemons, and halts the JVM with the lock held, because the main thread would
+     * report their end as a failure.
+     */
     private synchronized void interrupt() {
         if (!started.isEmpty()) {
             out.println("Stopping the daemons");

@@ -52,7 +52,11 @@ record DemoDashboard(URI address, String password) {
         Demo.command(rados, "config set", setting, "");
     }
 
-    /** @throws VstartException if the dashboard does not listen within a minute */
+    /**
+     * Waits until the dashboard accepts connections.
+     *
+     * @throws VstartException if the dashboard does not listen within a minute
+     */
     void await() throws InterruptedException {
         if (!ClusterProbe.awaitListener(address.getPort(), PATIENCE, () -> {})) {
             throw new VstartException("vstart: the dashboard does not listen at " + address);

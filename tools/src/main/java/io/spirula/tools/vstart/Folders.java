@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Removes folders of this host. */
+/** Deletes local directory trees. */
 public final class Folders {
     private Folders() {}
 
-    /** Deletes a folder with its contents, if it exists. Does not follow links. */
+    /** Deletes a directory with its contents, if it exists. Does not follow links. */
     public static void delete(Path folder) throws IOException {
         if (Files.exists(folder)) {
             try (Stream<Path> files = Files.walk(folder)) {

@@ -63,7 +63,11 @@ final class FreePorts implements AutoCloseable {
         }
     }
 
-    /** Throws VstartException if a daemon could not listen on the port. */
+    /**
+     * Checks that a daemon can listen on a port.
+     *
+     * @throws VstartException if the port is in use or privileged
+     */
     static void requireFree(int port, String option) {
         if (!isFree(port)) {
             throw new VstartException(

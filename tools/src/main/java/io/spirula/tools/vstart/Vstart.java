@@ -73,7 +73,9 @@ public final class Vstart {
         return failure instanceof InterruptedException ? 130 : 1;
     }
 
-    /** Returns the reason that the message of an exception lacks, if it is only a path. */
+    /**
+     * Returns the error text to append to an I/O exception whose message is only a path; empty for other exceptions.
+     */
     private static String reason(IOException e) {
         return switch (e) {
             case AccessDeniedException _ -> ": Permission denied";

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Compares crushtool with stock's: the exit code, the output, the errors and the SHA-256 of the file "out". Words that
- * begin with {@code file:} are files.
+ * Compares crushtool with upstream Ceph's: the exit code, the output, the errors and the SHA-256 of the file "out".
+ * Words that begin with {@code file:} are files.
  */
 class CrushToolGoldenTest {
     @TempDir

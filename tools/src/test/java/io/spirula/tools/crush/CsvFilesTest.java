@@ -22,7 +22,7 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compares the files of {@code --output-csv} with those that stock crushtool wrote for the same commands. */
+/** Compares the files of {@code --output-csv} with those that upstream Ceph's crushtool wrote for the same commands. */
 class CsvFilesTest {
     private static final String PREFIX = "--output-name";
 

@@ -1,4 +1,4 @@
-/** Compares crushtool with stock's. */
+/** Compares crushtool with upstream Ceph's. */
 @NullMarked
 package io.spirula.tools.crush;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Compares the output with that of stock's monmaptool. */
+/** Compares the output with that of upstream Ceph's monmaptool. */
 class MonMapToolTest {
     private static final String FSID = "2b3c9b1e-90a1-4f47-9c9e-0a35c1d6d001";
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Compares the exit codes, output and files of many commands with those of stock's osdmaptool. */
+/** Compares the exit codes, output and files of many commands with those of upstream Ceph's osdmaptool. */
 class OsdMapToolTest {
     private static final TimeZone HERE = TimeZone.getDefault();
     private static final Map<String, byte[]> GOLDEN = new TreeMap<>();
@@ -64,7 +64,7 @@ class OsdMapToolTest {
         return new Result(code, relative(out), relative(err));
     }
 
-    /** Returns the output without the path of the test's folder. */
+    /** Returns the output without the path of the test's directory. */
     private String relative(ByteArrayOutputStream text) {
         return text.toString(StandardCharsets.UTF_8).replace(folder + "/", "");
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Compares the formats with the output of stock's {@code rados}. */
+/** Compares the formats with the output of upstream Ceph's {@code rados}. */
 class TextsTest {
     @ParameterizedTest
     @CsvSource({

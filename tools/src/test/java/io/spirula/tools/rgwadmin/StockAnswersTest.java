@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Repeats commands whose answers were recorded from stock Ceph 16.2.15. A recording has the command after a dollar
+ * Repeats commands whose answers were recorded from upstream Ceph 16.2.15. A recording has the command after a dollar
  * sign, its output as compact JSON, the lines of standard error after exclamation marks and the exit code after an
  * equals sign. Random keys, ids, times and numbers of shards are replaced on both sides.
  */
@@ -193,7 +193,7 @@ class StockAnswersTest {
         assertThat(run("lc list")).contains("\"status\":\"COMPLETE\"");
     }
 
-    /** Stock prints the same errors, but its exit code is 0. */
+    /** Upstream Ceph prints the same errors, but its exit code is 0. */
     @Test
     void failuresHaveAnExitCode() throws IOException {
         run("user create --uid=u --display-name=U");
@@ -291,7 +291,7 @@ class StockAnswersTest {
         assertThat(run("account get" + id)).endsWith("= 2\n");
     }
 
-    /** Stock accepts this name. Here it stands for the zone of a cluster that has not joined yet. */
+    /** Upstream Ceph accepts this name. Here it stands for the zone of a cluster that has not joined yet. */
     @Test
     void noZoneOfARealmIsNamedDefault() throws IOException {
         run("realm create --rgw-realm=earth");
@@ -303,7 +303,9 @@ class StockAnswersTest {
                 .isEqualTo("{\"realm\":\"earth\",\"zone\":\"east\",\"master_zone\":\"east\"}\n");
     }
 
-    /** The recordings lack the lines of stock's log, and its warnings about zones that are not committed yet. */
+    /**
+     * The recordings lack the lines of upstream Ceph's log, and its warnings about zones that are not committed yet.
+     */
     @Test
     void commandsForRealmsAndPoliciesAnswerAsStock() throws IOException {
         replay("realm.txt", StockAnswersTest::withoutIds);
@@ -311,7 +313,7 @@ class StockAnswersTest {
         replay("policies.txt", StockAnswersTest::withoutIds);
     }
 
-    /** Stock can create a second zone in the same cluster. */
+    /** Upstream Ceph can create a second zone in the same cluster. */
     private void addWest() {
         Period draft = site.store().draft().join();
         Period.Member west = new Period.Member("w", "west", List.of("http://127.0.0.1:4"));
