@@ -97,7 +97,7 @@ class MetadataServerTest {
         simulation.runFor(Duration.ofSeconds(5));
         var log = fs.rados.async().monCommand("{\"prefix\": \"log last\"}", Bytes.EMPTY);
         assertThat(simulation.await(log, SimFileSystem.PATIENCE).output().utf8())
-                .containsPattern("evicting client user0 \\(\\d+\\), which does not give back");
+                .containsPattern("evicting client user0 \\(\\d+\\), which does not release");
     }
 
     @Test
