@@ -30,7 +30,10 @@ public record MemoryLimits(long heapBytes) {
         return heapBytes >> 13;
     }
 
-    /** Returns the number of levels in the paths of all exported subtrees. Each subtree stores its whole path. */
+    /**
+     * Returns the limit for the total number of path components of all exported subtrees. Each subtree stores its whole
+     * path.
+     */
     public long subtreeLevels() {
         return heapBytes >> 14;
     }
