@@ -1,17 +1,17 @@
 package io.spirula.crush;
 
 import io.spirula.crush.hash.CrushHash;
-import io.spirula.crush.text.CppFloat;
+import io.spirula.crush.text.CppFloatFormat;
 import io.spirula.crush.text.CrushCompileException;
-import io.spirula.crush.text.CrushSource;
-import io.spirula.crush.text.Statement;
-import io.spirula.crush.text.Statement.BucketDefinition;
-import io.spirula.crush.text.Statement.BucketId;
-import io.spirula.crush.text.Statement.BucketItem;
-import io.spirula.crush.text.Statement.ChooseArgDefinition;
-import io.spirula.crush.text.Statement.ChooseArgsDefinition;
-import io.spirula.crush.text.Statement.RuleDefinition;
-import io.spirula.crush.text.Statement.Step;
+import io.spirula.crush.text.CrushSourceText;
+import io.spirula.crush.text.CrushStatement;
+import io.spirula.crush.text.CrushStatement.BucketDefinition;
+import io.spirula.crush.text.CrushStatement.BucketId;
+import io.spirula.crush.text.CrushStatement.BucketItem;
+import io.spirula.crush.text.CrushStatement.ChooseArgDefinition;
+import io.spirula.crush.text.CrushStatement.ChooseArgsDefinition;
+import io.spirula.crush.text.CrushStatement.RuleDefinition;
+import io.spirula.crush.text.CrushStatement.Step;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,23 +49,23 @@ public final class CrushCompiler {
      * @throws CrushCompileException if the text is invalid; the message is for the user
      */
     public static CrushMap compile(String text, String fileName) {
-        List<Statement> statements = new ArrayList<>(new CrushSource(text).parse(fileName));
+        List<CrushStatement> statements = new ArrayList<>(new CrushSourceText(text).parse(fileName));
         orderBuckets(statements);
         return new CrushCompiler().compile(statements);
     }
 
-    private CrushMap compile(List<Statement> statements) {
-        for (Statement statement : statements) {
+    private CrushMap compile(List<CrushStatement> statements) {
+        for (CrushStatement statement : statements) {
             if (statement instanceof BucketDefinition bucket) {
                 bucket.ids().forEach(id -> usedIds.add(number(id.id())));
             }
         }
         boolean sawRule = false;
-        for (Statement statement : statements) {
+        for (CrushStatement statement : statements) {
             switch (statement) {
-                case Statement.Tunable tunable -> tunable(tunable);
-                case Statement.Device device -> device(device);
-                case Statement.Type type -> {
+                case CrushStatement.Tunable tunable -> tunable(tunable);
+                case CrushStatement.Device device -> device(device);
+                case CrushStatement.Type type -> {
                     typeIds.put(type.name(), number(type.id()));
                     map.setTypeName(number(type.id()), type.name());
                 }
@@ -101,7 +101,7 @@ public final class CrushCompiler {
      * Reorders bucket definitions so that each comes after those of its child buckets. A bucket that is used before its
      * definition is swapped with the bucket that uses it. Ceph: adjust_bucket_item_place.
      */
-    private static void orderBuckets(List<Statement> statements) {
+    private static void orderBuckets(List<CrushStatement> statements) {
         List<String> names = new ArrayList<>();
         Map<String, Integer> places = new HashMap<>();
         Map<String, Set<String>> items = new HashMap<>();
@@ -128,13 +128,13 @@ public final class CrushCompiler {
         }
     }
 
-    private void tunable(Statement.Tunable tunable) {
+    private void tunable(CrushStatement.Tunable tunable) {
         Tunables.Name name = Tunables.Name.ofLabel(tunable.name())
                 .orElseThrow(() -> new CrushCompileException("tunable " + tunable.name() + " not recognized"));
         map.setTunables(map.tunables().with(name, number(tunable.value())));
     }
 
-    private void device(Statement.Device device) {
+    private void device(CrushStatement.Device device) {
         int id = number(device.id());
         map.setItemName(id, device.name());
         if (itemIds.putIfAbsent(device.name(), id) != null) {
@@ -159,7 +159,7 @@ public final class CrushCompiler {
         for (String word : bucket.hashes()) {
             hash = word.equals("rjenkins1") ? CrushHash.RJENKINS1 : number(word);
         }
-        Items items = items(bucket, algorithm);
+        BucketItems items = items(bucket, algorithm);
         if (id == 0) {
             do {
                 id--;
@@ -196,9 +196,9 @@ public final class CrushCompiler {
         return id;
     }
 
-    private record Items(int[] ids, int[] weights) {}
+    private record BucketItems(int[] ids, int[] weights) {}
 
-    private Items items(BucketDefinition bucket, BucketAlgorithm algorithm) {
+    private BucketItems items(BucketDefinition bucket, BucketAlgorithm algorithm) {
         TreeSet<Integer> taken = new TreeSet<>();
         for (BucketItem item : bucket.items()) {
             if (item.position() != null && !taken.add(number(item.position()))) {
@@ -213,7 +213,7 @@ public final class CrushCompiler {
         // The list may be shorter than the highest position. A position that no item can have is refused when its
         // item is placed.
         int length = Math.min(size, bucket.items().size() + 1);
-        Items items = new Items(new int[length], new int[length]);
+        BucketItems items = new BucketItems(new int[length], new int[length]);
         int sum = 0;
         int next = 0;
         Integer uniform = null;
@@ -226,7 +226,7 @@ public final class CrushCompiler {
                     throw new CrushCompileException("item '" + item.name() + "' in uniform bucket '" + bucket.name()
                             + "' has weight " + Integer.toUnsignedString(weight)
                             + " but previous item(s) have weight "
-                            + CppFloat.text(Integer.toUnsignedLong(uniform) / 65536f)
+                            + CppFloatFormat.text(Integer.toUnsignedLong(uniform) / 65536f)
                             + "; uniform bucket items must all have identical weights.");
                 }
                 uniform = weight;

@@ -1,8 +1,8 @@
 package io.spirula.crush;
 
 import io.spirula.crush.hash.CrushHash;
-import io.spirula.crush.text.FixedPoint;
-import io.spirula.crush.text.Statement.Step;
+import io.spirula.crush.text.CrushStatement.Step;
+import io.spirula.crush.text.FixedPointFormat;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -12,17 +12,17 @@ import java.util.Set;
  * Writes the text form of a CRUSH map, byte for byte as {@code crushtool -d} prints it. Ceph: CrushCompiler::decompile.
  */
 public final class CrushDecompiler {
-    private final CrushContent map;
+    private final AbstractCrushMap map;
     private final StringBuilder out = new StringBuilder();
 
-    private CrushDecompiler(CrushContent map) {
+    private CrushDecompiler(AbstractCrushMap map) {
         this.map = map;
     }
 
     /**
      * Returns the text form of a map. As in Ceph, the text ends early if the buckets form a cycle or a rule is invalid.
      */
-    public static String decompile(CrushContent map) {
+    public static String decompile(AbstractCrushMap map) {
         CrushDecompiler decompiler = new CrushDecompiler(map);
         decompiler.all();
         return decompiler.out.toString();
@@ -117,7 +117,7 @@ public final class CrushDecompiler {
             shadows.forEach((classId, shadow) -> out.append(
                     "\tid " + shadow + " class " + map.className(classId) + "\t\t# do not change unnecessarily\n"));
         }
-        out.append("\t# weight ").append(FixedPoint.text(bucket.weight()));
+        out.append("\t# weight ").append(FixedPointFormat.text(bucket.weight()));
         out.append("\n\talg ").append(bucket.algorithm().label());
         switch (bucket.algorithm()) {
             case UNIFORM -> out.append("\t# do not change bucket size (" + bucket.size() + ") unnecessarily");
@@ -129,7 +129,7 @@ public final class CrushDecompiler {
         out.append((bucket.hash() == CrushHash.RJENKINS1 ? "rjenkins1" : "unknown") + "\n");
         for (int i = 0; i < bucket.size(); i++) {
             out.append("\titem ").append(itemName(bucket.item(i)));
-            out.append(" weight ").append(FixedPoint.text(bucket.itemWeight(i)));
+            out.append(" weight ").append(FixedPointFormat.text(bucket.itemWeight(i)));
             if (bucket instanceof UniformBucket || bucket instanceof TreeBucket) {
                 out.append(" pos ").append(i);
             }
@@ -177,7 +177,7 @@ public final class CrushDecompiler {
             case RuleStep.NOOP -> out.append("\tstep noop\n");
             case RuleStep.TAKE -> {
                 out.append("\tstep take ");
-                CrushContent.ClassifiedItem taken = map.unshadowed(step.arg1());
+                AbstractCrushMap.ItemWithDeviceClass taken = map.unshadowed(step.arg1());
                 if (taken == null) {
                     return false;
                 }
@@ -233,7 +233,7 @@ public final class CrushDecompiler {
             for (int[] weights : arg.weightSets()) {
                 out.append("      [ ");
                 for (int weight : weights) {
-                    out.append(FixedPoint.text(weight)).append(' ');
+                    out.append(FixedPointFormat.text(weight)).append(' ');
                 }
                 out.append("]\n");
             }

@@ -6,10 +6,10 @@ import java.util.Objects;
 
 /** Writes the structured dump of a map, with Ceph's names in Ceph's order. Ceph: CrushWrapper::dump. */
 public final class CrushDump {
-    private final CrushContent map;
-    private final DumpSink out;
+    private final AbstractCrushMap map;
+    private final DumpFormatter out;
 
-    public CrushDump(CrushContent map, DumpSink out) {
+    public CrushDump(AbstractCrushMap map, DumpFormatter out) {
         this.map = map;
         this.out = out;
     }

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Weights are {@code float}s where Ceph's commands take floats, and are rounded as there. Elsewhere they are
  * unsigned 16.16 fixed-point numbers. A location maps names of bucket types to names of buckets.
  */
-public final class CrushEditor extends CrushContent {
-    private final Weights weights = new Weights(this);
-    private final Placement placement = new Placement(this, weights);
-    final DeviceClasses classes = new DeviceClasses(this);
+public final class CrushEditor extends AbstractCrushMap {
+    private final WeightEditor weights = new WeightEditor(this);
+    private final HierarchyEditor placement = new HierarchyEditor(this, weights);
+    final DeviceClassEditor classes = new DeviceClassEditor(this);
 
     public CrushEditor(CrushMap map) {
         super(map);
@@ -241,12 +241,12 @@ public final class CrushEditor extends CrushContent {
      * @return the number of buckets in which the weight was set
      */
     public int adjustItemWeight(int item, float weight, boolean updateWeightSets) {
-        return weights.adjust(item, Weights.fixed(weight), updateWeightSets);
+        return weights.adjust(item, WeightEditor.fixed(weight), updateWeightSets);
     }
 
     /** Sets the weight of every device below a bucket. */
     public int adjustSubtreeWeight(int bucket, float weight, boolean updateWeightSets) {
-        int changed = weights.adjustSubtree(bucket, Weights.fixed(weight), updateWeightSets);
+        int changed = weights.adjustSubtree(bucket, WeightEditor.fixed(weight), updateWeightSets);
         rebuildShadowTrees();
         return changed;
     }

@@ -26,7 +26,7 @@ public final class CrushFeatures {
      * Returns whether a rule has steps that bobtail's clients do not know: the indep steps, and those that set the
      * number of tries.
      */
-    public static boolean hasV2Rules(CrushContent map) {
+    public static boolean hasV2Rules(AbstractCrushMap map) {
         return anyRule(
                 map,
                 RuleStep.CHOOSE_INDEP,
@@ -35,25 +35,25 @@ public final class CrushFeatures {
                 RuleStep.SET_CHOOSELEAF_TRIES);
     }
 
-    public static boolean hasV3Rules(CrushContent map) {
+    public static boolean hasV3Rules(AbstractCrushMap map) {
         return anyRule(map, RuleStep.SET_CHOOSELEAF_VARY_R);
     }
 
     /** Returns whether the map has straw2 buckets. */
-    public static boolean hasV4Buckets(CrushContent map) {
+    public static boolean hasV4Buckets(AbstractCrushMap map) {
         return map.buckets().stream().anyMatch(b -> b.algorithm() == BucketAlgorithm.STRAW2);
     }
 
-    public static boolean hasV5Rules(CrushContent map) {
+    public static boolean hasV5Rules(AbstractCrushMap map) {
         return anyRule(map, RuleStep.SET_CHOOSELEAF_STABLE);
     }
 
     /** Returns whether the map has multi-step retry rules. */
-    public static boolean hasMsrRules(CrushContent map) {
+    public static boolean hasMsrRules(AbstractCrushMap map) {
         return map.rules.stream().anyMatch(r -> r != null && r.isMsr());
     }
 
-    private static boolean anyRule(CrushContent map, int... ops) {
+    private static boolean anyRule(AbstractCrushMap map, int... ops) {
         return map.rules.stream().anyMatch(r -> r != null && r.hasStep(ops));
     }
 
@@ -78,7 +78,7 @@ public final class CrushFeatures {
     }
 
     /** Returns whether the map uses MSR rules or tunables, which require squid or newer clients. */
-    public static boolean requiresMsr(CrushContent map) {
+    public static boolean requiresMsr(AbstractCrushMap map) {
         return hasMsrRules(map) || hasNondefaultTunablesMsr(map.tunables());
     }
 
@@ -86,7 +86,7 @@ public final class CrushFeatures {
      * Describes an unknown tunable, rule type, step or bucket hash on which a rule depends, so that a newer Ceph
      * release may compute other placements. Returns null if there is none.
      */
-    public static @Nullable String unknown(CrushContent map, int ruleNumber) {
+    public static @Nullable String unknown(AbstractCrushMap map, int ruleNumber) {
         if (map.hasUnknownFields) {
             return "CRUSH tunables after msr_collision_tries";
         }
@@ -112,7 +112,7 @@ public final class CrushFeatures {
     }
 
     /** Returns the name of the oldest release whose clients can use the map. */
-    public static String minimumRequiredVersion(CrushContent map) {
+    public static String minimumRequiredVersion(AbstractCrushMap map) {
         Tunables t = map.tunables();
         if (requiresMsr(map)) {
             return "squid";

@@ -4,8 +4,8 @@ package io.spirula.crush;
  * An immutable CRUSH map: the hierarchy of buckets and devices, the rules, the names and the tunables. It may be shared
  * between threads. {@link CrushMapper} maps inputs to devices with it, and {@link CrushEditor} creates changed maps.
  */
-public final class CrushMap extends CrushContent {
-    CrushMap(CrushContent content) {
+public final class CrushMap extends AbstractCrushMap {
+    CrushMap(AbstractCrushMap content) {
         super(content);
     }
 
@@ -20,7 +20,7 @@ public final class CrushMap extends CrushContent {
      * @throws MalformedCrushMap if the bytes are not an encoded map
      */
     public static CrushMap decode(byte[] bytes) {
-        return new CrushMapDecoding(bytes).decode();
+        return new CrushMapDecoder(bytes).decode();
     }
 
     /** Returns the map in Ceph's encoding for current clients. */
@@ -30,6 +30,6 @@ public final class CrushMap extends CrushContent {
 
     /** Returns the map in Ceph's encoding for a peer with the given feature bits. */
     public byte[] encode(long features) {
-        return new CrushMapEncoding(this, features).encode();
+        return new CrushMapEncoder(this, features).encode();
     }
 }

@@ -4,27 +4,27 @@ import java.util.Arrays;
 
 /**
  * Maps an input number to an ordered list of devices by a rule, with exactly the results of Ceph's src/crush/mapper.c.
- * Immutable, and may be shared between threads. Each thread uses its own {@link Workspace}; a mapping then allocates no
- * memory.
+ * Immutable, and may be shared between threads. Each thread uses its own {@link CrushWorkspace}; a mapping then
+ * allocates no memory.
  */
 public final class CrushMapper {
     /** Marks a position for which an indep rule found no device. Ceph: CRUSH_ITEM_NONE. */
     public static final int NONE = 0x7fffffff;
 
     private final CrushMap map;
-    private final FlatMap flat;
+    private final FlatCrushMap flat;
 
     public CrushMapper(CrushMap map) {
         this.map = map;
-        this.flat = new FlatMap(map);
+        this.flat = new FlatCrushMap(map);
     }
 
     public CrushMap map() {
         return map;
     }
 
-    public Workspace newWorkspace() {
-        return new Workspace(flat);
+    public CrushWorkspace newWorkspace() {
+        return new CrushWorkspace(flat);
     }
 
     /**
@@ -39,7 +39,7 @@ public final class CrushMapper {
      * @param workspace a workspace of this mapper that no other thread uses
      * @return the number of devices in the result
      */
-    public int map(int rule, int x, int size, int[] result, int[] weights, long pool, Workspace workspace) {
+    public int map(int rule, int x, int size, int[] result, int[] weights, long pool, CrushWorkspace workspace) {
         if (workspace.flat != flat) {
             throw new IllegalArgumentException("the workspace belongs to another mapper");
         }

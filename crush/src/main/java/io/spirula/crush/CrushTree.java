@@ -31,12 +31,12 @@ public final class CrushTree {
     }
 
     /** Lists the whole hierarchy, with or without the shadow trees of the device classes. */
-    public static List<Node> of(CrushContent map, boolean showShadow) {
+    public static List<Node> of(AbstractCrushMap map, boolean showShadow) {
         return of(map, showShadow ? map.roots() : map.nonShadowRoots());
     }
 
     /** Lists the given items and everything below them. */
-    public static List<Node> of(CrushContent map, Collection<Integer> roots) {
+    public static List<Node> of(AbstractCrushMap map, Collection<Integer> roots) {
         List<Node> nodes = new ArrayList<>();
         for (int root : roots) {
             Deque<Node> pending = new ArrayDeque<>();
@@ -56,7 +56,7 @@ public final class CrushTree {
         return nodes;
     }
 
-    private static NavigableMap<String, Node> children(CrushContent map, Node node) {
+    private static NavigableMap<String, Node> children(AbstractCrushMap map, Node node) {
         NavigableMap<String, Node> sorted = new TreeMap<>();
         Bucket bucket = map.bucket(node.id);
         if (bucket != null) {
@@ -69,7 +69,7 @@ public final class CrushTree {
         return sorted;
     }
 
-    private static String sortKey(CrushContent map, int item) {
+    private static String sortKey(AbstractCrushMap map, int item) {
         if (item < 0) {
             return "_" + Objects.requireNonNullElse(map.itemName(item), "");
         }
@@ -82,7 +82,8 @@ public final class CrushTree {
      *
      * @param setNames returns the name of a pool's weight set
      */
-    public static void dump(CrushContent map, boolean showShadow, LongFunction<String> setNames, DumpSink out) {
+    public static void dump(
+            AbstractCrushMap map, boolean showShadow, LongFunction<String> setNames, DumpFormatter out) {
         List<Node> nodes = of(map, showShadow);
         out.openArray("nodes");
         nodes.forEach(node -> dump(map, node, setNames, out));
@@ -96,7 +97,7 @@ public final class CrushTree {
         out.close();
     }
 
-    private static void dump(CrushContent map, Node node, LongFunction<String> setNames, DumpSink out) {
+    private static void dump(AbstractCrushMap map, Node node, LongFunction<String> setNames, DumpFormatter out) {
         out.openObject("item");
         dumpFields(map, node, setNames, out);
         if (node.isBucket()) {
@@ -113,7 +114,7 @@ public final class CrushTree {
      *
      * @param setNames returns the name of a pool's weight set
      */
-    public static void dumpFields(CrushContent map, Node node, LongFunction<String> setNames, DumpSink out) {
+    public static void dumpFields(AbstractCrushMap map, Node node, LongFunction<String> setNames, DumpFormatter out) {
         out.put("id", node.id);
         String deviceClass = map.itemClass(node.id);
         if (deviceClass != null) {

@@ -28,7 +28,7 @@ public final class RuleConstraints {
      * @param isMsr whether the step may use more buckets than {@code count} if devices are out (choosemsr)
      * @param bucketOf the bucket of the step's type that contains each device
      */
-    private record Level(int type, int count, boolean isLeaf, boolean isMsr, Map<Integer, Integer> bucketOf) {}
+    private record ChooseStep(int type, int count, boolean isLeaf, boolean isMsr, Map<Integer, Integer> bucketOf) {}
 
     /**
      * The steps of a rule from one take step to its emit step.
@@ -36,8 +36,8 @@ public final class RuleConstraints {
      * @param count the number of devices that the steps choose
      * @param below the devices that the steps can choose; null if the rule takes a single device
      */
-    private record Block(
-            List<Level> levels, int count, @Nullable Set<Integer> below) {
+    private record TakeEmitBlock(
+            List<ChooseStep> levels, int count, @Nullable Set<Integer> below) {
         /**
          * Returns the devices, from position {@code from} on, that this take..emit block could have chosen. There are
          * fewer than {@code count} if CRUSH found fewer devices.
@@ -51,22 +51,22 @@ public final class RuleConstraints {
         }
     }
 
-    private final CrushContent map;
+    private final AbstractCrushMap map;
     private final Set<Integer> takes;
     private final Set<Integer> weighted = new HashSet<>();
-    private final List<Block> blocks = new ArrayList<>();
+    private final List<TakeEmitBlock> blocks = new ArrayList<>();
 
     /**
      * Analyzes a rule.
      *
      * @param size the pool's size, for steps that choose a number of items relative to it
      */
-    private RuleConstraints(CrushContent map, int ruleNumber, Rule rule, int size) {
+    private RuleConstraints(AbstractCrushMap map, int ruleNumber, Rule rule, int size) {
         this.map = map;
         takes = map.takes(ruleNumber);
         takes.forEach(this::addWeighted);
         int root = 0;
-        List<Level> levels = new ArrayList<>();
+        List<ChooseStep> levels = new ArrayList<>();
         for (RuleStep step : rule.steps()) {
             switch (step.op()) {
                 case RuleStep.TAKE -> root = step.arg1();
@@ -86,19 +86,19 @@ public final class RuleConstraints {
     }
 
     /** Returns the constraints of a rule, or null if the map has no such rule. */
-    public static @Nullable RuleConstraints of(CrushContent map, int ruleNumber, int size) {
+    public static @Nullable RuleConstraints of(AbstractCrushMap map, int ruleNumber, int size) {
         Rule rule = map.rule(ruleNumber);
         return rule == null ? null : new RuleConstraints(map, ruleNumber, rule, size);
     }
 
-    private Level level(RuleStep step, int size) {
+    private ChooseStep level(RuleStep step, int size) {
         boolean isLeaf = step.op() == RuleStep.CHOOSELEAF_FIRSTN || step.op() == RuleStep.CHOOSELEAF_INDEP;
         int count = step.arg1() > 0 ? Math.min(step.arg1(), MAX_COUNT) : Math.max(0, step.arg1() + size);
         Map<Integer, Integer> bucketOf = new HashMap<>();
         if (step.arg2() != 0) {
             takes.forEach(take -> addBuckets(take, step.arg2(), bucketOf, map.maxBuckets()));
         }
-        return new Level(step.arg2(), count, isLeaf, step.op() == RuleStep.CHOOSE_MSR, bucketOf);
+        return new ChooseStep(step.arg2(), count, isLeaf, step.op() == RuleStep.CHOOSE_MSR, bucketOf);
     }
 
     private void addBuckets(int item, int type, Map<Integer, Integer> bucketOf, int depthLeft) {
@@ -115,11 +115,11 @@ public final class RuleConstraints {
         }
     }
 
-    private Block block(List<Level> levels, int root) {
+    private TakeEmitBlock block(List<ChooseStep> levels, int root) {
         Map<Integer, Integer> counts = new LinkedHashMap<>();
         levels.forEach(level -> counts.putIfAbsent(level.type, level.count));
         int count = counts.values().stream().reduce(1, RuleConstraints::times);
-        return new Block(List.copyOf(levels), count, root < 0 ? devices(root, true) : null);
+        return new TakeEmitBlock(List.copyOf(levels), count, root < 0 ? devices(root, true) : null);
     }
 
     private static int times(int a, int b) {
@@ -171,8 +171,8 @@ public final class RuleConstraints {
     public @Nullable String violation(List<Integer> devices) {
         int from = 0;
         int chosen = 0;
-        for (Block block : blocks) {
-            for (Level level : block.levels) {
+        for (TakeEmitBlock block : blocks) {
+            for (ChooseStep level : block.levels) {
                 String violation = level.type == 0 ? null : violation(level, devices);
                 if (violation != null) {
                     return violation;
@@ -198,7 +198,7 @@ public final class RuleConstraints {
                 : "osd." + device + " is not below the bucket that the rule takes";
     }
 
-    private @Nullable String violation(Level level, List<Integer> devices) {
+    private @Nullable String violation(ChooseStep level, List<Integer> devices) {
         if (level.isLeaf) {
             return crowded(level, 1, devices);
         }
@@ -216,9 +216,9 @@ public final class RuleConstraints {
      * Checks that no bucket chosen by one step contains more devices than the following steps choose within it. Returns
      * a description of the violation, or null.
      */
-    private @Nullable String crowded(Block block, List<Integer> devices) {
+    private @Nullable String crowded(TakeEmitBlock block, List<Integer> devices) {
         int most = 1;
-        for (Level level : block.levels.reversed()) {
+        for (ChooseStep level : block.levels.reversed()) {
             String violation = level.type == 0 ? null : crowded(level, most, devices);
             if (violation != null) {
                 return violation;
@@ -228,7 +228,7 @@ public final class RuleConstraints {
         return null;
     }
 
-    private @Nullable String crowded(Level level, int most, List<Integer> devices) {
+    private @Nullable String crowded(ChooseStep level, int most, List<Integer> devices) {
         for (int i = 0; i < devices.size(); i++) {
             int sharing = sharing(level, devices, i);
             if (sharing > most) {
@@ -243,7 +243,7 @@ public final class RuleConstraints {
      * Returns the number of devices, from position {@code at} on, that are in the same bucket as the device at that
      * position. Returns 0 if no bucket contains that device.
      */
-    private static int sharing(Level level, List<Integer> devices, int at) {
+    private static int sharing(ChooseStep level, List<Integer> devices, int at) {
         Integer bucket = level.bucketOf.get(devices.get(at));
         int count = 0;
         for (int i = at; bucket != null && i < devices.size(); i++) {

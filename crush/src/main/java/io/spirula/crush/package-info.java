@@ -30,7 +30,7 @@
  * ({@link io.spirula.crush.Rule#MSR_INDEP}, {@link io.spirula.crush.Rule#MSR_FIRSTN}, with {@code choosemsr} steps).
  * Clients older than squid cannot map with them.
  *
- * <p>{@link io.spirula.crush.CrushContent} has the queries on a map, {@link io.spirula.crush.CrushDump} and
+ * <p>{@link io.spirula.crush.AbstractCrushMap} has the queries on a map, {@link io.spirula.crush.CrushDump} and
  * {@link io.spirula.crush.CrushTree} write it as text or JSON, {@link io.spirula.crush.CrushEditor} has the edits.
  */
 @NullMarked

@@ -25,7 +25,7 @@ class CrushEditorGoldenTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void aChangeIsCarriedOutAsStockDoes(String line) {
+    void anEditMatchesUpstream(String line) {
         List<String> words = Arrays.asList(line.split("\t"));
         CrushEditor editor = new CrushEditor(CrushMap.decode(Corpus.resource("/edits/" + words.get(0) + ".bin.gz")));
         boolean refused = false;
@@ -34,8 +34,8 @@ class CrushEditorGoldenTest {
         } catch (CrushEditException e) {
             refused = true;
         }
-        boolean stockRefused = words.get(2).equals("-");
-        assertThat(refused).isEqualTo(stockRefused);
+        boolean upstreamRefused = words.get(2).equals("-");
+        assertThat(refused).isEqualTo(upstreamRefused);
         if (!refused) {
             assertThat(sha256(editor.build().encode())).isEqualTo(words.get(2));
         }

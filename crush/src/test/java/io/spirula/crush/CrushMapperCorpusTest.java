@@ -11,10 +11,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CrushMapperCorpusTest {
     @ParameterizedTest
     @MethodSource({"io.spirula.crush.Corpus#names", "io.spirula.crush.Corpus#msrNames"})
-    void everyMappingIsStocksOwn(String name) {
+    void everyMappingMatchesUpstream(String name) {
         CrushMap map = Corpus.map(name);
         CrushMapper mapper = new CrushMapper(map);
-        Workspace workspace = mapper.newWorkspace();
+        CrushWorkspace workspace = mapper.newWorkspace();
         int size = 0;
         int[] weights = new int[0];
         int[] result = new int[64];

@@ -13,14 +13,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CrushTextTest {
     @ParameterizedTest
     @MethodSource("io.spirula.crush.Corpus#names")
-    void aMapIsDecompiledAsStockDoes(String name) {
+    void aDecompiledMapMatchesUpstream(String name) {
         assertThat(CrushDecompiler.decompile(Corpus.map(name)))
                 .isEqualTo(Corpus.text("/corpus/" + name + ".decompiled.gz"));
     }
 
     @ParameterizedTest
     @MethodSource("io.spirula.crush.Corpus#names")
-    void aTextIsCompiledAsStockDoes(String name) {
+    void aCompiledMapMatchesUpstream(String name) {
         CrushMap compiled = CrushCompiler.compile(Corpus.text("/corpus/" + name + ".txt.gz"), "map.txt");
         assertThat(CrushDecompiler.decompile(compiled)).isEqualTo(Corpus.text("/corpus/" + name + ".decompiled.gz"));
         // Upstream crushtool does not initialize the unused first node of a tree bucket that grew item by item.
@@ -46,7 +46,7 @@ class CrushTextTest {
         weight 3.13900 | weight 65535.5 | bucket weight limited to 65535 to prevent overflow
         step take default | step take default class hdd | ''
         """)
-    void aMistakeIsToldInStocksWords(String right, String wrong, String message) {
+    void errorMessagesMatchUpstream(String right, String wrong, String message) {
         String text = Corpus.text("/corpus/003.txt.gz");
         assertThat(text).contains(right);
         int at = text.indexOf(right);
@@ -75,7 +75,7 @@ class CrushTextTest {
                 	step emit
                 }
                 """;
-        String map = CrushDecompiler.decompile(SimpleMap.of(3)).replace("# end crush map\n", "");
+        String map = CrushDecompiler.decompile(SimpleCrushMap.of(3)).replace("# end crush map\n", "");
         String text = "tunable msr_descents 70\n" + map + "rule wide {\n\tid 1\n\ttype msr_indep\n" + steps;
 
         CrushMap compiled = CrushCompiler.compile(text, "map.txt");

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LibraryGuideTest {
     @Test
     void theExamplesOfTheGuideWork() {
-        CrushEditor editor = new CrushEditor(SimpleMap.of(0));
+        CrushEditor editor = new CrushEditor(SimpleCrushMap.of(0));
         for (int osd = 0; osd < 12; osd++) {
             editor.insertItem(osd, 1.0f, "osd." + osd, Map.of("host", "host" + osd / 3, "root", "default"), true);
         }
@@ -23,7 +23,7 @@ class LibraryGuideTest {
         assertThat(CrushDecompiler.decompile(same)).isEqualTo(CrushDecompiler.decompile(built));
 
         CrushMapper mapper = new CrushMapper(built);
-        Workspace workspace = mapper.newWorkspace();
+        CrushWorkspace workspace = mapper.newWorkspace();
         int[] in = new int[built.maxDevices()];
         Arrays.fill(in, 0x10000);
         int[] devices = new int[3];
@@ -38,23 +38,23 @@ class LibraryGuideTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 5})
-    void theSimpleMapIsStocksOwn(int osds) {
-        byte[] stock = Corpus.resource("/osdmap/simple-" + osds + ".bin.gz");
-        assertThat(CrushDecompiler.decompile(SimpleMap.of(osds)))
-                .isEqualTo(CrushDecompiler.decompile(CrushMap.decode(stock)));
-        assertThat(SimpleMap.of(osds).encode()).isEqualTo(stock);
+    void theSimpleMapMatchesUpstream(int osds) {
+        byte[] upstream = Corpus.resource("/osdmap/simple-" + osds + ".bin.gz");
+        assertThat(CrushDecompiler.decompile(SimpleCrushMap.of(osds)))
+                .isEqualTo(CrushDecompiler.decompile(CrushMap.decode(upstream)));
+        assertThat(SimpleCrushMap.of(osds).encode()).isEqualTo(upstream);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"1", "40", "60", "91"})
     void theMapsOfALivingClusterAreEncodedTheSameAgain(String epoch) {
-        byte[] stock = Corpus.resource("/osdmap/crush-" + epoch + ".bin.gz");
-        assertThat(CrushMap.decode(stock).encode()).isEqualTo(stock);
+        byte[] upstream = Corpus.resource("/osdmap/crush-" + epoch + ".bin.gz");
+        assertThat(CrushMap.decode(upstream).encode()).isEqualTo(upstream);
     }
 
     @Test
     void aRemovedDeviceMovesOnlyWhatItHeld() {
-        CrushMap before = SimpleMap.of(10, "osd");
+        CrushMap before = SimpleCrushMap.of(10, "osd");
         CrushEditor editor = new CrushEditor(before);
         editor.removeItem(7, false);
         CrushMapper mapper = new CrushMapper(before);

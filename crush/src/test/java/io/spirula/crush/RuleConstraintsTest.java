@@ -17,7 +17,7 @@ class RuleConstraintsTest {
     private static final int HOST = 1;
 
     private static CrushEditor racks() {
-        CrushEditor editor = new CrushEditor(SimpleMap.of(0));
+        CrushEditor editor = new CrushEditor(SimpleCrushMap.of(0));
         for (int osd = 0; osd < 6; osd++) {
             Map<String, String> location = Map.of("host", "h" + osd, "rack", "r" + osd / 3, "root", "default");
             editor.insertItem(osd, 1, "osd." + osd, location, true);

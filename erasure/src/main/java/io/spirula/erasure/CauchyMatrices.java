@@ -11,16 +11,16 @@ final class CauchyMatrices {
 
     private CauchyMatrices() {}
 
-    static Matrix original(GaloisField field, int dataChunks, int codingChunks) {
-        return Matrix.of(field, codingChunks, dataChunks, (r, c) -> field.inverse(r ^ codingChunks + c));
+    static GaloisMatrix original(GaloisField field, int dataChunks, int codingChunks) {
+        return GaloisMatrix.of(field, codingChunks, dataChunks, (r, c) -> field.inverse(r ^ codingChunks + c));
     }
 
     /** Returns the matrix of {@code cauchy_good}, which needs fewer XORs than that of {@code cauchy_orig}. */
-    static Matrix good(GaloisField field, int dataChunks, int codingChunks) {
+    static GaloisMatrix good(GaloisField field, int dataChunks, int codingChunks) {
         if (codingChunks == 2 && field.bits() <= LARGEST_TABLE) {
             return cheapest(field, dataChunks);
         }
-        Matrix matrix = original(field, dataChunks, codingChunks);
+        GaloisMatrix matrix = original(field, dataChunks, codingChunks);
         for (int c = 0; c < dataChunks; c++) {
             matrix.multiplyColumn(c, field.inverse(matrix.get(0, c)));
         }
@@ -34,21 +34,21 @@ final class CauchyMatrices {
      * Returns the {@code cauchy_good} matrix for m = 2: a row of ones, and a row of the field elements that need the
      * fewest XORs.
      */
-    private static Matrix cheapest(GaloisField field, int dataChunks) {
+    private static GaloisMatrix cheapest(GaloisField field, int dataChunks) {
         int[] elements = IntStream.range(1, 1 << field.bits())
                 .boxed()
                 .sorted(comparingInt(element -> cost(field, element)))
                 .limit(dataChunks)
                 .mapToInt(Integer::intValue)
                 .toArray();
-        return Matrix.of(field, 2, dataChunks, (r, c) -> r == 0 ? 1 : elements[c]);
+        return GaloisMatrix.of(field, 2, dataChunks, (r, c) -> r == 0 ? 1 : elements[c]);
     }
 
     /**
      * Returns the factor by which to multiply a row so that it needs the fewest XORs. The candidates are 1 and the
      * inverses of the row's elements.
      */
-    private static int cheapestFactor(Matrix matrix, int row) {
+    private static int cheapestFactor(GaloisMatrix matrix, int row) {
         int best = 1;
         int lowest = cost(matrix, row, 1);
         for (int c = 0; c < matrix.columns(); c++) {
@@ -62,7 +62,7 @@ final class CauchyMatrices {
         return best;
     }
 
-    private static int cost(Matrix matrix, int row, int factor) {
+    private static int cost(GaloisMatrix matrix, int row, int factor) {
         return IntStream.range(0, matrix.columns())
                 .map(c -> cost(matrix.field(), matrix.field().multiply(matrix.get(row, c), factor)))
                 .sum();

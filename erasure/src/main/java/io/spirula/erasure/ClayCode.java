@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A coupled-layer code ("clay"), which restores a single chunk from a part of each of d others. Each plane of the
- * {@link CoupledGrid} has a simple code for its uncoupled sub-chunks. The chunks store the coupled sub-chunks: two
+ * {@link ClayNodeGrid} has a simple code for its uncoupled sub-chunks. The chunks store the coupled sub-chunks: two
  * coupled and two uncoupled ones together are a code of four chunks, of which any two determine the others. Source:
  * ErasureCodeClay.cc.
  */
-record ClayCode(CoupledGrid grid, ErasureCode planeCode, ErasureCode pairCode) implements ErasureCode {
+record ClayCode(ClayNodeGrid grid, ErasureCode planeCode, ErasureCode pairCode) implements ErasureCode {
 
     @Override
     public int dataChunks() {
@@ -118,7 +118,7 @@ record ClayCode(CoupledGrid grid, ErasureCode planeCode, ErasureCode pairCode) i
         if (available.size() < dataChunks()) {
             throw new IllegalArgumentException("Chunks " + available + " do not suffice to restore " + wanted);
         }
-        CoupledPlanes planes = new CoupledPlanes(grid, planeCode, pairCode, length / subChunks());
+        ClayDecoder planes = new ClayDecoder(grid, planeCode, pairCode, length / subChunks());
         for (int chunk : available) {
             planes.put(grid.node(chunk), List.of(new SubChunks(0, subChunks())), chunks[chunk]);
         }
@@ -156,7 +156,7 @@ record ClayCode(CoupledGrid grid, ErasureCode planeCode, ErasureCode pairCode) i
         int chunk = wanted.iterator().next();
         int lost = grid.node(chunk);
         List<SubChunks> read = grid.planesMarking(lost);
-        CoupledPlanes planes = new CoupledPlanes(grid, planeCode, pairCode, length / subChunks());
+        ClayDecoder planes = new ClayDecoder(grid, planeCode, pairCode, length / subChunks());
         List<Integer> unread = new ArrayList<>();
         for (int i = 0; i < chunks(); i++) {
             if (available.contains(i)) {

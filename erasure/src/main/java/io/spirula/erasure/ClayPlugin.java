@@ -20,7 +20,7 @@ final class ClayPlugin {
 
     private ClayPlugin() {}
 
-    static ErasureCode create(Profile profile) {
+    static ErasureCode create(ProfileParser profile) {
         int k = profile.number("k", 4);
         int m = profile.number("m", 2);
         profile.checkCounts(k, m);
@@ -32,9 +32,9 @@ final class ClayPlugin {
         profile.require(
                 d >= k && d <= k + m - 1, "value of d " + d + " must be within [ " + k + "," + (k + m - 1) + "]");
         profile.check();
-        CoupledGrid grid = new CoupledGrid(k, m, d);
+        ClayNodeGrid grid = new ClayNodeGrid(k, m, d);
         if (grid.nodes() > MAX_CHUNKS) {
-            throw new InvalidProfileException(Profile.EINVAL, "k+m=" + (k + m) + " is too large");
+            throw new InvalidProfileException(ProfileParser.EINVAL, "k+m=" + (k + m) + " is too large");
         }
         return new ClayCode(grid, create(inner, grid.nodes() - m, m), create(inner, 2, 2));
     }
@@ -50,17 +50,17 @@ final class ClayPlugin {
      * Returns the profile (plugin and technique) of the scalar MDS codes on which the Clay code builds, or an empty map
      * if it is invalid.
      */
-    private static Map<String, String> innerProfile(Profile profile) {
+    private static Map<String, String> innerProfile(ProfileParser profile) {
         String plugin = nonEmpty(profile.get("scalar_mds"), "jerasure");
         List<String> techniques = TECHNIQUES.get(plugin);
         if (techniques == null) {
             // Ceph's message does not have the name.
-            profile.complain("scalar_mds is not currently supported, use one of 'jerasure', 'isa', 'shec'");
+            profile.addError("scalar_mds is not currently supported, use one of 'jerasure', 'isa', 'shec'");
             return Map.of();
         }
         String technique = nonEmpty(profile.get("technique"), techniques.getFirst());
         if (!techniques.contains(technique)) {
-            profile.complain(
+            profile.addError(
                     "technique " + technique + "is not currently supported, use one of" + SHOWN_TECHNIQUES.get(plugin));
             return Map.of();
         }

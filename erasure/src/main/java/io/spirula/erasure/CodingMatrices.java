@@ -8,12 +8,12 @@ final class CodingMatrices {
     private CodingMatrices() {}
 
     /** Returns the matrix of jerasure's {@code reed_sol_van}. */
-    static Matrix vandermonde(GaloisField field, int dataChunks, int codingChunks) {
-        Matrix all = extendedVandermonde(field, dataChunks + codingChunks, dataChunks);
+    static GaloisMatrix vandermonde(GaloisField field, int dataChunks, int codingChunks) {
+        GaloisMatrix all = extendedVandermonde(field, dataChunks + codingChunks, dataChunks);
         for (int i = 1; i < dataChunks; i++) {
             makeUnitRow(all, i);
         }
-        Matrix coding = Matrix.of(field, codingChunks, dataChunks, (r, c) -> all.get(dataChunks + r, c));
+        GaloisMatrix coding = GaloisMatrix.of(field, codingChunks, dataChunks, (r, c) -> all.get(dataChunks + r, c));
         // The first row and the first column become ones. This keeps every square part of the matrix invertible.
         for (int i = 0; i < dataChunks; i++) {
             coding.multiplyColumn(i, field.inverse(coding.get(0, i)));
@@ -25,8 +25,8 @@ final class CodingMatrices {
     }
 
     /** Returns the matrix with the powers of 0, 1, 2, ... as rows, but for the last row, which is 0, ..., 0, 1. */
-    private static Matrix extendedVandermonde(GaloisField field, int rows, int columns) {
-        Matrix matrix = new Matrix(field, rows, columns);
+    private static GaloisMatrix extendedVandermonde(GaloisField field, int rows, int columns) {
+        GaloisMatrix matrix = new GaloisMatrix(field, rows, columns);
         for (int r = 0; r < rows - 1; r++) {
             int power = 1;
             for (int c = 0; c < columns; c++) {
@@ -39,7 +39,7 @@ final class CodingMatrices {
     }
 
     /** Applies column operations until the given row equals that row of the identity matrix. */
-    private static void makeUnitRow(Matrix matrix, int row) {
+    private static void makeUnitRow(GaloisMatrix matrix, int row) {
         int pivot = row;
         while (matrix.get(pivot, row) == 0) {
             pivot++;
@@ -54,13 +54,13 @@ final class CodingMatrices {
     }
 
     /** Returns the matrix of jerasure's {@code reed_sol_r6_op}: a row of ones, and a row with the powers of 2. */
-    static Matrix raid6(GaloisField field, int dataChunks) {
+    static GaloisMatrix raid6(GaloisField field, int dataChunks) {
         return powers(field, dataChunks, 2);
     }
 
     /** Returns the matrix of ISA-L's {@code reed_sol_van}: row r has the powers of 2^r. */
-    static Matrix powers(GaloisField field, int dataChunks, int codingChunks) {
-        Matrix matrix = new Matrix(field, codingChunks, dataChunks);
+    static GaloisMatrix powers(GaloisField field, int dataChunks, int codingChunks) {
+        GaloisMatrix matrix = new GaloisMatrix(field, codingChunks, dataChunks);
         int base = 1;
         for (int r = 0; r < codingChunks; r++) {
             int power = 1;
@@ -74,7 +74,7 @@ final class CodingMatrices {
     }
 
     /** Returns the matrix of ISA-L's {@code cauchy}: 1 / (r + c), where r is the number of the coding chunk. */
-    static Matrix isaCauchy(GaloisField field, int dataChunks, int codingChunks) {
-        return Matrix.of(field, codingChunks, dataChunks, (r, c) -> field.inverse(dataChunks + r ^ c));
+    static GaloisMatrix isaCauchy(GaloisField field, int dataChunks, int codingChunks) {
+        return GaloisMatrix.of(field, codingChunks, dataChunks, (r, c) -> field.inverse(dataChunks + r ^ c));
     }
 }

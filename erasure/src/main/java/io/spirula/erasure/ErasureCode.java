@@ -25,7 +25,7 @@ public interface ErasureCode {
      * @throws InvalidProfileException if the plugin does not exist or refuses a parameter
      */
     static ErasureCode of(Map<String, String> profile) {
-        return CheckedProfile.of(profile).code();
+        return ValidatedProfile.of(profile).code();
     }
 
     /** Returns the number of data chunks. Ceph: k. */

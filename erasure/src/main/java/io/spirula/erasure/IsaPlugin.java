@@ -9,12 +9,12 @@ final class IsaPlugin {
 
     private IsaPlugin() {}
 
-    static ErasureCode create(Profile profile) {
+    static ErasureCode create(ProfileParser profile) {
         String technique = profile.technique("reed_sol_van");
         boolean powers = technique.equals("reed_sol_van");
         if (!powers && !technique.equals("cauchy")) {
             throw new InvalidProfileException(
-                    Profile.ENOENT,
+                    ProfileParser.ENOENT,
                     "technique=" + technique
                             + " is not a valid coding technique.  Choose one of the following: reed_sol_van,cauchy");
         }
@@ -26,21 +26,22 @@ final class IsaPlugin {
         }
         profile.check();
         // The only coding chunk is the XOR of the data for either technique.
-        Matrix matrix = powers || m == 1 ? CodingMatrices.powers(FIELD, k, m) : CodingMatrices.isaCauchy(FIELD, k, m);
-        return new LinearCode(matrix, Arithmetic.ofWords(FIELD), size -> ChunkSizes.aligned(size, k, ALIGNMENT));
+        GaloisMatrix matrix =
+                powers || m == 1 ? CodingMatrices.powers(FIELD, k, m) : CodingMatrices.isaCauchy(FIELD, k, m);
+        return new LinearCode(matrix, ChunkArithmetic.ofWords(FIELD), size -> ChunkSizes.aligned(size, k, ALIGNMENT));
     }
 
     /**
      * Checks that k and m are within the limits for which ISA-L's Vandermonde matrix is MDS, so that any k chunks
      * decode the others.
      */
-    private static void checkPowers(Profile profile, int k, int m) {
+    private static void checkPowers(ProfileParser profile, int k, int m) {
         int checked = Math.min(k, 32);
         profile.require(k <= 32, "Vandermonde: m=" + m + " should be less/equal than 32 : revert to k=32");
         profile.require(
                 m <= 4, "Vandermonde: m=" + m + " should be less than 5 to guarantee an MDS codec: revert to m=4");
         if (m >= 4 && checked > 21) {
-            profile.complain("Vandermonde: k=" + checked
+            profile.addError("Vandermonde: k=" + checked
                     + " should be less than 22 to guarantee an MDS codec with m=4: revert to k=21");
         }
     }

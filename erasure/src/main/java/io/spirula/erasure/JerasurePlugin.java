@@ -5,14 +5,14 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
 /** Creates the erasure codes of the {@code jerasure} plugin. Source: ErasureCodeJerasure.cc. */
-record JerasurePlugin(Profile profile, String technique) {
+record JerasurePlugin(ProfileParser profile, String technique) {
     private static final List<String> TECHNIQUES = List.of(
             "reed_sol_van", "reed_sol_r6_op", "cauchy_orig", "cauchy_good", "liberation", "blaum_roth", "liber8tion");
 
     /** The alignment in bytes that the widest vector instructions of jerasure need. */
     private static final int VECTOR = 16;
 
-    static ErasureCode create(Profile profile) {
+    static ErasureCode create(ProfileParser profile) {
         String technique = profile.technique("");
         JerasurePlugin plugin = new JerasurePlugin(profile, technique);
         return switch (technique) {
@@ -23,7 +23,7 @@ record JerasurePlugin(Profile profile, String technique) {
             case "liber8tion" -> plugin.liber8tion();
             default ->
                 throw new InvalidProfileException(
-                        Profile.ENOENT,
+                        ProfileParser.ENOENT,
                         "technique=" + technique
                                 + " is not a valid coding technique.  Choose one of the following: "
                                 + String.join(", ", TECHNIQUES));
@@ -32,7 +32,7 @@ record JerasurePlugin(Profile profile, String technique) {
 
     /** Creates a code whose chunks consist of words of 8, 16 or 32 bits. */
     private ErasureCode words(String name, int defaultM, String shownDefault) {
-        Counts counts = counts(7, defaultM, 8);
+        CodeParameters counts = counts(7, defaultM, 8);
         int w = counts.w;
         boolean raid6 = technique.equals("reed_sol_r6_op");
         profile.require(!raid6 || counts.m == 2, name + ": m=" + counts.m + " must be 2 for RAID6: revert to 2");
@@ -45,12 +45,12 @@ record JerasurePlugin(Profile profile, String technique) {
         GaloisField field = new GaloisField(w);
         return new LinearCode(
                 raid6 ? CodingMatrices.raid6(field, counts.k) : CodingMatrices.vandermonde(field, counts.k, counts.m),
-                Arithmetic.ofWords(field),
+                ChunkArithmetic.ofWords(field),
                 perChunk ? chunksAlignedTo(w * VECTOR, counts.k) : objectAlignedTo(w, counts.k));
     }
 
     private ErasureCode cauchy() {
-        Counts counts = counts(7, 3, 8);
+        CodeParameters counts = counts(7, 3, 8);
         int packetSize = profile.number("packetsize", 2048);
         boolean perChunk = profile.flag("jerasure-per-chunk-alignment");
         profile.check();
@@ -58,20 +58,20 @@ record JerasurePlugin(Profile profile, String technique) {
         int piece = counts.w * packetSize;
         // Upstream Ceph writes beyond the end of such chunks.
         if (packetSize <= 0 || perChunk && piece % VECTOR != 0) {
-            throw new InvalidProfileException(Profile.EINVAL, "packetsize=" + packetSize + " is not usable");
+            throw new InvalidProfileException(ProfileParser.EINVAL, "packetsize=" + packetSize + " is not usable");
         }
         GaloisField field = new GaloisField(counts.w);
-        Matrix matrix = technique.equals("cauchy_good")
+        GaloisMatrix matrix = technique.equals("cauchy_good")
                 ? CauchyMatrices.good(field, counts.k, counts.m)
                 : CauchyMatrices.original(field, counts.k, counts.m);
         return new LinearCode(
-                PacketMatrices.of(matrix),
-                new PacketArithmetic(counts.w, packetSize),
+                BitMatrices.of(matrix),
+                new BitMatrixArithmetic(counts.w, packetSize),
                 perChunk ? chunksAlignedTo(piece, counts.k) : objectAlignedTo(piece, counts.k));
     }
 
     private ErasureCode liberation() {
-        Counts counts = counts(2, 2, 7);
+        CodeParameters counts = counts(2, 2, 7);
         int packetSize = profile.number("packetsize", 2048);
         int w = counts.w;
         boolean blaumRoth = technique.equals("blaum_roth");
@@ -85,16 +85,17 @@ record JerasurePlugin(Profile profile, String technique) {
                 packetSize % Integer.BYTES == 0, "packetsize=" + packetSize + " must be a multiple of sizeof(int) = 4");
         check(valid, 7);
         if (counts.m > 2) {
-            throw new InvalidProfileException(Profile.EINVAL, "m=" + counts.m + " must be <= 2 for " + technique);
+            throw new InvalidProfileException(ProfileParser.EINVAL, "m=" + counts.m + " must be <= 2 for " + technique);
         }
-        Matrix matrix = blaumRoth
-                ? PacketMatrices.blaumRoth(counts.k, counts.m, w)
-                : PacketMatrices.liberation(counts.k, counts.m, w);
-        return new LinearCode(matrix, new PacketArithmetic(w, packetSize), objectAlignedTo(w * packetSize, counts.k));
+        GaloisMatrix matrix = blaumRoth
+                ? BitMatrices.blaumRoth(counts.k, counts.m, w)
+                : BitMatrices.liberation(counts.k, counts.m, w);
+        return new LinearCode(
+                matrix, new BitMatrixArithmetic(w, packetSize), objectAlignedTo(w * packetSize, counts.k));
     }
 
     private ErasureCode liber8tion() {
-        Counts counts = counts(2, 2, 8);
+        CodeParameters counts = counts(2, 2, 8);
         profile.require(counts.m == 2, "liber8tion: m=" + counts.m + " must be 2 for liber8tion: revert to 2");
         profile.require(counts.w == 8, "liber8tion: w=" + counts.w + " must be 8 for liber8tion: revert to 8");
         int packetSize = profile.number("packetsize", 2048);
@@ -102,12 +103,12 @@ record JerasurePlugin(Profile profile, String technique) {
         valid &= checkPacketSize(packetSize);
         check(valid, 8);
         return new LinearCode(
-                PacketMatrices.liber8tion(counts.k),
-                new PacketArithmetic(counts.w, packetSize),
+                BitMatrices.liber8tion(counts.k),
+                new BitMatrixArithmetic(counts.w, packetSize),
                 objectAlignedTo(counts.w * packetSize, counts.k));
     }
 
-    private boolean checkDataChunks(Counts counts) {
+    private boolean checkDataChunks(CodeParameters counts) {
         return profile.require(counts.k <= counts.w, "k=" + counts.k + " must be less than or equal to w=" + counts.w);
     }
 
@@ -124,18 +125,18 @@ record JerasurePlugin(Profile profile, String technique) {
         return number > 1 && IntStream.rangeClosed(2, (int) Math.sqrt(number)).noneMatch(i -> number % i == 0);
     }
 
-    private record Counts(int k, int m, int w) {
+    private record CodeParameters(int k, int m, int w) {
         /** Checks that w is 1 to 32, and that GF(2^w) has at least k + m elements. */
         void checkField() {
             if (w < 1 || w > 32 || w < 31 && k + m > 1 << w) {
-                throw new InvalidProfileException(Profile.EINVAL, "w=" + w + " does not allow k+m=" + (k + m));
+                throw new InvalidProfileException(ProfileParser.EINVAL, "w=" + w + " does not allow k+m=" + (k + m));
             }
         }
     }
 
-    private Counts counts(int defaultK, int defaultM, int defaultW) {
-        Counts counts =
-                new Counts(profile.number("k", defaultK), profile.number("m", defaultM), profile.number("w", defaultW));
+    private CodeParameters counts(int defaultK, int defaultM, int defaultW) {
+        CodeParameters counts = new CodeParameters(
+                profile.number("k", defaultK), profile.number("m", defaultM), profile.number("w", defaultW));
         profile.checkCounts(counts.k, counts.m);
         return counts;
     }

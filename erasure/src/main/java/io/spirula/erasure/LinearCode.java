@@ -1,6 +1,6 @@
 package io.spirula.erasure;
 
-import io.spirula.erasure.Arithmetic.Multiplication;
+import io.spirula.erasure.ChunkArithmetic.MatrixMultiplier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -19,36 +19,36 @@ class LinearCode implements ErasureCode {
     private final int dataChunks;
     private final int chunks;
     /** The generator matrix: the identity matrix for the data chunks, followed by the rows of the coding chunks. */
-    private final Matrix rows;
+    private final GaloisMatrix rows;
 
-    private final Multiplication coding;
+    private final MatrixMultiplier coding;
     /** For each data chunk, the multiplication by its column of the coding matrix. */
-    private final Multiplication[] columns;
+    private final MatrixMultiplier[] columns;
 
-    private final Arithmetic arithmetic;
+    private final ChunkArithmetic arithmetic;
     private final IntUnaryOperator chunkSize;
 
     /**
      * The cached last decoding plan. The other objects of a PG usually miss the same chunks, so most plans are reused.
      */
-    private volatile @Nullable Recovery lastRecovery;
+    private volatile @Nullable DecodingPlan lastRecovery;
 
     /**
      * Creates a code.
      *
      * @param chunkSize maps the size of an object to that of its chunks
      */
-    LinearCode(Matrix coding, Arithmetic arithmetic, IntUnaryOperator chunkSize) {
+    LinearCode(GaloisMatrix coding, ChunkArithmetic arithmetic, IntUnaryOperator chunkSize) {
         int elements = arithmetic.elementsPerChunk();
         this.dataChunks = coding.columns() / elements;
         this.chunks = dataChunks + coding.rows() / elements;
         this.coding = arithmetic.by(coding);
         this.columns = IntStream.range(0, dataChunks)
                 .mapToObj(i -> arithmetic.by(coding.columns(i * elements, elements)))
-                .toArray(Multiplication[]::new);
+                .toArray(MatrixMultiplier[]::new);
         int width = coding.columns();
-        Matrix unit = Matrix.identity(coding.field(), width);
-        this.rows = Matrix.of(
+        GaloisMatrix unit = GaloisMatrix.identity(coding.field(), width);
+        this.rows = GaloisMatrix.of(
                 coding.field(),
                 chunks * elements,
                 width,
@@ -82,7 +82,7 @@ class LinearCode implements ErasureCode {
         if (available.containsAll(wanted)) {
             return new TreeSet<>(wanted);
         }
-        Recovery recovery = recovery(wanted, available);
+        DecodingPlan recovery = recovery(wanted, available);
         return recovery == null ? null : new TreeSet<>(recovery.sources);
     }
 
@@ -91,25 +91,25 @@ class LinearCode implements ErasureCode {
      *
      * @param multiplication computes the missing chunks from the sources
      */
-    private record Recovery(List<Integer> sources, List<Integer> missing, Multiplication multiplication) {}
+    private record DecodingPlan(List<Integer> sources, List<Integer> missing, MatrixMultiplier multiplication) {}
 
     /** Returns the plan that restores the wanted chunks that are not available, or null if that is impossible. */
-    private @Nullable Recovery recovery(Set<Integer> wanted, Set<Integer> available) {
+    private @Nullable DecodingPlan recovery(Set<Integer> wanted, Set<Integer> available) {
         List<Integer> sources = sources(wanted, available);
         if (sources == null) {
             return null;
         }
         List<Integer> missing =
                 wanted.stream().filter(i -> !available.contains(i)).sorted().toList();
-        Recovery last = lastRecovery;
+        DecodingPlan last = lastRecovery;
         if (last != null && last.sources.equals(sources) && last.missing.equals(missing)) {
             return last;
         }
-        Matrix matrix = rowsOf(sources).factorOf(rowsOf(missing));
+        GaloisMatrix matrix = rowsOf(sources).factorOf(rowsOf(missing));
         if (matrix == null) {
             return null;
         }
-        Recovery recovery = new Recovery(sources, missing, arithmetic.by(matrix));
+        DecodingPlan recovery = new DecodingPlan(sources, missing, arithmetic.by(matrix));
         lastRecovery = recovery;
         return recovery;
     }
@@ -132,17 +132,17 @@ class LinearCode implements ErasureCode {
         if (available.containsAll(wanted)) {
             return;
         }
-        Recovery recovery = recovery(wanted, available);
+        DecodingPlan recovery = recovery(wanted, available);
         if (recovery == null) {
             throw new IllegalArgumentException("Chunks " + available + " do not suffice to restore " + wanted);
         }
         recovery.multiplication.apply(select(chunks, recovery.sources), select(chunks, recovery.missing), length);
     }
 
-    private Matrix rowsOf(List<Integer> positions) {
+    private GaloisMatrix rowsOf(List<Integer> positions) {
         int elements = arithmetic.elementsPerChunk();
         IntBinaryOperator element = (r, c) -> rows.get(positions.get(r / elements) * elements + r % elements, c);
-        return Matrix.of(rows.field(), positions.size() * elements, rows.columns(), element);
+        return GaloisMatrix.of(rows.field(), positions.size() * elements, rows.columns(), element);
     }
 
     static byte[][] select(byte[][] chunks, List<Integer> positions) {

@@ -1,6 +1,6 @@
 package io.spirula.erasure;
 
-import io.spirula.erasure.LayeredCode.Layer;
+import io.spirula.erasure.LrcCode.Layer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,7 @@ final class LrcPlugin {
 
     private LrcPlugin() {}
 
-    static ErasureCode create(Profile profile) {
+    static ErasureCode create(ProfileParser profile) {
         int k = profile.number("k", NONE);
         int m = profile.number("m", NONE);
         int l = profile.number("l", NONE);
@@ -27,7 +27,7 @@ final class LrcPlugin {
             profile.text("crush-device-class", "");
             String steps = profile.get("crush-steps");
             if (steps != null) {
-                CrushStep.parse(steps);
+                LrcCrushStep.parse(steps);
             }
             String layers = profile.get("layers");
             if (layers == null) {
@@ -37,7 +37,7 @@ final class LrcPlugin {
         }
         if (k == NONE || m == NONE || l == NONE) {
             throw LrcError.ALL_OR_NOTHING.refused(
-                    profile.complaints() + "All of k, m, l must be set or none of them in " + profile);
+                    profile.errors() + "All of k, m, l must be set or none of them in " + profile);
         }
         for (String generated : List.of("mapping", "layers", "crush-steps")) {
             if (profile.get(generated) != null) {
@@ -56,7 +56,7 @@ final class LrcPlugin {
             throw LrcError.M_MODULO.refused("m must be a multiple of (k + m) / l in " + profile);
         }
         if (k < 0 || m < 0 || l < 0) {
-            throw new InvalidProfileException(Profile.EINVAL, "k, m and l must be positive in " + profile);
+            throw new InvalidProfileException(ProfileParser.EINVAL, "k, m and l must be positive in " + profile);
         }
         String data = "D".repeat(k / groups);
         return create(profile, layers(data, m / groups, groups), (data + "_".repeat(m / groups + 1)).repeat(groups));
@@ -75,9 +75,9 @@ final class LrcPlugin {
         return LenientJson.write(maps.stream().map(map -> List.of(map, "")).toList());
     }
 
-    private static ErasureCode create(Profile profile, String description, @Nullable String mapping) {
-        List<Description> described = parse(description);
-        List<Layer> layers = described.stream().map(Description::create).toList();
+    private static ErasureCode create(ProfileParser profile, String description, @Nullable String mapping) {
+        List<LayerDefinition> described = parse(description);
+        List<Layer> layers = described.stream().map(LayerDefinition::create).toList();
         if (mapping == null) {
             throw LrcError.MAPPING.refused("the 'mapping' profile is missing from " + profile);
         }
@@ -85,7 +85,7 @@ final class LrcPlugin {
             throw LrcError.LAYERS_COUNT.refused(
                     "layers parameter has 0 which is less than the minimum of one. " + description);
         }
-        for (Description layer : described) {
+        for (LayerDefinition layer : described) {
             if (layer.map.length() != mapping.length()) {
                 throw LrcError.MAPPING_SIZE.refused(
                         "the first element of the array at position 0 (starting from zero)  is the string '" + layer.map
@@ -94,7 +94,7 @@ final class LrcPlugin {
                                 + " characters long instead ");
             }
         }
-        return new LayeredCode(positions(mapping, 'D'), mapping.length(), layers);
+        return new LrcCode(positions(mapping, 'D'), mapping.length(), layers);
     }
 
     private static List<Integer> positions(String map, char kind) {
@@ -113,7 +113,7 @@ final class LrcPlugin {
      * @param map a character for each chunk: D for data, c for coding chunks of the layer, others for other chunks
      * @param settings the profile of the layer's code
      */
-    private record Description(String map, Map<String, String> settings) {
+    private record LayerDefinition(String map, Map<String, String> settings) {
         Layer create() {
             List<Integer> chunks = positions(map, 'D');
             int data = chunks.size();
@@ -127,9 +127,9 @@ final class LrcPlugin {
         }
     }
 
-    private static List<Description> parse(String text) {
+    private static List<LayerDefinition> parse(String text) {
         List<?> layers = LrcError.array("layers", text);
-        List<Description> descriptions = new ArrayList<>();
+        List<LayerDefinition> descriptions = new ArrayList<>();
         for (int i = 0; i < layers.size(); i++) {
             Object layer = layers.get(i);
             if (!(layer instanceof List<?> elements)) {
@@ -144,15 +144,15 @@ final class LrcPlugin {
         return descriptions;
     }
 
-    private static Description describe(String text, int position, List<?> elements) {
+    private static LayerDefinition describe(String text, int position, List<?> elements) {
         if (!(elements.getFirst() instanceof String map)) {
             throw LrcError.STRING.refused(
                     wrongElement("first", elements.getFirst(), position, text) + " instead of string");
         }
         Object settings = elements.size() > 1 ? elements.get(1) : "";
         return switch (settings) {
-            case String s -> new Description(map, settings(s));
-            case Map<?, ?> members -> new Description(map, strings(members));
+            case String s -> new LayerDefinition(map, settings(s));
+            case Map<?, ?> members -> new LayerDefinition(map, strings(members));
             case null, default ->
                 throw LrcError.CONFIG_OPTIONS.refused(
                         wrongElement("second", settings, position, text) + " instead of string or object");
@@ -172,7 +172,7 @@ final class LrcPlugin {
                 return strings(members);
             }
             throw new InvalidProfileException(
-                    Profile.EINVAL,
+                    ProfileParser.EINVAL,
                     text + " must be a JSON object but is of type " + LenientJson.type(json) + " instead");
         } catch (LenientJson.SyntaxException e) {
             Map<String, String> settings = new TreeMap<>();

@@ -6,17 +6,17 @@ import java.util.Arrays;
 final class ShecPlugin {
     private ShecPlugin() {}
 
-    static ErasureCode create(Profile profile) {
+    static ErasureCode create(ProfileParser profile) {
         String technique = profile.technique("multiple");
         if (!technique.equals("single") && !technique.equals("multiple")) {
             throw new InvalidProfileException(
-                    Profile.ENOENT,
+                    ProfileParser.ENOENT,
                     "technique=" + technique
                             + " is not a valid coding technique. Choose one of the following: single, multiple ");
         }
         boolean complete = profile.get("k") != null && profile.get("m") != null && profile.get("c") != null;
         if (!complete && (profile.get("k") != null || profile.get("m") != null || profile.get("c") != null)) {
-            profile.complain("All of k, m, c must be set or none of them");
+            profile.addError("All of k, m, c must be set or none of them");
             profile.check();
         }
         int k = complete ? profile.number("k", 0) : 4;
@@ -26,31 +26,33 @@ final class ShecPlugin {
         checkCounts(profile, k, m, c);
         int w = wordBits(profile);
         GaloisField field = new GaloisField(w);
-        Matrix matrix = CodingMatrices.vandermonde(field, k, m);
+        GaloisMatrix matrix = CodingMatrices.vandermonde(field, k, m);
         Shingles first = technique.equals("single") ? new Shingles(k, 0, 0) : cheapestFirstGroup(k, m, c);
         first.cut(matrix, 0);
         new Shingles(k, m - first.rows, c - first.overlap).cut(matrix, first.rows);
-        return new ShingledCode(
-                matrix, Arithmetic.ofWords(field), size -> ChunkSizes.ofAlignedObject(size, k, k * w * Integer.BYTES));
+        return new ShecCode(
+                matrix,
+                ChunkArithmetic.ofWords(field),
+                size -> ChunkSizes.ofAlignedObject(size, k, k * w * Integer.BYTES));
     }
 
-    private static void checkCounts(Profile profile, int k, int m, int c) {
+    private static void checkCounts(ProfileParser profile, int k, int m, int c) {
         if (k <= 0 || m <= 0 || c <= 0) {
-            profile.complain((k <= 0 ? "k=" + k : m <= 0 ? "m=" + m : "c=" + c) + " must be a positive number");
+            profile.addError((k <= 0 ? "k=" + k : m <= 0 ? "m=" + m : "c=" + c) + " must be a positive number");
         } else if (m < c) {
-            profile.complain("c=" + c + " must be less than or equal to m=" + m);
+            profile.addError("c=" + c + " must be less than or equal to m=" + m);
         } else if (k > 12) {
-            profile.complain("k=" + k + " must be less than or equal to 12");
+            profile.addError("k=" + k + " must be less than or equal to 12");
         } else if (k + m > 20) {
-            profile.complain("k+m=" + (k + m) + " must be less than or equal to 20");
+            profile.addError("k+m=" + (k + m) + " must be less than or equal to 20");
         } else if (k < m) {
-            profile.complain("m=" + m + " must be less than or equal to k=" + k);
+            profile.addError("m=" + m + " must be less than or equal to k=" + k);
         }
         profile.check();
     }
 
     /** Returns the word size w in bits. As in Ceph, it is 8 if the setting is invalid. */
-    private static int wordBits(Profile profile) {
+    private static int wordBits(ProfileParser profile) {
         String w = String.valueOf(profile.get("w"));
         return w.equals("16") || w.equals("32") ? Integer.parseInt(w) : 8;
     }
@@ -71,7 +73,7 @@ final class ShecPlugin {
         }
 
         /** Sets the matrix's elements to zero where a coding chunk does not depend on a data chunk. */
-        void cut(Matrix matrix, int firstRow) {
+        void cut(GaloisMatrix matrix, int firstRow) {
             for (int row = 0; row < rows; row++) {
                 for (int i = length(row); i < dataChunks; i++) {
                     matrix.set(firstRow + row, (start(row) + i) % dataChunks, 0);

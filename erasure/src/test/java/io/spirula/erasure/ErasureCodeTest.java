@@ -23,22 +23,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the properties that the codes of all plugins have in common. */
 class ErasureCodeTest {
-    static List<StockChunks> examples() throws IOException {
-        return StockChunks.all();
+    static List<UpstreamChunks> examples() throws IOException {
+        return UpstreamChunks.all();
     }
 
     @ParameterizedTest
     @MethodSource("examples")
-    void chunksAreThoseOfStockCeph(StockChunks example) {
+    void chunksMatchUpstreamCeph(UpstreamChunks example) {
         ErasureCode code = example.code();
 
         assertThat(code.chunkSize(code.dataChunks() * example.stripeUnit())).isEqualTo(example.stripeUnit());
-        assertThat(Arrays.stream(example.encode(code)).map(StockChunks::hash)).isEqualTo(example.hashes());
+        assertThat(Arrays.stream(example.encode(code)).map(UpstreamChunks::hash))
+                .isEqualTo(example.hashes());
     }
 
     @ParameterizedTest
     @MethodSource("examples")
-    void lostChunksAreRestoredFromThoseThatAreToBeRead(StockChunks example) {
+    void lostChunksAreRestoredFromThoseThatAreToBeRead(UpstreamChunks example) {
         ErasureCode code = example.code();
         byte[][] chunks = oneStripe(example, code);
         Random random = new Random(1);
@@ -66,7 +67,7 @@ class ErasureCodeTest {
 
     @ParameterizedTest
     @MethodSource("examples")
-    void eachChunkIsRestoredFromTheSubChunksThatAreToBeRead(StockChunks example) {
+    void eachChunkIsRestoredFromTheSubChunksThatAreToBeRead(UpstreamChunks example) {
         ErasureCode code = example.code();
         byte[][] chunks = oneStripe(example, code);
         int size = example.stripeUnit() / code.subChunks();
@@ -93,7 +94,7 @@ class ErasureCodeTest {
 
     @ParameterizedTest
     @MethodSource("examples")
-    void aChangeOfADataChunkIsAddedToTheCodingChunks(StockChunks example) {
+    void aChangeOfADataChunkIsAddedToTheCodingChunks(UpstreamChunks example) {
         ErasureCode code = example.code();
         byte[][] chunks = oneStripe(example, code);
         int position = code.position(code.dataChunks() - 1);
@@ -165,7 +166,7 @@ class ErasureCodeTest {
     }
 
     /** Returns the chunks of the example's first stripe. */
-    private static byte[][] oneStripe(StockChunks example, ErasureCode code) {
+    private static byte[][] oneStripe(UpstreamChunks example, ErasureCode code) {
         return Arrays.stream(example.encode(code))
                 .map(chunk -> Arrays.copyOf(chunk, example.stripeUnit()))
                 .toArray(byte[][]::new);

@@ -68,7 +68,7 @@ public final class AsyncIoCtx {
     record PoolRef(long id, String name) {}
 
     /** The name of an object in error messages, formatted only when there is an error. */
-    private record What(Bytes object, PoolRef pool, Bytes namespace) {
+    private record ObjectDescription(Bytes object, PoolRef pool, Bytes namespace) {
         @Override
         public String toString() {
             return "object '" + object + "' in pool '" + pool.name + "'"
@@ -102,8 +102,8 @@ public final class AsyncIoCtx {
         return client.call(start, callbacks);
     }
 
-    private What what(Bytes object) {
-        return new What(object, pool, settings.namespace());
+    private ObjectDescription what(Bytes object) {
+        return new ObjectDescription(object, pool, settings.namespace());
     }
 
     /** Writes a part of an object. Creates the object if it does not exist. */
@@ -207,15 +207,15 @@ public final class AsyncIoCtx {
     /**
      * Registers a watch on an object, with an explicit watch timeout.
      *
-     * @param life the time after which the cluster ends the watch if this client is silent; zero for the cluster's
-     *     default (osd_client_watch_timeout)
+     * @param watchTimeout the time after which the cluster ends the watch if this client is silent; zero for the
+     *     cluster's default (osd_client_watch_timeout)
      */
-    public CompletableFuture<Watch> watch(Bytes object, WatchHandler handler, Duration life) {
+    public CompletableFuture<Watch> watch(Bytes object, WatchHandler handler, Duration watchTimeout) {
         if (object.isEmpty()) {
             return failed(Errno.EINVAL, "an object needs a name");
         }
-        What what = what(object);
-        return begin(0, what, () -> new Watch(this, target(object), what, life, handler).registered);
+        ObjectDescription what = what(object);
+        return begin(0, what, () -> new Watch(this, target(object), what, watchTimeout, handler).registered);
     }
 
     /** Notifies all watchers of an object and waits for their replies, up to client_notify_timeout. */
@@ -227,13 +227,13 @@ public final class AsyncIoCtx {
      * Notifies all watchers of an object. Watchers that have not replied within the timeout are listed in the result;
      * they do not cause an error.
      */
-    public CompletableFuture<NotifyReplies> notify(Bytes object, Bytes payload, Duration patience) {
+    public CompletableFuture<NotifyReplies> notify(Bytes object, Bytes payload, Duration notifyTimeout) {
         if (object.isEmpty()) {
             return failed(Errno.EINVAL, "an object needs a name");
         }
-        int seconds = Math.clamp(patience.toSeconds(), 1, Integer.MAX_VALUE);
-        ObjectNotify.Question question =
-                new ObjectNotify.Question(payload, seconds, timeout().plus(Duration.ofSeconds(seconds)));
+        int seconds = Math.clamp(notifyTimeout.toSeconds(), 1, Integer.MAX_VALUE);
+        ObjectNotify.NotifyRequest question =
+                new ObjectNotify.NotifyRequest(payload, seconds, timeout().plus(Duration.ofSeconds(seconds)));
         return begin(payload.size(), what(object), () -> {
             CompletableFuture<NotifyReplies> replies = new CompletableFuture<>();
             client.objecter.lingers().notify(target(object), question, new ObjectNotify.Listener() {
@@ -485,7 +485,7 @@ public final class AsyncIoCtx {
             return CompletableFuture.failedFuture(RadosClient.closedException());
         }
         int cost = client.throttle.cost(steps.inputBytes);
-        Call<T> call = new Call<>(what, read, client, cost, callbacks);
+        OperationFuture<T> call = new OperationFuture<>(what, read, client, cost, callbacks);
         boolean isWrite = (flags & OsdOp.FLAG_WRITE) != 0;
         SnapContext snaps = isWrite ? settings.snapContext() : SnapContext.EMPTY;
         Instant mtime = isWrite ? client.reactor.clock().now() : Instant.EPOCH;
@@ -529,7 +529,7 @@ public final class AsyncIoCtx {
         if (max <= 0) {
             throw new IllegalArgumentException("max is " + max);
         }
-        EventReads reads = new EventReads(this, max);
+        PoolEventReader reads = new PoolEventReader(this, max);
         return call(() -> CompletableFuture.completedFuture(after).thenCompose(reads::read));
     }
 
@@ -538,7 +538,7 @@ public final class AsyncIoCtx {
      * has several readers, call it with the position of the slowest one.
      */
     public CompletableFuture<Void> acknowledgeEvents(EventPosition upTo) {
-        EventReads reads = new EventReads(this, 1);
+        PoolEventReader reads = new PoolEventReader(this, 1);
         return call(() -> CompletableFuture.completedFuture(upTo).thenCompose(reads::acknowledge));
     }
 
@@ -558,7 +558,7 @@ public final class AsyncIoCtx {
      * Lists the objects that have the same locator key as the cursor's position. Only Spirula's OSDs support this
      * filter.
      */
-    CompletableFuture<Listing> listNeighbours(ObjectCursor from, int max) {
+    CompletableFuture<Listing> listByLocatorKey(ObjectCursor from, int max) {
         Bytes filter =
                 new Encoder().string("").string("").string("neighbours").toBytes(); // without a class and a method
         return list(OsdOpCode.PGNLS_FILTER, filter, from, max);

@@ -292,11 +292,11 @@ public final class IoCtx {
     /**
      * Registers a watch on an object, with an explicit watch timeout.
      *
-     * @param life the time after which the cluster ends the watch if this client is silent; zero for the cluster's
-     *     default (osd_client_watch_timeout)
+     * @param watchTimeout the time after which the cluster ends the watch if this client is silent; zero for the
+     *     cluster's default (osd_client_watch_timeout)
      */
-    public Watch watch(Bytes object, WatchHandler handler, Duration life) {
-        return await(() -> async.watch(object, handler, life));
+    public Watch watch(Bytes object, WatchHandler handler, Duration watchTimeout) {
+        return await(() -> async.watch(object, handler, watchTimeout));
     }
 
     /** Notifies all watchers of an object and waits for their replies, up to client_notify_timeout. */
@@ -312,9 +312,10 @@ public final class IoCtx {
      * Notifies all watchers of an object. Watchers that have not replied within the timeout are listed in the result;
      * they do not cause an error.
      */
-    public NotifyReplies notify(Bytes object, Bytes payload, Duration patience) {
+    public NotifyReplies notify(Bytes object, Bytes payload, Duration notifyTimeout) {
         return async.client.await(
-                () -> async.notify(object, payload, patience), async.timeout().plus(patience));
+                () -> async.notify(object, payload, notifyTimeout),
+                async.timeout().plus(notifyTimeout));
     }
 
     /** Lists the clients that watch an object. */

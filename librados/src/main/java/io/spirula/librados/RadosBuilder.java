@@ -2,7 +2,7 @@ package io.spirula.librados;
 
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
-import io.spirula.common.config.Surroundings;
+import io.spirula.common.config.ProcessMetavariables;
 import io.spirula.common.types.EntityName;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -111,6 +111,6 @@ public final class RadosBuilder {
     }
 
     private Config config() {
-        return new Config(name, cluster, conf, Map.of(), Surroundings.of(System.getenv())).with(options);
+        return new Config(name, cluster, conf, Map.of(), ProcessMetavariables.of(System.getenv())).with(options);
     }
 }

@@ -4,9 +4,9 @@ import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.ClientAuth;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.Config;
-import io.spirula.common.config.LiteralAddresses;
+import io.spirula.common.config.LiteralNameService;
 import io.spirula.common.config.NameService;
-import io.spirula.common.config.SystemNames;
+import io.spirula.common.config.SystemNameService;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
@@ -29,13 +29,13 @@ import io.spirula.common.msgr.Features;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.netty.NettyReactor;
-import io.spirula.common.msgr.netty.NettyStartupLogs;
+import io.spirula.common.msgr.netty.NettyStartupLogFilter;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
-import io.spirula.librados.objecter.DaemonCommands;
-import io.spirula.librados.objecter.MapSource;
+import io.spirula.librados.objecter.DaemonCommandClient;
 import io.spirula.librados.objecter.Objecter;
+import io.spirula.librados.objecter.OsdMapSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -55,13 +55,13 @@ import org.jspecify.annotations.Nullable;
  * The parts of a {@link Rados} on one reactor: the messenger, the monitor client and the objecter. Other threads get to
  * them by {@link #call} and {@link #admit}.
  */
-final class RadosClient implements Dispatcher, MonClientListener, MapSource, AutoCloseable {
+final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, AutoCloseable {
     /**
      * The time that a blocking call waits beyond its operation's own timeout. It expires only if the reactor is stuck.
      */
     private static final Duration GRACE = Duration.ofSeconds(30);
     /** The maximum number of sequential monitor requests that one call may send, each with its own timeout. */
-    private static final int MOST_QUESTIONS = 6;
+    private static final int MAX_MONITOR_REQUESTS = 6;
 
     final RadosSettings settings;
     /** Completes the futures of asynchronous calls; null for the reactor. */
@@ -70,12 +70,12 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
     final Executor handlers;
 
     final Reactor reactor;
-    final Throttle throttle;
+    final InFlightOpThrottle throttle;
 
     // These parts are used on the reactor only.
     final MonClient monClient;
     final Objecter objecter;
-    final DaemonCommands daemonCommands;
+    final DaemonCommandClient daemonCommands;
 
     private final Config config;
     /** The reactor if it belongs to this client alone. */
@@ -104,7 +104,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
         Keyring keyring = RadosInternals.keyring(config);
         RadosEnvironment environment;
         if (given == null) {
-            NettyStartupLogs.clientStarts();
+            NettyStartupLogFilter.clientStarts();
             ownReactor = NettyReactor.start("rados-client"); // from here on nothing may fail
             environment = RadosEnvironment.on(ownReactor);
             handlers = callbacks != null ? callbacks : RadosClient::runOnThreadOfItsOwn;
@@ -114,7 +114,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
             handlers = callbacks != null ? callbacks : given.reactor();
         }
         reactor = environment.reactor();
-        throttle = new Throttle(reactor, settings.operationsInFlight, settings.bytesInFlight);
+        throttle = new InFlightOpThrottle(reactor, settings.operationsInFlight, settings.bytesInFlight);
         var random = environment.random();
         auth = new ClientAuth(
                 authSettings, config.name(), keyring, ClientAuth.CLIENT_SERVICES, random, reactor.clock());
@@ -122,14 +122,14 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
                 environment.messengers.make(new EntityId(EntityType.CLIENT, -1), MessengerOptions.client(), auth, null);
         monClient = new MonClient(MonClientSettings.of(config), monitors, reactor, random, messenger, auth, this);
         objecter = new Objecter(reactor, messenger, this, Features.PACIFIC);
-        daemonCommands = new DaemonCommands(reactor, messenger, objecter, monClient::fsid);
+        daemonCommands = new DaemonCommandClient(reactor, messenger, objecter, monClient::fsid);
     }
 
     /** Returns the client's name service. A reactor must not wait for the DNS. */
     private NameService names(@Nullable RadosEnvironment given) {
         return given != null && given.reactor().isCurrent()
-                ? new LiteralAddresses()
-                : new SystemNames(settings.connectTimeout);
+                ? new LiteralNameService()
+                : new SystemNameService(settings.connectTimeout);
     }
 
     private static void runOnThreadOfItsOwn(Runnable task) {
@@ -149,7 +149,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
                 .thenCompose(v -> objecter.mapWaiters().await(objecter.map(), 1, settings.connectTimeout))
                 .whenComplete((map, error) -> {
                     if (ownReactor != null) {
-                        NettyStartupLogs.clientStarted();
+                        NettyStartupLogFilter.clientStarted();
                     }
                     if (error != null) {
                         run(this::close);
@@ -210,7 +210,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
 
     /**
      * Runs {@code start} on the reactor as soon as the throttle admits another operation, which must be
-     * {@linkplain Throttle#release released} when it completes. Blocks until then, except on the reactor. The
+     * {@linkplain InFlightOpThrottle#release released} when it completes. Blocks until then, except on the reactor. The
      * operations of one thread start in call order.
      *
      * @param refused called instead if the throttle does not admit the operation within {@code timeout}
@@ -277,7 +277,7 @@ final class RadosClient implements Dispatcher, MonClientListener, MapSource, Aut
     /** Starts a call that sends one or more requests to the monitors, and waits for its end. */
     <T> T awaitMonitors(Supplier<CompletableFuture<T>> start) {
         // Duration.multipliedBy needs BigDecimal, whose initialization takes a tenth of the time of a short command.
-        Duration longest = Duration.ofMillis(settings.monitorTimeout.toMillis() * MOST_QUESTIONS);
+        Duration longest = Duration.ofMillis(settings.monitorTimeout.toMillis() * MAX_MONITOR_REQUESTS);
         return await(start, settings.operationTimeout.plus(longest));
     }
 

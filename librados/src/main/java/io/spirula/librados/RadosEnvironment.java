@@ -1,6 +1,6 @@
 package io.spirula.librados;
 
-import io.spirula.common.encoding.DataBuffers;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.msgr.MessageRegistry;
 import io.spirula.common.msgr.MessengerFactory;
@@ -29,10 +29,10 @@ public final class RadosEnvironment {
 
     /** Returns the environment of a client on an event loop of Netty and a real network. */
     public static RadosEnvironment on(NettyReactor reactor) {
-        return on(reactor, DataBuffers.NONE);
+        return on(reactor, DataBufferPool.NONE);
     }
 
-    static RadosEnvironment on(NettyReactor reactor, DataBuffers buffers) {
+    static RadosEnvironment on(NettyReactor reactor, DataBufferPool buffers) {
         RandomGenerator random = new SecureRandom();
         return new RadosEnvironment(
                 reactor,

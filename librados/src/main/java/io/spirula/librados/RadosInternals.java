@@ -4,9 +4,9 @@ import io.spirula.common.auth.Keyring;
 import io.spirula.common.auth.UnknownKeyType;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.DataBuffers;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.mgr.MgrOpen;
@@ -59,11 +59,11 @@ public final class RadosInternals {
     }
 
     /**
-     * Returns an environment like {@link RadosEnvironment#on} in which long reads return {@linkplain LentBuffer lent
+     * Returns an environment like {@link RadosEnvironment#on} in which long reads return {@linkplain PooledBuffer lent
      * buffers}.
      */
     public static RadosEnvironment lendingEnvironment(NettyReactor reactor) {
-        return RadosEnvironment.on(reactor, DataBuffers.create());
+        return RadosEnvironment.on(reactor, DataBufferPool.create());
     }
 
     /**

@@ -62,20 +62,20 @@ public final class Striper {
     }
 
     /** The layout and size of a striped object, which are attributes of its first RADOS object. */
-    private record Head(StripeLayout layout, long size) {}
+    private record LayoutAndSize(StripeLayout layout, long size) {}
 
     private static Bytes part(Bytes object, long number) {
         return Bytes.concat(List.of(object, Bytes.of("." + HexFormat.of().toHexDigits(number))));
     }
 
-    private Head head(Bytes first) {
+    private LayoutAndSize head(Bytes first) {
         Map<Bytes, Bytes> attributes = io.xattrs(first);
         try {
             StripeLayout stored = new StripeLayout(
                     Math.toIntExact(number(attributes, STRIPE_UNIT)),
                     Math.toIntExact(number(attributes, STRIPE_COUNT)),
                     Math.toIntExact(number(attributes, OBJECT_SIZE)));
-            return new Head(stored, number(attributes, SIZE));
+            return new LayoutAndSize(stored, number(attributes, SIZE));
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new RadosException(Errno.EINVAL, "the layout of striped object '" + first + "'", e);
         }
@@ -99,7 +99,7 @@ public final class Striper {
     public void write(Bytes object, long offset, Bytes data) {
         Bytes first = part(object, 0);
         try (HeldLock lock = lockForWrite(first)) {
-            Head head = head(first);
+            LayoutAndSize head = head(first);
             List<StripeLayout.Extent> extents = head.layout.extents(offset, data.size());
             extents.forEach(extent -> checkWritable(part(object, extent.object()), extent.offset()));
             extend(first, offset + data.size());
@@ -180,7 +180,7 @@ public final class Striper {
     public Bytes read(Bytes object, long offset, int length) {
         Bytes first = part(object, 0);
         try (HeldLock lock = io.holdShared(first, SHARED_LOCK)) {
-            Head head = head(first);
+            LayoutAndSize head = head(first);
             byte[] data = new byte[Math.clamp(head.size - offset, 0, length)];
             List<StripeLayout.Extent> extents = head.layout.extents(offset, data.length);
             inParallel(0, extents.size(), i -> {
@@ -263,7 +263,7 @@ public final class Striper {
     public void truncate(Bytes object, long size) {
         Bytes first = part(object, 0);
         try (HeldLock lock = io.holdExclusive(first, EXCLUSIVE_LOCK)) {
-            Head head = head(first);
+            LayoutAndSize head = head(first);
             if (size < head.size) {
                 FileLayout parts = head.layout.ofFile();
                 long kept = Math.max(1, parts.objectCount(size));
@@ -300,7 +300,7 @@ public final class Striper {
         }
     }
 
-    private void removeParts(Bytes object, long from, Head head) {
+    private void removeParts(Bytes object, long from, LayoutAndSize head) {
         inParallel(
                 from, head.layout.ofFile().objectCount(head.size), n -> unlessMissing(async.remove(part(object, n))));
     }

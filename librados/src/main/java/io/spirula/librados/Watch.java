@@ -17,21 +17,21 @@ public final class Watch implements AutoCloseable {
     private final RadosClient client;
     private final Object what;
     private final Duration timeout;
-    private final Deliveries deliveries;
+    private final WatchEventQueue deliveries;
     private final ObjectWatch core;
     final CompletableFuture<Watch> registered = new CompletableFuture<>();
 
     /** Begins to register the watch. Called on the reactor. */
-    Watch(AsyncIoCtx io, OperationTarget.OfObject object, Object what, Duration life, WatchHandler handler) {
+    Watch(AsyncIoCtx io, OperationTarget.OfObject object, Object what, Duration watchTimeout, WatchHandler handler) {
         this.what = what;
         client = io.client;
         timeout = io.timeout();
-        deliveries = new Deliveries(handler, client.handlers);
-        int seconds = Math.clamp(life.toSeconds(), 0, Integer.MAX_VALUE);
-        core = client.objecter.lingers().watch(object, seconds, timeout, new Events());
+        deliveries = new WatchEventQueue(handler, client.handlers);
+        int seconds = Math.clamp(watchTimeout.toSeconds(), 0, Integer.MAX_VALUE);
+        core = client.objecter.lingers().watch(object, seconds, timeout, new WatchListener());
     }
 
-    private final class Events implements ObjectWatch.Listener {
+    private final class WatchListener implements ObjectWatch.Listener {
         @Override
         public void registered() {
             registered.complete(Watch.this);

@@ -10,8 +10,8 @@ import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.ClientAuth;
 import io.spirula.common.auth.ConnectionMode;
 import io.spirula.common.auth.EntityAuth;
-import io.spirula.common.auth.KeyPolicy;
 import io.spirula.common.auth.KeyServer;
+import io.spirula.common.auth.KeyTypePolicy;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.auth.MonAuthServer;
 import io.spirula.common.encoding.Bytes;
@@ -34,7 +34,7 @@ import io.spirula.common.monclient.MonClient;
 import io.spirula.common.monclient.MonClientException;
 import io.spirula.common.monclient.MonClientListener;
 import io.spirula.common.monclient.MonClientSettings;
-import io.spirula.common.msgr.LinkFailure;
+import io.spirula.common.msgr.ConnectionFailure;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityName;
@@ -221,7 +221,7 @@ class MonClientTest {
         withTickets.dispatch(monitor, new MonMapMessage(map.encoded()));
         assertThat(monitor.sent(Auth.class)).isEmpty();
 
-        MonMap replaced = map.withEpoch(4, Instant.EPOCH).withKeyPolicy(new KeyPolicy(12, 2, List.of(2), 2));
+        MonMap replaced = map.withEpoch(4, Instant.EPOCH).withKeyPolicy(new KeyTypePolicy(12, 2, List.of(2), 2));
         withTickets.dispatch(monitor, new MonMapMessage(replaced.encoded()));
         assertThat(monitor.sent(Auth.class)).hasSize(1);
     }
@@ -322,21 +322,21 @@ class MonClientTest {
     }
 
     /** Makes a monitor that the client is hunting close the connection. */
-    private void turnAway(FakeConnection monitor, LinkFailure.Kind kind, int errno) {
+    private void turnAway(FakeConnection monitor, ConnectionFailure.Kind kind, int errno) {
         AuthException refusal =
-                kind == LinkFailure.Kind.NOT_AUTHENTICATED ? new AuthException(errno, "error " + errno) : null;
-        monitor.failure = new LinkFailure(kind, "the reason", refusal);
+                kind == ConnectionFailure.Kind.NOT_AUTHENTICATED ? new AuthException(errno, "error " + errno) : null;
+        monitor.failure = new ConnectionFailure(kind, "the reason", refusal);
         client.reset(monitor);
     }
 
     @Test
-    void aKeyThatMostMonitorsRefuseFailsAtOnce() {
+    void aKeyThatMostMonitorsRefuseFailsImmediately() {
         client.start();
         CompletableFuture<Void> authenticated = client.authenticated(TIMEOUT);
         List<FakeConnection> tried = messenger.open();
-        turnAway(tried.get(0), LinkFailure.Kind.NOT_AUTHENTICATED, Errno.EACCES);
+        turnAway(tried.get(0), ConnectionFailure.Kind.NOT_AUTHENTICATED, Errno.EACCES);
         assertThat(authenticated).isNotDone();
-        turnAway(tried.get(1), LinkFailure.Kind.NOT_AUTHENTICATED, Errno.EACCES);
+        turnAway(tried.get(1), ConnectionFailure.Kind.NOT_AUTHENTICATED, Errno.EACCES);
         assertThat(errnoOf(authenticated)).isEqualTo(Errno.EACCES);
         assertThat(events).hasSize(1).first().asString().startsWith("refused: ").contains("error 13");
     }
@@ -346,8 +346,8 @@ class MonClientTest {
         client.start();
         CompletableFuture<Void> authenticated = client.authenticated(TIMEOUT);
         List<FakeConnection> tried = messenger.open();
-        turnAway(tried.get(0), LinkFailure.Kind.UNREACHABLE, 0);
-        turnAway(tried.get(1), LinkFailure.Kind.NOT_AUTHENTICATED, Errno.EACCES);
+        turnAway(tried.get(0), ConnectionFailure.Kind.UNREACHABLE, 0);
+        turnAway(tried.get(1), ConnectionFailure.Kind.NOT_AUTHENTICATED, Errno.EACCES);
         assertThat(authenticated).isNotDone();
         reactor.advance(Duration.ofSeconds(3)); // the third says nothing
         assertThat(errnoOf(authenticated)).isEqualTo(Errno.EACCES);
@@ -358,9 +358,9 @@ class MonClientTest {
         client.start();
         CompletableFuture<Void> authenticated = client.authenticated(TIMEOUT);
         List<FakeConnection> tried = messenger.open();
-        turnAway(tried.get(0), LinkFailure.Kind.NOT_AUTHENTICATED, Errno.EACCES);
-        turnAway(tried.get(1), LinkFailure.Kind.BROKEN, 0);
-        turnAway(tried.get(2), LinkFailure.Kind.NOT_AUTHENTICATED, Errno.EBUSY);
+        turnAway(tried.get(0), ConnectionFailure.Kind.NOT_AUTHENTICATED, Errno.EACCES);
+        turnAway(tried.get(1), ConnectionFailure.Kind.BROKEN, 0);
+        turnAway(tried.get(2), ConnectionFailure.Kind.NOT_AUTHENTICATED, Errno.EBUSY);
         assertThat(authenticated).isNotDone();
         reactor.advance(Duration.ofMillis(100));
         open();
@@ -396,7 +396,7 @@ class MonClientTest {
                 .containsExactly(3300, 6789);
         FakeConnection legacy = messenger.open().get(1);
         old.refused(messenger.open().getFirst());
-        legacy.failure = new LinkFailure(LinkFailure.Kind.SPEAKS_MSGR1, "v1", null);
+        legacy.failure = new ConnectionFailure(ConnectionFailure.Kind.SPEAKS_MSGR1, "v1", null);
         old.reset(legacy);
         assertThat(errnoOf(authenticated)).isEqualTo(Errno.EOPNOTSUPP);
         assertThatThrownBy(authenticated::join)
@@ -413,7 +413,7 @@ class MonClientTest {
         CompletableFuture<Void> authenticated = patient.authenticated(Duration.ofMinutes(5));
         reactor.advance(Duration.ofSeconds(3));
         FakeConnection legacy = messenger.open().get(1);
-        legacy.failure = new LinkFailure(LinkFailure.Kind.SPEAKS_MSGR1, "v1", null);
+        legacy.failure = new ConnectionFailure(ConnectionFailure.Kind.SPEAKS_MSGR1, "v1", null);
         patient.reset(legacy);
         reactor.advance(Duration.ofSeconds(5));
         assertThat(authenticated).isNotDone();
@@ -438,7 +438,7 @@ class MonClientTest {
         patient.refused(messenger.open().getFirst());
         FakeConnection legacy = messenger.open().getFirst();
         assertThat(legacy.peerAddrs().front().port()).isEqualTo(6789);
-        legacy.failure = new LinkFailure(LinkFailure.Kind.SPEAKS_MSGR1, "v1", null);
+        legacy.failure = new ConnectionFailure(ConnectionFailure.Kind.SPEAKS_MSGR1, "v1", null);
         patient.reset(legacy);
         reactor.advance(Duration.ofMillis(200));
         patient.connected(messenger.open().getFirst());

@@ -48,7 +48,7 @@ class StripeLayoutTest {
     }
 
     @Test
-    void layoutsThatStockRefusesAreRefused() {
+    void layoutsThatUpstreamRefusesAreRefused() {
         assertThatThrownBy(() -> new StripeLayout(1000, 1, 1000)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new StripeLayout(UNIT, 0, UNIT)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new StripeLayout(2 * UNIT, 1, 3 * UNIT)).isInstanceOf(IllegalArgumentException.class);

@@ -1,20 +1,20 @@
 package io.spirula.mon;
 
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.CommandTable;
-import io.spirula.common.command.NoEffect;
+import io.spirula.common.command.IgnoredArguments;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
-import io.spirula.common.control.Permit;
-import io.spirula.common.control.RequestQueue;
+import io.spirula.common.control.CommandAuthorizer;
+import io.spirula.common.control.FairRequestQueue;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Clock;
-import io.spirula.common.env.LogLimit;
+import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.message.MessageType;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.msgr.Connection;
@@ -22,9 +22,9 @@ import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.log.LogService;
 import io.spirula.mon.mgrmap.ManagerReportCache;
-import io.spirula.mon.service.Proposals;
-import io.spirula.mon.session.CommandText;
-import io.spirula.mon.session.MonOps;
+import io.spirula.mon.service.PaxosProposalQueue;
+import io.spirula.mon.session.MonOpTracker;
+import io.spirula.mon.session.RedactedCommandText;
 import java.time.DateTimeException;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +49,7 @@ public final class CommandRunner {
     private static final CommandSpec UNLISTED = CommandSpec.parse("unlisted", "", "", "r", 0);
 
     /** The commands that need data which only the leader has, such as statistics, health or clocks. */
-    private static final Set<String> OF_THE_LEADER =
+    private static final Set<String> LEADER_ONLY_COMMANDS =
             Set.of("status", "health", "df", "report", "time-sync-status", "features");
 
     /** The monitor commands that need PG or OSD statistics. They wait for a fresh report from the manager. */
@@ -65,37 +65,37 @@ public final class CommandRunner {
             "fs add_data_pool");
 
     /** Runs the commands that are flagged as manager commands. */
-    public interface Manager {
+    public interface ManagerCommandHandler {
         /** @param allowed tells whether the sender may use the command with given arguments, such as a pool */
         void run(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply);
     }
 
     private final CommandTable table;
-    private final Proposals proposals;
+    private final PaxosProposalQueue proposals;
     private final LogService log;
     private final BiConsumer<LogEntry.Level, String> managerAudit;
-    private final Manager manager;
+    private final ManagerCommandHandler manager;
     private final ManagerReportCache reports;
-    private final RequestQueue queue;
-    private final LogLimit reads;
-    private final LogLimit denials;
-    private final LogLimit failures;
+    private final FairRequestQueue queue;
+    private final LogRateLimiter reads;
+    private final LogRateLimiter denials;
+    private final LogRateLimiter failures;
     private @Nullable Outcome descriptions;
 
     /** @param managerAudit writes the manager's lines of the audit log */
     public CommandRunner(
             CommandTable table,
-            Proposals proposals,
+            PaxosProposalQueue proposals,
             LogService log,
-            Manager manager,
+            ManagerCommandHandler manager,
             ManagerReportCache reports,
             BiConsumer<LogEntry.Level, String> managerAudit,
-            RequestQueue queue,
+            FairRequestQueue queue,
             Clock clock) {
         this.queue = queue;
-        reads = new LogLimit(clock);
-        denials = new LogLimit(clock);
-        failures = new LogLimit(clock);
+        reads = new LogRateLimiter(clock);
+        denials = new LogRateLimiter(clock);
+        failures = new LogRateLimiter(clock);
         this.table = table;
         this.proposals = proposals;
         this.log = log;
@@ -105,12 +105,16 @@ public final class CommandRunner {
     }
 
     /** Returns the queue through which the requests of clients must pass. */
-    public RequestQueue queue() {
+    public FairRequestQueue queue() {
         return queue;
     }
 
     public void run(
-            List<String> command, Bytes input, Permit permit, CommandCall.Caller caller, Consumer<Outcome> reply) {
+            List<String> command,
+            Bytes input,
+            CommandAuthorizer permit,
+            CommandCall.Caller caller,
+            Consumer<Outcome> reply) {
         CommandCall call = CommandCall.parse(command, input, caller, reply);
         if (call != null) {
             run(call, permit, reply);
@@ -125,12 +129,14 @@ public final class CommandRunner {
         CommandCall call;
         try {
             call = CommandCall.parse(command, Bytes.EMPTY, CommandCall.Caller.NOBODY);
-        } catch (Refusal r) {
+        } catch (CommandException r) {
             return true;
         }
         CommandTable.Command found = table.find(call);
         return found == null
-                || !found.spec().isWrite() && !found.spec().isForManager() && !OF_THE_LEADER.contains(call.prefix());
+                || !found.spec().isWrite()
+                        && !found.spec().isForManager()
+                        && !LEADER_ONLY_COMMANDS.contains(call.prefix());
     }
 
     /**
@@ -138,7 +144,7 @@ public final class CommandRunner {
      * replies with the error and returns null.
      */
     private @Nullable CommandCall permitted(
-            CommandSpec spec, CommandCall received, Permit permit, Consumer<Outcome> reply) {
+            CommandSpec spec, CommandCall received, CommandAuthorizer permit, Consumer<Outcome> reply) {
         CommandCall call = received.limitedTo(spec);
         Outcome refusal = permit.refusal(spec, call);
         if (refusal == null) {
@@ -172,7 +178,7 @@ public final class CommandRunner {
     }
 
     /** Runs a command for one particular daemon ({@code ceph tell}), from that daemon's own table. */
-    public void tell(CommandTable own, CommandCall received, Permit permit, Consumer<Outcome> reply) {
+    public void tell(CommandTable own, CommandCall received, CommandAuthorizer permit, Consumer<Outcome> reply) {
         CommandTable.Command command = own.find(received);
         CommandCall call = permitted(command == null ? UNLISTED : command.spec(), received, permit, reply);
         if (call != null) {
@@ -180,7 +186,7 @@ public final class CommandRunner {
         }
     }
 
-    public void run(CommandCall received, Permit permit, Consumer<Outcome> reply) {
+    public void run(CommandCall received, CommandAuthorizer permit, Consumer<Outcome> reply) {
         if (received.prefix().equals(CommandTable.DESCRIPTIONS)) {
             if (descriptions == null) {
                 descriptions = table.run(received);
@@ -203,22 +209,22 @@ public final class CommandRunner {
             reads.log(key, line -> audit(spec, line + ": dispatch"), () -> line(call));
         } else {
             queue.chargeRecords(key, 1);
-            if (!MonOps.SECRET.contains(call.prefix())) {
+            if (!MonOpTracker.SECRET.contains(call.prefix())) {
                 audit(spec, line(call) + ": dispatch");
             }
         }
-        List<String> idle = NoEffect.in(spec, received);
+        List<String> idle = IgnoredArguments.in(spec, received);
         Consumer<Outcome> answer = outcome -> {
             // Some handlers make their own access checks, for example on the owner of a blocklisted address.
             if (outcome.result() == -Errno.EACCES && !call.sender().caps().managesKeys()) {
                 denied(spec, call);
             }
-            reply.accept(NoEffect.noted(outcome, idle));
+            reply.accept(IgnoredArguments.withNotice(outcome, idle));
         };
         Runnable work = spec.isForManager()
                 ? () -> manager.run(
                         call, arguments -> permit.allows(spec, arguments), o -> fromManager(call, o, answer))
-                : () -> carryOut(command, call, answer);
+                : () -> execute(command, call, answer);
         Runnable charged = () -> queue.runFor(key, work);
         Runnable start = () -> {
             if (!(spec.isWrite() ? proposals.whenWriteable(charged) : proposals.whenReadable(charged))) {
@@ -249,7 +255,7 @@ public final class CommandRunner {
      * values that the signature does not offer to operators, such as {@code pg_num_actual}. Must be called while Paxos
      * is writeable.
      *
-     * @throws Refusal if the command is refused
+     * @throws CommandException if the command is refused
      */
     public Outcome runForManager(CommandCall call) {
         CommandTable.Command command = table.find(call);
@@ -267,10 +273,10 @@ public final class CommandRunner {
         if (mismatch == null) {
             return command.handler().handle(call);
         }
-        Refusal refusal = new Refusal(Errno.EINVAL, mismatch);
+        CommandException refusal = new CommandException(Errno.EINVAL, mismatch);
         try {
             return proposals.withoutChanges(refusal, () -> command.handler().handle(call));
-        } catch (Refusal r) {
+        } catch (CommandException r) {
             throw r;
         } catch (RuntimeException e) {
             // Nothing was changed, so the error is the mismatch with the signature.
@@ -278,11 +284,11 @@ public final class CommandRunner {
         }
     }
 
-    private void carryOut(CommandTable.Command command, CommandCall call, Consumer<Outcome> reply) {
+    private void execute(CommandTable.Command command, CommandCall call, Consumer<Outcome> reply) {
         Outcome outcome;
         try {
             outcome = handle(command, call);
-        } catch (Refusal r) {
+        } catch (CommandException r) {
             outcome = Outcome.refused(r.errno(), r.text());
         } catch (IllegalArgumentException | ArithmeticException | DateTimeException | MalformedInput e) {
             // The command refused an argument that its signature allows.
@@ -294,7 +300,7 @@ public final class CommandRunner {
             failures.log(call.sender().name(), line -> LOG.error(line, e), () -> call.prefix() + " failed");
             outcome = Outcome.refused(Errno.EIO, "internal error, see the monitor's log");
         }
-        if (outcome.result() < 0 && call.isOdd()) {
+        if (outcome.result() < 0 && call.hasUnprintableArgument()) {
             outcome = outcome.withText(CommandCall.shown(outcome.text()));
         }
         if (!outcome.afterCommit()) {
@@ -303,7 +309,7 @@ public final class CommandRunner {
         }
         Outcome answer = outcome;
         queue.chargeCommit(call.sender().name());
-        proposals.hurry();
+        proposals.proposeNow();
         proposals.whenCommitted(() -> {
             finished(call);
             reply.accept(answer);
@@ -311,7 +317,7 @@ public final class CommandRunner {
     }
 
     private void finished(CommandCall call) {
-        String text = MonOps.SECRET.contains(call.prefix()) ? " " : " cmd='" + words(call) + "': finished";
+        String text = MonOpTracker.SECRET.contains(call.prefix()) ? " " : " cmd='" + words(call) + "': finished";
         log.audit(LogEntry.Level.INFO, call.sender() + text);
     }
 
@@ -332,6 +338,6 @@ public final class CommandRunner {
 
     /** Returns a command for the audit log: in one line of limited length, and without secrets. */
     private static String words(CommandCall call) {
-        return "[" + CommandText.of(call) + "]";
+        return "[" + RedactedCommandText.of(call) + "]";
     }
 }

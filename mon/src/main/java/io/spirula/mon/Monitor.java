@@ -8,10 +8,10 @@ import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.control.Permit;
+import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Clock;
-import io.spirula.common.env.LogLimit;
+import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.message.Command;
 import io.spirula.common.message.CommandReply;
 import io.spirula.common.message.Message;
@@ -49,20 +49,20 @@ import io.spirula.mon.config.ConfigKeyService;
 import io.spirula.mon.config.ConfigService;
 import io.spirula.mon.health.HealthService;
 import io.spirula.mon.log.LogService;
-import io.spirula.mon.mdsmap.MdsBeacons;
+import io.spirula.mon.mdsmap.MdsBeaconHandler;
 import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.monmap.MonmapService;
-import io.spirula.mon.osdmap.OsdReports;
+import io.spirula.mon.osdmap.OsdMessageHandler;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.paxos.PaxosDriver;
-import io.spirula.mon.pool.PoolRequests;
-import io.spirula.mon.quorum.Peers;
+import io.spirula.mon.pool.PoolRequestHandler;
+import io.spirula.mon.quorum.PeerMonitorConnections;
+import io.spirula.mon.service.PaxosProposalQueue;
 import io.spirula.mon.service.PaxosService;
-import io.spirula.mon.service.Proposals;
-import io.spirula.mon.session.MonOps;
-import io.spirula.mon.session.Session;
-import io.spirula.mon.session.Sessions;
+import io.spirula.mon.session.MonOpTracker;
+import io.spirula.mon.session.MonSession;
+import io.spirula.mon.session.MonSessionMap;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -92,26 +92,26 @@ public final class Monitor implements Dispatcher {
     private final ConfigService options;
     private final LogService log;
     private final HealthService health;
-    private final Sessions sessions;
-    private final Proposals proposals;
+    private final MonSessionMap sessions;
+    private final PaxosProposalQueue proposals;
     private final PaxosDriver paxos;
     private final MonAuthServer authServer;
     private final CommandRunner commands;
     private final CommandTable own;
-    private final OsdReports osdReports;
-    private final PoolRequests poolRequests;
-    private final MdsBeacons mdsBeacons;
-    private final MonPeers peers;
-    private final Requests requests;
-    private final MonOps ops;
-    private final LogLimit lines;
-    private final Subscriptions subscriptions;
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private final OsdMessageHandler osdReports;
+    private final PoolRequestHandler poolRequests;
+    private final MdsBeaconHandler mdsBeacons;
+    private final PeerMonitorDispatcher peers;
+    private final RoutedRequests requests;
+    private final MonOpTracker ops;
+    private final LogRateLimiter lines;
+    private final SubscriptionHandler subscriptions;
+    private final ArrayDeque<RequestAwaitingQuorum> waiting = new ArrayDeque<>();
 
     private long quorumsLeft;
 
     /** A request that arrived while there was no quorum. */
-    private record Waiting(Session session, Message message, MonOps.Op op) {}
+    private record RequestAwaitingQuorum(MonSession session, Message message, MonOpTracker.Op op) {}
 
     public Monitor(
             MonmapService monmap,
@@ -123,20 +123,20 @@ public final class Monitor implements Dispatcher {
             ConfigKeyService configKeys,
             LogService log,
             HealthService health,
-            Sessions sessions,
-            Proposals proposals,
+            MonSessionMap sessions,
+            PaxosProposalQueue proposals,
             PaxosDriver paxos,
             MonAuthServer authServer,
             CommandRunner commands,
             CommandTable own,
-            OsdReports osdReports,
-            PoolRequests poolRequests,
-            MdsBeacons mdsBeacons,
-            MonPeers peers,
-            MonOps ops,
+            OsdMessageHandler osdReports,
+            PoolRequestHandler poolRequests,
+            MdsBeaconHandler mdsBeacons,
+            PeerMonitorDispatcher peers,
+            MonOpTracker ops,
             Clock clock) {
-        lines = new LogLimit(clock);
-        subscriptions = new Subscriptions(
+        lines = new LogRateLimiter(clock);
+        subscriptions = new SubscriptionHandler(
                 monmap, osdmap, mdsmap, mgrmap, options, configKeys, log, sessions, commands, this::drop);
         this.monmap = monmap;
         this.osdmap = osdmap;
@@ -158,7 +158,7 @@ public final class Monitor implements Dispatcher {
         this.mdsBeacons = mdsBeacons;
         this.peers = peers;
         this.ops = ops;
-        requests = new Requests(
+        requests = new RoutedRequests(
                 this::lead,
                 peers.peers()::send,
                 (session, first) -> osdmap.sendIncrements(session, Math.max(first, session.osdEpoch() + 1)),
@@ -182,7 +182,7 @@ public final class Monitor implements Dispatcher {
                 AuthCaps.decode(peer.caps()),
                 peer.name(),
                 connection.socketAddr().ip());
-        Session session = new Session(connection, peer, caps);
+        MonSession session = new MonSession(connection, peer, caps);
         if (isOutdated(session)) { // A peer can delay the end of its handshake until after a change of its key.
             connection.close();
             return;
@@ -193,7 +193,7 @@ public final class Monitor implements Dispatcher {
 
     @Override
     public void reset(Connection connection) {
-        if (connection.attachment() instanceof Session session) {
+        if (connection.attachment() instanceof MonSession session) {
             sessions.remove(session);
             requests.sessionGone(session);
             connection.attach(null);
@@ -220,7 +220,7 @@ public final class Monitor implements Dispatcher {
             fromMonitor(connection, message);
             return;
         }
-        Session session = session(connection);
+        MonSession session = session(connection);
         if (session == null) {
             LOG.info(
                     "closed the connection of {}, which sent {} without a session",
@@ -242,14 +242,14 @@ public final class Monitor implements Dispatcher {
         commands.denied(connection, type);
     }
 
-    private void begin(Session session, Message message, Runnable done) {
-        MonOps.Op op = ops.begin(session.connection().peerId(), session.addrs(), message);
+    private void begin(MonSession session, Message message, Runnable done) {
+        MonOpTracker.Op op = ops.begin(session.connection().peerId(), session.addrs(), message);
         op.whenFinished(done);
         if (peers.isInQuorum()) {
             serve(session, message, op);
         } else if (waiting.size() < MAX_WAITING) {
             op.mark("wait_for_quorum");
-            waiting.add(new Waiting(session, message, op));
+            waiting.add(new RequestAwaitingQuorum(session, message, op));
         } else {
             ops.finished(op);
             drop(session);
@@ -263,7 +263,7 @@ public final class Monitor implements Dispatcher {
     public void quorum(int epoch, int leader, boolean ourselves, MonFeatures ofLeader) {
         sessions.listClientsSoon();
         requests.leaderIs(epoch, leader, ourselves, ofLeader);
-        for (Waiting w = waiting.poll(); w != null; w = waiting.poll()) {
+        for (RequestAwaitingQuorum w = waiting.poll(); w != null; w = waiting.poll()) {
             if (w.session.connection().isClosed()) {
                 ops.finished(w.op);
             } else {
@@ -288,7 +288,7 @@ public final class Monitor implements Dispatcher {
         sessions.all().stream().filter(this::isOutdated).forEach(this::drop);
     }
 
-    private boolean isOutdated(Session session) {
+    private boolean isOutdated(MonSession session) {
         return session.isOutdated(auth.keyServer().findAllowed(session.name()));
     }
 
@@ -299,19 +299,19 @@ public final class Monitor implements Dispatcher {
         sessions.all().forEach(this::drop);
     }
 
-    private void drop(Session session, String why) {
+    private void drop(MonSession session, String why) {
         lines.log(session.name(), LOG::info, () -> "closed a session of " + session.name() + ": " + why);
         drop(session);
     }
 
-    private void drop(Session session) {
+    private void drop(MonSession session) {
         Connection connection = session.connection();
         connection.close();
         reset(connection);
     }
 
     /** Handles a request from a client of this monitor. */
-    private void serve(Session session, Message message, MonOps.Op op) {
+    private void serve(MonSession session, Message message, MonOpTracker.Op op) {
         op.mark("mon:_ms_dispatch");
         switch (message) {
             case MonGetVersion m -> whenReadable(op, () -> version(session, m));
@@ -327,7 +327,7 @@ public final class Monitor implements Dispatcher {
             }
             case MonCommand m when commands.isLocal(m.command()) -> command(session, m, op);
             default -> {
-                if (serveAtOnce(session, message)) {
+                if (serveLocally(session, message)) {
                     ops.finished(op);
                 } else if (!requests.submit(session, message, op)) {
                     ops.finished(op);
@@ -337,7 +337,7 @@ public final class Monitor implements Dispatcher {
         }
     }
 
-    private void whenReadable(MonOps.Op op, Runnable work) {
+    private void whenReadable(MonOpTracker.Op op, Runnable work) {
         boolean queued = proposals.whenReadable(() -> {
             work.run();
             ops.finished(op);
@@ -351,7 +351,7 @@ public final class Monitor implements Dispatcher {
      * Answers requests that need no leader, such as map reads. Returns false if the request must be forwarded to the
      * leader.
      */
-    private boolean serveAtOnce(Session session, Message message) {
+    private boolean serveLocally(MonSession session, Message message) {
         switch (message) {
             case MonSubscribe m -> subscriptions.subscribe(session, m);
             case MonGetMap m -> session.send(new MonMapMessage(monmap.map().encoded()));
@@ -368,7 +368,7 @@ public final class Monitor implements Dispatcher {
     }
 
     /** Handles, on the leader, a request from any monitor's client. */
-    private void lead(Session session, Message message) {
+    private void lead(MonSession session, Message message) {
         switch (message) {
             case MonCommand m -> runAsLeader(session, m);
             case LogMessage m -> log(session, m);
@@ -381,11 +381,11 @@ public final class Monitor implements Dispatcher {
                 commands.queue().chargeCommit(session.name());
                 poolRequests.poolOp(session, m);
             }
-            case RemoveSnaps m when PoolRequests.mayRemoveSnaps(session) -> poolRequests.removeSnaps(session, m);
+            case RemoveSnaps m when PoolRequestHandler.mayRemoveSnaps(session) -> poolRequests.removeSnaps(session, m);
             case RemoveSnaps m -> deny(session, m);
-            case MdsBeacon m when MdsBeacons.isDaemon(session, m.gid()) -> mdsBeacons.received(session, m);
+            case MdsBeacon m when MdsBeaconHandler.isDaemon(session, m.gid()) -> mdsBeacons.received(session, m);
             case MdsBeacon m -> deny(session, m);
-            case MdsLoadTargets m when MdsBeacons.isDaemon(session, m.gid()) -> mdsBeacons.received(session, m);
+            case MdsLoadTargets m when MdsBeaconHandler.isDaemon(session, m.gid()) -> mdsBeacons.received(session, m);
             case MdsLoadTargets m -> deny(session, m);
             default -> {
                 if (!osdReports.dispatch(session, message, () -> deny(session, message))) {
@@ -400,7 +400,7 @@ public final class Monitor implements Dispatcher {
      * Runs a command on the leader. Drops the reply if the quorum has ended meanwhile, because the command is then
      * resent to the new leader.
      */
-    private void runAsLeader(Session session, MonCommand m) {
+    private void runAsLeader(MonSession session, MonCommand m) {
         long began = quorumsLeft;
         run(session, m, o -> {
             if (began == quorumsLeft) {
@@ -409,7 +409,7 @@ public final class Monitor implements Dispatcher {
         });
     }
 
-    private void command(Session session, MonCommand m, MonOps.Op op) {
+    private void command(MonSession session, MonCommand m, MonOpTracker.Op op) {
         op.mark("mon:dispatch_op");
         run(session, m, o -> {
             ops.finished(op);
@@ -421,9 +421,11 @@ public final class Monitor implements Dispatcher {
         return new MonCommandAck(m.tid(), paxos.lastCommitted(), o.result(), o.text(), m.command(), o.output());
     }
 
-    /** Handles a message from another monitor. Election, Paxos and probe messages go to {@link MonPeers}. */
+    /**
+     * Handles a message from another monitor. Election, Paxos and probe messages go to {@link PeerMonitorDispatcher}.
+     */
     private void fromMonitor(Connection connection, Message message) {
-        if (!Peers.isMonitor(connection)) {
+        if (!PeerMonitorConnections.isMonitor(connection)) {
             denied(connection, message.type());
             connection.close();
             return;
@@ -444,15 +446,15 @@ public final class Monitor implements Dispatcher {
     }
 
     /** Returns the session of a connection. Creates it if the messenger has not announced the connection yet. */
-    private @Nullable Session session(Connection connection) {
-        if (!(connection.attachment() instanceof Session) && connection.authenticated() != null) {
+    private @Nullable MonSession session(Connection connection) {
+        if (!(connection.attachment() instanceof MonSession) && connection.authenticated() != null) {
             accepted(connection);
         }
-        return connection.attachment() instanceof Session s ? s : null;
+        return connection.attachment() instanceof MonSession s ? s : null;
     }
 
     /** Replies to {@code ceph ping} with this monitor's health and state as JSON. */
-    private void pong(Session session) {
+    private void pong(MonSession session) {
         String state = "{\"health\":{\"status\":\""
                 + health.status() + "\"},\"mon_status\":{\"state\":\""
                 + peers.membership().state() + "\"}}";
@@ -463,7 +465,7 @@ public final class Monitor implements Dispatcher {
      * Returns whether a session has the mon cap that a message requires. A denial gets no reply, only an audit log
      * entry.
      */
-    private boolean permits(Session session, Message m, String service, String permission) {
+    private boolean permits(MonSession session, Message m, String service, String permission) {
         boolean permitted = session.caps().allows(service, permission);
         if (!permitted) {
             commands.denied(session.caller(), "message=" + m.type());
@@ -471,54 +473,59 @@ public final class Monitor implements Dispatcher {
         return permitted;
     }
 
-    private void deny(Session session, Message m) {
+    private void deny(MonSession session, Message m) {
         commands.denied(session.caller(), "message=" + m.type());
         session.finished();
     }
 
-    private void sendPurgedSnaps(Session session, MonGetPurgedSnaps m) {
+    private void sendPurgedSnaps(MonSession session, MonGetPurgedSnaps m) {
         if (permits(session, m, "osd", "r")) {
             session.send(osdmap.purgedSnaps(m));
         }
     }
 
-    private void sendOsdMaps(Session session, MonGetOsdMap m) {
+    private void sendOsdMaps(MonSession session, MonGetOsdMap m) {
         if (permits(session, m, "osd", "r")) {
             session.send(osdmap.maps(m.fullFirst(), m.fullLast(), m.incrementalFirst(), m.incrementalLast()));
         }
     }
 
-    private void run(Session session, MonCommand m, Consumer<Outcome> reply) {
-        commands.run(m.command(), m.input(), permit(session, KeyPermit.Destination.MONITORS), session.caller(), reply);
+    private void run(MonSession session, MonCommand m, Consumer<Outcome> reply) {
+        commands.run(
+                m.command(),
+                m.input(),
+                permit(session, CapsCommandAuthorizer.Destination.MONITORS),
+                session.caller(),
+                reply);
     }
 
-    private Permit permit(Session session, KeyPermit.Destination destination) {
+    private CommandAuthorizer permit(MonSession session, CapsCommandAuthorizer.Destination destination) {
         MgrCaps mgr = session.caps().managesKeys()
                 ? MgrCaps.ALL
                 : MgrCaps.of(
                         auth.caps(session.name(), "mgr"),
                         session.connection().socketAddr().ip());
-        return new KeyPermit(destination, session.caps(), mgr);
+        return new CapsCommandAuthorizer(destination, session.caps(), mgr);
     }
 
     /**
      * Runs a command that is addressed to this particular monitor ({@code ceph tell}). It requires all permissions for
      * the monitors.
      */
-    private void tell(Session session, Command m, Consumer<Outcome> reply) {
+    private void tell(MonSession session, Command m, Consumer<Outcome> reply) {
         CommandCall call = CommandCall.parse(m.command(), m.input(), session.caller(), reply);
         if (call == null) {
             return;
         }
-        commands.tell(own, call, permit(session, KeyPermit.Destination.MONITOR_PROCESS), reply);
+        commands.tell(own, call, permit(session, CapsCommandAuthorizer.Destination.MONITOR_PROCESS), reply);
     }
 
-    private void renew(Session session, Auth m) {
+    private void renew(MonSession session, Auth m) {
         MonAuthServer.RenewalReply reply = authServer.renew(session.peer(), m.payload());
         session.send(new AuthReply(m.protocol(), reply.result(), session.peer().globalId(), reply.payload(), ""));
     }
 
-    private void log(Session session, LogMessage m) {
+    private void log(MonSession session, LogMessage m) {
         if (!permits(session, m, "log", "w")) {
             session.finished();
             return;
@@ -527,7 +534,7 @@ public final class Monitor implements Dispatcher {
         log(LogService.attributed(m, session), session::send);
     }
 
-    private void version(Session session, MonGetVersion m) {
+    private void version(MonSession session, MonGetVersion m) {
         if (!permits(session, m, "mon", "r")) {
             return;
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.mon.session.CommandText;
+import io.spirula.mon.session.RedactedCommandText;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,7 +20,7 @@ class CommandTextTest {
             {"prefix":"config-key set a b","other":"c"}        | {prefix=config-key set}
             """)
     void secretArgumentsAreOmittedAndHideNoOthers(String json, String shown) {
-        assertThat(CommandText.of(CommandCall.parse(List.of(json), Bytes.EMPTY, CommandCall.Caller.NOBODY)))
+        assertThat(RedactedCommandText.of(CommandCall.parse(List.of(json), Bytes.EMPTY, CommandCall.Caller.NOBODY)))
                 .isEqualTo(shown);
     }
 }

@@ -1,6 +1,6 @@
 package io.spirula.testing;
 
-import io.spirula.common.admin.http.ReactorCall;
+import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.msgr.netty.NettyReactor;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * @param managers the thread of the managers
  */
 record ClusterReactor(NettyReactor reactor, NettyReactor managers) implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     static ClusterReactor start() {
         return new ClusterReactor(NettyReactor.start("spirula-cluster"), NettyReactor.start("spirula-cluster-mgr"));
@@ -35,7 +35,7 @@ record ClusterReactor(NettyReactor reactor, NettyReactor managers) implements Au
     /** Starts a task on the cluster's reactor and waits until it reports its completion. */
     <T> T await(Consumer<Consumer<T>> start) {
         try {
-            return ReactorCall.await(reactor, start, PATIENCE);
+            return BlockingReactorCall.await(reactor, start, TIMEOUT);
         } catch (TimeoutException e) {
             throw new IllegalStateException("timed out waiting for the cluster's reactor", e);
         }

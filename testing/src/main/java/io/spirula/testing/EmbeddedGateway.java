@@ -1,7 +1,7 @@
 package io.spirula.testing;
 
 import io.spirula.common.msgr.netty.NettyReactor;
-import io.spirula.rgw.daemon.Gateway;
+import io.spirula.rgw.daemon.GatewayServer;
 import io.spirula.rgw.daemon.GatewaySettings;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.store.GatewayStore;
@@ -28,17 +28,17 @@ import java.util.concurrent.TimeoutException;
  * }</pre>
  */
 public final class EmbeddedGateway implements AutoCloseable {
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
     private static final String USER = "test";
 
     private final NettyReactor reactor;
     private final GatewayStore store = new MemoryStore();
-    private final Gateway gateway;
+    private final GatewayServer gateway;
     private final S3Endpoint endpoint;
 
     private EmbeddedGateway(NettyReactor reactor) {
         this.reactor = reactor;
-        gateway = await(Gateway.open(reactor, store, GatewaySettings.LOCAL));
+        gateway = await(GatewayServer.open(reactor, store, GatewaySettings.LOCAL));
         User.AccessKey key = new User.AccessKey("test-access-key", "test-secret-key", "", true);
         await(gateway.objects().users().replace(null, new User(USER, "Test").withKey(key)));
         try {
@@ -73,7 +73,7 @@ public final class EmbeddedGateway implements AutoCloseable {
 
     private static <T> T await(CompletableFuture<T> future) {
         try {
-            return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreException("interrupted", e);

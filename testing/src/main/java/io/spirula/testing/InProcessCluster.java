@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InProcessCluster implements AutoCloseable {
     private static final int PORT_TRIES = 10;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long PAUSE_NANOS = 10_000_000;
 
     private final ClusterBlueprint blueprint;
@@ -241,9 +241,9 @@ public final class InProcessCluster implements AutoCloseable {
      * Writes {@code ceph.conf} and {@code keyring} to a directory and returns the path of the former, for {@code ceph
      * -c}, {@code rados -c} and other programs.
      */
-    public Path writeConf(Path folder) {
-        Path keyring = folder.resolve("keyring");
-        Path conf = folder.resolve("ceph.conf");
+    public Path writeConf(Path directory) {
+        Path keyring = directory.resolve("keyring");
+        Path conf = directory.resolve("ceph.conf");
         try {
             Files.writeString(keyring, keyring().print());
             // In ceph.conf, a backslash, which separates the names of a Windows path, escapes the next character.
@@ -316,10 +316,13 @@ public final class InProcessCluster implements AutoCloseable {
      */
     public void awaitHealthy() {
         awaitMap("every OSD is up", map -> IntStream.range(0, osds.size()).allMatch(i -> map.isUp(i) && map.isIn(i)));
-        await("the cluster is healthy", () -> complaints().isEmpty(), () -> String.join(", ", complaints()));
+        await(
+                "the cluster is healthy",
+                () -> failedHealthChecks().isEmpty(),
+                () -> String.join(", ", failedHealthChecks()));
     }
 
-    private List<String> complaints() {
+    private List<String> failedHealthChecks() {
         Bytes health = probe().monCommand("{\"prefix\":\"health\",\"format\":\"json\"}")
                 .orThrow()
                 .output();
@@ -344,11 +347,11 @@ public final class InProcessCluster implements AutoCloseable {
      * @throws IllegalStateException if the condition does not hold within a minute
      */
     static void await(String what, BooleanSupplier condition, Supplier<String> instead) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
                 String state = instead.get();
-                throw new IllegalStateException("after " + PATIENCE.toSeconds() + " s still waiting until " + what
+                throw new IllegalStateException("after " + TIMEOUT.toSeconds() + " s still waiting until " + what
                         + (state.isEmpty() ? "" : ": " + state));
             }
             LockSupport.parkNanos(PAUSE_NANOS);

@@ -10,10 +10,10 @@ import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Uuid;
-import io.spirula.osd.cls.ObjectClasses;
+import io.spirula.osd.cls.ObjectClassRegistry;
 import io.spirula.osd.daemon.OsdDaemon;
 import io.spirula.osd.daemon.OsdSettings;
-import io.spirula.osd.hook.ObjectHooks;
+import io.spirula.osd.hook.ObjectHookRegistry;
 import io.spirula.osd.location.LocationHook;
 import io.spirula.osd.store.memory.MemoryStore;
 import java.util.Map;
@@ -74,8 +74,8 @@ final class InProcessOsd {
                 MonClientSettings.of(config),
                 AuthSettings.configured(name.type(), config),
                 blueprint.keyringOf(name),
-                ObjectClasses.installed(),
-                ObjectHooks.installed(),
+                ObjectClassRegistry.installed(),
+                ObjectHookRegistry.installed(),
                 LocationHook.NONE,
                 why -> LOG.error("osd.{} cannot continue", id, why)));
         started.start();

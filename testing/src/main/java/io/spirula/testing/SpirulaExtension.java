@@ -17,7 +17,7 @@ public final class SpirulaExtension implements ParameterResolver {
             ExtensionContext.Namespace.create(SpirulaExtension.class);
 
     /** A running cluster and its client for tests. JUnit closes it with the context that it belongs to. */
-    private record Running(InProcessCluster cluster, Rados client) implements AutoCloseable {
+    private record RunningCluster(InProcessCluster cluster, Rados client) implements AutoCloseable {
         @Override
         public void close() {
             client.close();
@@ -42,8 +42,8 @@ public final class SpirulaExtension implements ParameterResolver {
         SpirulaCluster wanted = annotation(owner).orElseThrow();
         // The store belongs to the annotated element's context. The cluster of a method therefore ends with the
         // method, and that of a class with the class.
-        Running running =
-                owner.getStore(NAMESPACE).getOrComputeIfAbsent(owner.getUniqueId(), id -> start(wanted), Running.class);
+        RunningCluster running = owner.getStore(NAMESPACE)
+                .getOrComputeIfAbsent(owner.getUniqueId(), id -> start(wanted), RunningCluster.class);
         return parameter.getParameter().getType() == Rados.class ? running.client() : running.cluster();
     }
 
@@ -51,7 +51,7 @@ public final class SpirulaExtension implements ParameterResolver {
         return AnnotationSupport.findAnnotation(context.getElement(), SpirulaCluster.class);
     }
 
-    private static Running start(SpirulaCluster wanted) {
+    private static RunningCluster start(SpirulaCluster wanted) {
         InProcessCluster.Builder builder =
                 InProcessCluster.builder().osds(wanted.osds()).mds(wanted.mds()).auth(wanted.auth());
         for (String option : wanted.options()) {
@@ -63,7 +63,7 @@ public final class SpirulaExtension implements ParameterResolver {
         }
         InProcessCluster cluster = builder.start();
         try {
-            return new Running(cluster, cluster.connect());
+            return new RunningCluster(cluster, cluster.connect());
         } catch (RuntimeException e) {
             cluster.close();
             throw e;

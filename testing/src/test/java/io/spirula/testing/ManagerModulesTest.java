@@ -7,7 +7,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.WriteOperation;
-import io.spirula.mgr.client.Requests;
+import io.spirula.mgr.client.RadosCalls;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +41,7 @@ class ManagerModulesTest {
                 () -> run(rados, "{'prefix':'rbd task list'}").strip().equals("[]"),
                 () -> "");
         for (String object : List.of("rbd_header.1", "rbd_id.disk", "rbd_data.1.0000000000000000")) {
-            assertThat(Requests.orNull(() -> pool.stat(object))).as(object).isNull();
+            assertThat(RadosCalls.orNull(() -> pool.stat(object))).as(object).isNull();
         }
     }
 

@@ -46,7 +46,7 @@ class SpirulaClusterTest {
     }
 
     @Test
-    void aGroupOfAPoolThatAnotherClientHasMadeCanBeAskedAtOnce(Rados rados, InProcessCluster cluster) {
+    void aPgOfAPoolCreatedByAnotherClientCanBeQueriedImmediately(Rados rados, InProcessCluster cluster) {
         rados.waitForLatestOsdMap();
         long pool;
         try (Rados other = cluster.connect()) {

@@ -3,8 +3,8 @@ package io.spirula.crush.bench;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.CrushMapper;
+import io.spirula.crush.CrushWorkspace;
 import io.spirula.crush.Rule;
-import io.spirula.crush.Workspace;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +38,7 @@ public class CrushMapperBenchmark {
     private final int[] devices = new int[3];
     private int[] weights = new int[0];
     private CrushMapper mapper = new CrushMapper(CrushMap.empty());
-    private Workspace workspace = mapper.newWorkspace();
+    private CrushWorkspace workspace = mapper.newWorkspace();
     private int x;
 
     @Setup

@@ -89,7 +89,7 @@ public final class MonitorInvariants {
     }
 
     /** Fails the run unless every monitor's store contains an acknowledged config-key, with the key as its value. */
-    void mustHave(String prefix, String key) {
+    void requireKey(String prefix, String key) {
         for (SimMonitor monitor : monitors) {
             if (!Objects.equals(Bytes.of(key), monitor.store().get("mon_config_key", key))) {
                 throw new SimulationFailure("mon." + monitor.name() + " lost " + prefix + " " + key);

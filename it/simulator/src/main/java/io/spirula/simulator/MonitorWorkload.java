@@ -45,11 +45,11 @@ public final class MonitorWorkload {
     private static final List<Integer> HALF_LIVES = List.of(43_200, 600, 60);
     /**
      * The time after the last link change within which a leader must be elected. It must then remain the leader for
-     * {@link #LED}.
+     * {@link #STABLE_LEADER_TIME}.
      */
     private static final Duration TO_LEAD = Duration.ofSeconds(60);
 
-    private static final Duration LED = Duration.ofSeconds(90);
+    private static final Duration STABLE_LEADER_TIME = Duration.ofSeconds(90);
     /** The time that a change of the leader may take: two election timeouts and a margin. */
     private static final Duration TO_TAKE_OVER = Duration.ofSeconds(15);
 
@@ -112,7 +112,7 @@ public final class MonitorWorkload {
     }
 
     private void run() {
-        await("all monitors are in the quorum", this::isWhole);
+        await("all monitors are in the quorum", this::hasFullQuorum);
         elect(oneOf(STRATEGIES));
         await("the election strategy is set", () -> !administering);
         clients.forEach(Client::think);
@@ -126,14 +126,14 @@ public final class MonitorWorkload {
         if (random.nextBoolean()) {
             leadThroughCuts();
         }
-        mend();
+        healAll();
         stopping = true;
         await(
                 "all requests are answered and all monitors are in the quorum",
-                () -> isWhole() && !administering && clients.stream().noneMatch(c -> c.busy));
+                () -> hasFullQuorum() && !administering && clients.stream().noneMatch(c -> c.busy));
         await("all monitors have the same versions", invariants::allHaveTheSame);
         for (Client client : clients) {
-            client.acknowledged.forEach(key -> invariants.mustHave("config-key", key));
+            client.acknowledged.forEach(key -> invariants.requireKey("config-key", key));
         }
     }
 
@@ -159,7 +159,7 @@ public final class MonitorWorkload {
         }
     }
 
-    private boolean isWhole() {
+    private boolean hasFullQuorum() {
         boolean leader = false;
         for (SimMonitor monitor : monitors) {
             var status = monitor.status();
@@ -186,10 +186,10 @@ public final class MonitorWorkload {
 
     /** Changes the election strategy. Without disallowed leaders, "disallow" equals "classic". */
     private void elect(String strategy) {
-        administer(Commands.json("mon set election_strategy", "strategy", strategy), () -> {
+        administer(MonCommandJson.json("mon set election_strategy", "strategy", strategy), () -> {
             if (!strategy.equals("classic")) {
                 String prefix = "mon " + (random.nextBoolean() ? "add" : "rm") + " disallowed_leader";
-                administer(Commands.json(prefix, "name", oneOf(monitors).name()), () -> {});
+                administer(MonCommandJson.json(prefix, "name", oneOf(monitors).name()), () -> {});
             }
         });
     }
@@ -210,10 +210,10 @@ public final class MonitorWorkload {
      * a leader, and after it only a leader with more links.
      */
     private void leadThroughCuts() {
-        mend();
-        await("all monitors are in the quorum before links are cut", () -> isWhole() && !administering);
+        healAll();
+        await("all monitors are in the quorum before links are cut", () -> hasFullQuorum() && !administering);
         elect("connectivity");
-        await("the strategy is connectivity", () -> isWhole() && !administering);
+        await("the strategy is connectivity", () -> hasFullQuorum() && !administering);
         cutOneLinkIn(3);
         if (monitors.stream().noneMatch(this::couldLead)) {
             return;
@@ -223,10 +223,10 @@ public final class MonitorWorkload {
         await("there is a leader although links were cut, " + links(), () -> leader() != null, TO_TAKE_OVER);
         SimMonitor leader = Objects.requireNonNull(leader());
         int answered = writes + reads;
-        beLed(leader);
+        checkLeaderIsStable(leader);
         if (writes + reads == answered) {
-            throw new SimulationFailure(
-                    "there is a leader, but no request is answered for " + LED + ": " + links() + state());
+            throw new SimulationFailure("there is a leader, but no request is answered for " + STABLE_LEADER_TIME + ": "
+                    + links() + state());
         }
     }
 
@@ -235,10 +235,10 @@ public final class MonitorWorkload {
      * links may take over late. But while the links do not change, only a monitor with more links may replace the
      * leader.
      */
-    private void beLed(SimMonitor first) {
+    private void checkLeaderIsStable(SimMonitor first) {
         SimMonitor leader = first;
         int epoch = leader.status().electionEpoch();
-        for (int i = 0; i < LED.toSeconds(); i++) {
+        for (int i = 0; i < STABLE_LEADER_TIME.toSeconds(); i++) {
             advance(Duration.ofSeconds(1));
             SimMonitor now = leader();
             if (now != null && now.status().electionEpoch() != epoch) {
@@ -353,7 +353,7 @@ public final class MonitorWorkload {
             victim.afterWrite(() -> {});
         }
         victim.restart();
-        await("the monitor with the new disk is in the quorum", this::isWhole);
+        await("the monitor with the new disk is in the quorum", this::hasFullQuorum);
     }
 
     private void crash(SimMonitor monitor) {
@@ -366,7 +366,7 @@ public final class MonitorWorkload {
         cluster.later(Duration.ofMillis(random.nextInt(1, 20_000)), monitor::restart);
     }
 
-    private void mend() {
+    private void healAll() {
         network.heal();
         network.setDelays(Duration.ofNanos(50_000), Duration.ofMillis(1));
         for (SimMonitor monitor : monitors) {
@@ -406,7 +406,7 @@ public final class MonitorWorkload {
             List<String> known = clients.get(random.nextInt(clients.size())).acknowledged;
             if (known.isEmpty() || random.nextInt(3) == 0) {
                 String key = "c" + id + "/" + acknowledged.size();
-                run(Commands.json("config-key set", "key", key, "val", key), o -> {
+                run(MonCommandJson.json("config-key set", "key", key, "val", key), o -> {
                     if (o.code() != 0) {
                         throw new SimulationFailure("setting " + key + " was answered " + o);
                     }
@@ -415,7 +415,7 @@ public final class MonitorWorkload {
                 });
             } else {
                 String key = known.get(random.nextInt(3) == 0 ? random.nextInt(known.size()) : known.size() - 1);
-                run(Commands.json("config-key get", "key", key), o -> {
+                run(MonCommandJson.json("config-key get", "key", key), o -> {
                     if (o.code() != 0 || !o.output().utf8().equals(key)) {
                         throw new SimulationFailure("stale: reading " + key
                                 + ", which was acknowledged before, was answered " + o + "; " + state());

@@ -27,7 +27,7 @@ import java.util.function.Function;
  * time passes in the cluster.
  */
 final class OfflineStore {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Simulation time = new Simulation(0);
     private final SimHost host = new SimHost(time, "offline");
@@ -63,7 +63,7 @@ final class OfflineStore {
             StoreOptions options,
             MemoryCollections model,
             Function<String, SimulationFailure> failure) {
-        Transaction all = TransactionMarks.creation();
+        Transaction all = CommitOrderTracker.creation();
         for (CollectionId id : model.ids()) {
             all.add(new Transaction.CreateCollection(id, model.bits(id)));
             model.objects(id).forEach((object, contents) -> all.addAll(id, creation(object, contents)));
@@ -91,7 +91,7 @@ final class OfflineStore {
     /** Returns the data of an object that exists. The result is empty if the data is damaged. */
     Optional<Bytes> data(CollectionId collection, ObjectId object) {
         CompletableFuture<Optional<Bytes>> result = new CompletableFuture<>();
-        store.read(collection, object, 0, 0, new ObjectStore.ReadDone() {
+        store.read(collection, object, 0, 0, new ObjectStore.ReadCallback() {
             @Override
             public void done(Bytes data) {
                 result.complete(Optional.of(data));
@@ -103,12 +103,12 @@ final class OfflineStore {
                 result.complete(Optional.empty());
             }
         });
-        return time.await(result, PATIENCE);
+        return time.await(result, TIMEOUT);
     }
 
     /** Fails unless the store has exactly the objects of a model, apart from the data that is damaged in the model. */
     void compare(MemoryCollections model, boolean mayBeRotten) {
-        require(TransactionMarks.collectionsOf(store), model.ids(), "the collections", "the store");
+        require(CommitOrderTracker.collectionsOf(store), model.ids(), "the collections", "the store");
         for (CollectionId id : model.ids()) {
             SortedMap<ObjectId, MemoryObject> objects = model.objects(id);
             List<ObjectId> listed = store.list(id, ObjectId.MIN, ObjectId.MAX, Integer.MAX_VALUE);

@@ -40,21 +40,21 @@ public final class SimCluster {
     }
 
     public SimCluster(
-            Simulation simulation, int monitorCount, int osdCount, int places, SortedMap<String, String> options) {
-        this(simulation, monitorCount, osdCount, places, options, false);
+            Simulation simulation, int monitorCount, int osdCount, int hostCount, SortedMap<String, String> options) {
+        this(simulation, monitorCount, osdCount, hostCount, options, false);
     }
 
     /**
      * Creates the monitors and OSDs of a cluster.
      *
-     * @param places the number of hosts that the OSDs share in the CRUSH map
+     * @param hostCount the number of hosts that the OSDs share in the CRUSH map
      * @param hasRealStores whether the OSDs run the real object store on simulated devices
      */
     public SimCluster(
             Simulation simulation,
             int monitorCount,
             int osdCount,
-            int places,
+            int hostCount,
             SortedMap<String, String> options,
             boolean hasRealStores) {
         this.simulation = simulation;
@@ -68,7 +68,7 @@ public final class SimCluster {
             monitors.add(new SimMonitor(rank, blueprint, network, blueprint::monMap));
         }
         for (int id = 0; id < osdCount; id++) {
-            osds.add(new SimOsd(id, "host" + id % places, blueprint, network, operator, hasRealStores));
+            osds.add(new SimOsd(id, "host" + id % hostCount, blueprint, network, operator, hasRealStores));
         }
     }
 
@@ -131,16 +131,16 @@ public final class SimCluster {
     }
 
     /** Returns a builder for a client whose operations never time out within a run. */
-    public RadosBuilder patientClient(SimHost host) {
+    public RadosBuilder clientWithoutTimeouts(SimHost host) {
         return client(host)
                 .connectTimeout(FOR_EVER)
                 .operationTimeout(FOR_EVER)
                 .option("rados_mon_op_timeout", FOR_EVER.toSeconds() + "s");
     }
 
-    /** Connects a client whose operations never time out within a run; see {@link #patientClient}. */
+    /** Connects a client whose operations never time out within a run; see {@link #clientWithoutTimeouts}. */
     public CompletableFuture<Rados> connect(SimHost host) {
-        return patientClient(host).connectAsync();
+        return clientWithoutTimeouts(host).connectAsync();
     }
 
     /** Cuts the power: all daemons crash at once. Each disk keeps some of the writes that were not durable yet. */
@@ -180,11 +180,11 @@ public final class SimCluster {
                 return false;
             }
         }
-        int groups = map.pools().values().stream().mapToInt(p -> p.pgNum()).sum();
+        int pgCount = map.pools().values().stream().mapToInt(p -> p.pgNum()).sum();
         Map<?, PgStats> reported = pgMap().pgs();
-        return reported.size() == groups
+        return reported.size() == pgCount
                 && reported.values().stream().allMatch(SimCluster::isClean)
-                && primaries() == groups;
+                && primaries() == pgCount;
     }
 
     /** Returns whether the cluster is clean, and no pool is changing its pg_num or pgp_num. */
@@ -197,7 +197,7 @@ public final class SimCluster {
     /** Returns the number of placement groups whose primary reports them as clean. */
     private long primaries() {
         return osds.stream()
-                .flatMap(osd -> osd.groups().stream())
+                .flatMap(osd -> osd.pgs().stream())
                 .filter(pg -> pg.isPrimary() && isClean(pg.stats()))
                 .count();
     }
@@ -216,13 +216,13 @@ public final class SimCluster {
             if (osd.isUp()) {
                 out.append(" in " + osd.daemon().map().epoch());
             }
-            for (PlacementGroup pg : osd.groups()) {
+            for (PlacementGroup pg : osd.pgs()) {
                 if (pg.isPrimary() && !isClean(pg.stats())) {
                     out.append(" [" + pg + " " + pg.state().cephName());
                     out.append(" up " + pg.map().up() + " acting " + pg.map().acting() + "]");
                 }
             }
-            for (PlacementGroup pg : osd.groups()) {
+            for (PlacementGroup pg : osd.pgs()) {
                 pg.ops().visit(op -> {
                     String event = op.timeline().events().getLast().name();
                     out.append(" {" + pg + ": " + op + " " + event + "}");

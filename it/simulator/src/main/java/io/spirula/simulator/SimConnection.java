@@ -4,8 +4,8 @@ import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.Payload;
 import io.spirula.common.msgr.Connection;
+import io.spirula.common.msgr.ConnectionPolicy;
 import io.spirula.common.msgr.ForbiddenMessage;
-import io.spirula.common.msgr.Policy;
 import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimConnection implements Connection {
     /** The time after which TCP closes the connection to an unreachable peer. */
-    private static final long GIVE_UP_NANOS = 15_000_000_000L;
+    private static final long TCP_TIMEOUT_NANOS = 15_000_000_000L;
 
     private static final long RETRANSMIT_NANOS = 200_000_000L;
 
     private final SimMessenger messenger;
-    final Policy policy;
+    final ConnectionPolicy policy;
     private final EntityType peerType;
     private final EntityAddrs peerAddrs;
     private EntityId peerId;
@@ -35,7 +35,7 @@ final class SimConnection implements Connection {
     private @Nullable Object attachment;
     private final Deque<Payload> undelivered = new ArrayDeque<>();
     /** The number of messages that were in flight when the link broke. */
-    private int lostUnderway;
+    private int lostInFlight;
 
     private boolean closed;
     private boolean deliveryPending;
@@ -44,7 +44,7 @@ final class SimConnection implements Connection {
     private long lastKeepaliveAckNanos;
     private long link;
 
-    SimConnection(SimMessenger messenger, Policy policy, EntityType peerType, EntityAddrs peerAddrs) {
+    SimConnection(SimMessenger messenger, ConnectionPolicy policy, EntityType peerType, EntityAddrs peerAddrs) {
         this.messenger = messenger;
         this.policy = policy;
         this.peerType = peerType;
@@ -68,7 +68,7 @@ final class SimConnection implements Connection {
 
     private void attachTo(SimConnection other) {
         otherEnd = other;
-        lostUnderway = 0;
+        lostInFlight = 0;
         link++;
         everConnected = true;
         peerId = other.messenger.self();
@@ -120,7 +120,7 @@ final class SimConnection implements Connection {
                 return;
             }
             if (messenger.network.isCut(messenger.host, receiver)) {
-                if (messenger.network.simulation().nowNanos() - sentNanos > GIVE_UP_NANOS) {
+                if (messenger.network.simulation().nowNanos() - sentNanos > TCP_TIMEOUT_NANOS) {
                     breakLink();
                 } else {
                     deliverAfter(RETRANSMIT_NANOS, sentNanos, onLink);
@@ -173,7 +173,7 @@ final class SimConnection implements Connection {
      */
     private void fault() {
         if (otherEnd != null) {
-            lostUnderway = undelivered.size();
+            lostInFlight = undelivered.size();
         }
         otherEnd = null;
         link++;
@@ -207,7 +207,7 @@ final class SimConnection implements Connection {
 
     /** Handles a session reset by the peer: drops the messages that were in flight and notifies the dispatcher. */
     void forgotten() {
-        for (; lostUnderway > 0; lostUnderway--) { // later messages are sent in the new session
+        for (; lostInFlight > 0; lostInFlight--) { // later messages are sent in the new session
             undelivered.remove();
         }
         messenger.dispatcher().remoteReset(this);

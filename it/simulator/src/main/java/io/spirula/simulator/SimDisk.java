@@ -17,7 +17,7 @@ public final class SimDisk {
     private static final int COLD = 16;
 
     /** An I/O operation that is blocked while the disk hangs. */
-    private record Hanging(long sinceNanos, Runnable done) {}
+    private record HungOperation(long sinceNanos, Runnable done) {}
 
     private final SimHost host;
     private final RandomGenerator random;
@@ -25,7 +25,7 @@ public final class SimDisk {
     private int slowness = 1;
     private long mostWaitNanos;
     private boolean hangs;
-    private final ArrayDeque<Hanging> hanging = new ArrayDeque<>();
+    private final ArrayDeque<HungOperation> hanging = new ArrayDeque<>();
 
     SimDisk(SimHost host, RandomGenerator random) {
         this.host = host;
@@ -41,7 +41,7 @@ public final class SimDisk {
      * Sets the longest time for which an I/O operation may occasionally block the process, as if the disk's queue were
      * full.
      */
-    public void patience(Duration most) {
+    public void maxSubmitStall(Duration most) {
         mostWaitNanos = most.toNanos();
     }
 
@@ -58,14 +58,14 @@ public final class SimDisk {
 
     /** Returns for how long the oldest operation has been hanging, or zero if there is none. */
     Duration oldestOperationAge() {
-        Hanging oldest = hanging.peek();
+        HungOperation oldest = hanging.peek();
         return oldest == null ? Duration.ZERO : Duration.ofNanos(host.nanoTime() - oldest.sinceNanos);
     }
 
     /** Runs the completion callback of an I/O operation now, or defers it while the disk hangs. */
     void end(Runnable done) {
         if (hangs) {
-            hanging.add(new Hanging(host.nanoTime(), done));
+            hanging.add(new HungOperation(host.nanoTime(), done));
         } else {
             done.run();
         }

@@ -6,10 +6,10 @@ import io.spirula.common.auth.AuthMethod;
 import io.spirula.common.auth.AuthServer;
 import io.spirula.common.auth.ConnectionMode;
 import io.spirula.common.msgr.Connection;
+import io.spirula.common.msgr.ConnectionPolicy;
 import io.spirula.common.msgr.Dispatcher;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerOptions;
-import io.spirula.common.msgr.Policy;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -104,7 +104,7 @@ public final class SimMessenger implements Messenger {
 
     @Override
     public Connection connect(EntityType peerType, EntityAddrs peer) {
-        Policy policy = options.policy(peerType);
+        ConnectionPolicy policy = options.policy(peerType);
         SimConnection existing = policy.lossy() ? null : sessions.get(peer);
         if (existing != null) {
             return existing;
@@ -210,7 +210,7 @@ public final class SimMessenger implements Messenger {
     }
 
     private SimConnection accept(SimMessenger from, SimConnection theirs) {
-        Policy policy = options.policy(from.self.type());
+        ConnectionPolicy policy = options.policy(from.self.type());
         EntityAddrs peerAddrs = from.addrs;
         SimConnection existing = policy.lossy() ? null : sessions.get(peerAddrs);
         if (existing != null) {

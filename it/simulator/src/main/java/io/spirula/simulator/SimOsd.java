@@ -11,7 +11,7 @@ import io.spirula.common.types.Uuid;
 import io.spirula.osd.OsdException;
 import io.spirula.osd.daemon.OsdDaemon;
 import io.spirula.osd.daemon.OsdSettings;
-import io.spirula.osd.hook.ObjectHooks;
+import io.spirula.osd.hook.ObjectHookRegistry;
 import io.spirula.osd.location.LocationHook;
 import io.spirula.osd.pg.PlacementGroup;
 import io.spirula.osd.pglog.PgMeta;
@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated OSD. After each crash, a new daemon starts with the data that the disk had made durable. Tests can damage
- * or replace the disk. If the daemon runs the real store on a {@link RealDisk}, {@link #store} and {@link #contents}
- * are its model.
+ * or replace the disk. If the daemon runs the real store on a {@link ExtentStoreDisk}, {@link #store} and
+ * {@link #contents} are its model.
  */
 public final class SimOsd {
     /**
@@ -48,7 +48,7 @@ public final class SimOsd {
     private static final long LEAVE_NANOS = 8_000_000_000L;
 
     private final int id;
-    private final String place;
+    private final String crushHost;
     private final ClusterBlueprint blueprint;
     private final SimNetwork network;
     private final SimHost host;
@@ -58,24 +58,24 @@ public final class SimOsd {
     private final MemoryStore.Disk contents = new MemoryStore.Disk(DISK_BYTES);
     private final MemoryStore.Disk beforeLoss = new MemoryStore.Disk();
     private final Uuid fsid;
-    private final @Nullable RealDisk real;
+    private final @Nullable ExtentStoreDisk real;
     private MemoryStore store;
     private OsdDaemon daemon;
     private Runnable beforeWrite = () -> {};
 
     /**
-     * @param place the name of the OSD's host in the CRUSH map, which several OSDs may share
+     * @param crushHost the name of the OSD's host in the CRUSH map, which several OSDs may share
      * @param operator the host of the tasks that replace a disk if the OSD refuses it
      */
     SimOsd(
             int id,
-            String place,
+            String crushHost,
             ClusterBlueprint blueprint,
             SimNetwork network,
             SimHost operator,
             boolean hasRealStore) {
         this.id = id;
-        this.place = place;
+        this.crushHost = crushHost;
         this.operator = operator;
         this.blueprint = blueprint;
         this.network = network;
@@ -86,7 +86,7 @@ public final class SimOsd {
         fsid = Uuid.random(random);
         contents.operationAge(disk::oldestOperationAge);
         makeStore();
-        real = hasRealStore ? new RealDisk(host, disk, contents, simulation.newRandom()) : null;
+        real = hasRealStore ? new ExtentStoreDisk(host, disk, contents, simulation.newRandom()) : null;
         store = open();
         daemon = run();
     }
@@ -137,11 +137,11 @@ public final class SimOsd {
      * Corrupts a part of an object, and returns false if {@link MemoryStore#damage} cannot. With the real store, a data
      * block is corrupted on the device if it is stored there, and a change of the size restarts the OSD.
      */
-    public boolean damage(CollectionId collection, ObjectId object, MemoryStore.Part part) {
-        if (real == null || part == MemoryStore.Part.RECORD || part == MemoryStore.Part.PAIR) {
+    public boolean damage(CollectionId collection, ObjectId object, MemoryStore.DamageTarget part) {
+        if (real == null || part == MemoryStore.DamageTarget.RECORD || part == MemoryStore.DamageTarget.PAIR) {
             return store.damage(collection, object, part);
         }
-        if (part == MemoryStore.Part.BLOCK) {
+        if (part == MemoryStore.DamageTarget.BLOCK) {
             Bytes data = store.data(collection, object);
             return data != null && real.rot(collection, object, data) || store.damage(collection, object, part);
         }
@@ -247,7 +247,7 @@ public final class SimOsd {
                 .with(Map.of("public_addr", "10." + id / 256 + ".1." + id % 256, "osd_crush_initial_weight", "1"))
                 .with(real == null ? Map.of() : SMALL_PUSHES);
         OsdDaemon started = new OsdDaemon(new OsdDaemon.Env(
-                OsdSettings.of(config, place, Map.of("hostname", host.name())),
+                OsdSettings.of(config, crushHost, Map.of("hostname", host.name())),
                 host,
                 random,
                 real == null ? store : real.open(store, () -> beforeWrite.run(), this::leave),
@@ -257,8 +257,8 @@ public final class SimOsd {
                 MonClientSettings.of(config),
                 blueprint.authSettings(ClusterBlueprint.osdName(id)),
                 blueprint.keyringOf(ClusterBlueprint.osdName(id)),
-                SimClass.withInstalled(),
-                ObjectHooks.installed(),
+                SimObjectClass.withInstalled(),
+                ObjectHookRegistry.installed(),
                 LocationHook.NONE,
                 this::failed));
         host.execute(started::start);
@@ -282,8 +282,8 @@ public final class SimOsd {
     }
 
     /** Returns the name of the OSD's host in the CRUSH map when the OSD starts. Commands may move the OSD later. */
-    public String place() {
-        return place;
+    public String crushHost() {
+        return crushHost;
     }
 
     public boolean isActive() {
@@ -306,13 +306,13 @@ public final class SimOsd {
     }
 
     /** Returns the placement groups of the daemon; none while it is down. */
-    public Collection<PlacementGroup> groups() {
-        return isUp() ? daemon.groups().all() : List.of();
+    public Collection<PlacementGroup> pgs() {
+        return isUp() ? daemon.pgs().all() : List.of();
     }
 
     /** Returns a placement group, or null if the daemon is down or does not have it. */
-    public @Nullable PlacementGroup group(@Nullable ShardPgId pg) {
-        return isUp() ? daemon.groups().byId().get(pg) : null;
+    public @Nullable PlacementGroup pg(@Nullable ShardPgId pg) {
+        return isUp() ? daemon.pgs().byId().get(pg) : null;
     }
 
     public boolean isUp() {

@@ -18,7 +18,7 @@ public final class SimulateMonitors {
 
     /** Runs the monitor simulation with the given command line. Returns the exit code: 1 if a seed failed. */
     public static int run(List<String> words) {
-        SeedRuns seeds = SeedRuns.parse(words);
+        SeedRunner seeds = SeedRunner.parse(words);
         MonitorWorkload.Settings usual = MonitorWorkload.Settings.DEFAULT;
         var all = new MonitorWorkload.Settings(
                 seeds.take("--monitors", usual.monitors()),
@@ -26,7 +26,7 @@ public final class SimulateMonitors {
                 seeds.take("--faults", usual.faults()));
         seeds.refuseOthers();
         AtomicLong events = new AtomicLong();
-        SeedRuns.Result result = seeds.run(
+        SeedRunner.Result result = seeds.run(
                 seed -> {
                     MonitorWorkload.Summary summary = MonitorWorkload.run(seed, all);
                     events.addAndGet(summary.events());

@@ -3,7 +3,7 @@ package io.spirula.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.spirula.common.maps.Osd;
+import io.spirula.common.maps.OsdMapEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +71,7 @@ class FailureDetectionTest {
         assertThat(cluster.osdMap().isIn(2)).isFalse();
         cluster.osds().get(2).restart();
         untilUpAndIn(2);
-        assertThat(cluster.osdMap().osd(2).weight()).isEqualTo(Osd.IN);
+        assertThat(cluster.osdMap().osd(2).weight()).isEqualTo(OsdMapEntry.IN);
         assertThat(cluster.osdMap().osd(2).xinfo().laggyProbability()).isZero();
     }
 

@@ -2,7 +2,7 @@ package io.spirula.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.common.control.PoolSpace;
+import io.spirula.common.control.PoolSpaceUsage;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.message.op.OsdOp;
@@ -55,7 +55,8 @@ class FullClusterTest extends ClusterScenario {
             ObjectStore.Usage usage = small.store().usage();
             mostUsedBytes = Math.max(mostUsedBytes, usage.dataBytes() + usage.omapBytes());
         });
-        var connected = cluster.patientClient(new SimHost(simulation, "client")).connectAsync();
+        var connected =
+                cluster.clientWithoutTimeouts(new SimHost(simulation, "client")).connectAsync();
         await("it is clean", cluster::isClean);
         client = await(connected).async();
         command("'osd erasure-code-profile set','name':'e','profile':['k=2','m=1','crush-failure-domain=osd']");
@@ -140,8 +141,8 @@ class FullClusterTest extends ClusterScenario {
         await("it is clean", cluster::isClean);
     }
 
-    private PoolSpace space() {
-        return PoolSpace.of(
+    private PoolSpaceUsage space() {
+        return PoolSpaceUsage.of(
                 cluster.osdMap(),
                 Objects.requireNonNull(cluster.osdMap().pool(pool)),
                 cluster.pgMap().pool(pool),

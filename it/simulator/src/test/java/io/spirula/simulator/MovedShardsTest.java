@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MovedShardsTest extends ErasureScenario {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void aGroupRecoversFromTheFormerShardOfAMember(int moved) {
+    void aPgRecoversFromTheFormerShardOfAMember(int moved) {
         start(5, "k=2 m=2 stripe_unit=32", true);
         List<Integer> before = cluster.osdMap().pgToUpActing(pg).acting();
         int spare = IntStream.range(0, 5)

@@ -38,7 +38,7 @@ class ShardWritesTest extends ClusterScenario {
 
     private final SimCluster cluster = new SimCluster(simulation, 6, new TreeMap<>());
     private final CompletableFuture<Rados> connected =
-            cluster.patientClient(new SimHost(simulation, "client")).connectAsync();
+            cluster.clientWithoutTimeouts(new SimHost(simulation, "client")).connectAsync();
     private final byte[] expected = new byte[8 * UNIT];
     private final SplittableRandom random = new SplittableRandom(7);
     private final List<SimOsd> members = new ArrayList<>();
@@ -181,20 +181,21 @@ class ShardWritesTest extends ClusterScenario {
     }
 
     @Test
-    void aStaleShardThatPeeringFindsIsReplacedAfterTheNextWriteOfItsGroup() {
+    void aStaleShardThatPeeringFindsIsReplacedAfterTheNextWriteOfItsPg() {
         create(4, 2);
         SimOsd skipped = members.get(3);
-        MemoryStore.Image earlier = skipped.contents().image();
+        MemoryStore.DiskImage earlier = skipped.contents().image();
         await(io.setXattr(OBJECT, "a", Bytes.of("b")));
         simulation.runFor(SETTLED);
-        PlacementGroup pg = skipped.daemon().groups().byId().values().stream()
-                .filter(group -> !group.members().areCopies())
+        PlacementGroup pg = skipped.daemon().pgs().byId().values().stream()
+                .filter(group -> !group.members().isReplicated())
                 .findFirst()
                 .orElseThrow();
         ObjectId object = pg.members().log().after(EVersion.ZERO).getLast().object();
         await(overwrite(2));
         members.forEach(SimOsd::crash);
-        assertThat(skipped.contents().loseWrites(CollectionId.of(pg.id()), object, earlier, MemoryStore.Loss.ALL))
+        assertThat(skipped.contents()
+                        .loseWrites(CollectionId.of(pg.id()), object, earlier, MemoryStore.LostWriteScope.ALL))
                 .isTrue();
         members.forEach(SimOsd::restart);
         await(io.writeFull(Bytes.of("other"), OBJECT));
@@ -203,7 +204,7 @@ class ShardWritesTest extends ClusterScenario {
     }
 
     @Test
-    void aGroupWaitsIfOnlyAMemberThatIsDownCanKnowOfAnOverwrite() {
+    void aPgWaitsIfOnlyAMemberThatIsDownCanKnowOfAnOverwrite() {
         create(2, 1);
         await(overwrite(0));
         members.get(0).crash();
@@ -218,7 +219,7 @@ class ShardWritesTest extends ClusterScenario {
     @CsvSource({"2, 1, 0, false", "2, 1, 1, false", "4, 2, 1, true"})
     void settledWritesSurviveADiskThatHasGoneBack(int dataShards, int codingShards, int old, boolean isOneDown) {
         create(dataShards, codingShards);
-        MemoryStore.Image backup = members.get(old).contents().image();
+        MemoryStore.DiskImage backup = members.get(old).contents().image();
         await(overwrite(old));
         simulation.runFor(SETTLED);
         members.forEach(SimOsd::crash);

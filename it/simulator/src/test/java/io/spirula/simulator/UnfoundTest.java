@@ -115,7 +115,7 @@ class UnfoundTest extends ClusterScenario {
     }
 
     @Test
-    void theObjectsAreListedAsByStock() {
+    void theObjectsAreListedAsByUpstream() {
         String list = ask("list_unfound", ",\"format\":\"json\"").output().utf8();
         assertThat(list).startsWith("{\"num_missing\":2,\"num_unfound\":2,\"objects\":[{\"oid\":{\"oid\":\"o");
         assertThat(list)

@@ -19,7 +19,7 @@ import java.time.Duration;
  * A pending notify, which lasts until all watchers have replied or it times out. A new primary does not know it, so it
  * is resent there and gets a new notify id.
  */
-public final class ObjectNotify extends Linger {
+public final class ObjectNotify extends LingerOp {
     private static final int OBSOLETE_VERSION = 1;
 
     /**
@@ -29,7 +29,7 @@ public final class ObjectNotify extends Linger {
      *     (osd_default_notify_timeout)
      * @param timeout the time limit of the whole notification
      */
-    public record Question(Bytes payload, int seconds, Duration timeout) {}
+    public record NotifyRequest(Bytes payload, int seconds, Duration timeout) {}
 
     /** Gets the result of a notification, once, on the reactor. */
     public interface Listener {
@@ -43,7 +43,7 @@ public final class ObjectNotify extends Linger {
         void failed(int errno, String reason);
     }
 
-    private final Question question;
+    private final NotifyRequest question;
     private final Listener listener;
     private final Reactor.Timer deadline;
     private Operation registration;
@@ -51,7 +51,11 @@ public final class ObjectNotify extends Linger {
     private long id;
 
     ObjectNotify(
-            long cookie, OperationTarget.OfObject object, Question question, Objecter objecter, Listener listener) {
+            long cookie,
+            OperationTarget.OfObject object,
+            NotifyRequest question,
+            Objecter objecter,
+            Listener listener) {
         super(cookie, object, question.timeout, objecter);
         this.question = question;
         this.listener = listener;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * (RECONNECT, each time with a higher generation). It sends pings at intervals (PING), until its client ends it or an
  * OSD replies that there is no such watch.
  */
-public final class ObjectWatch extends Linger {
+public final class ObjectWatch extends LingerOp {
     private static final long PING_MS_MAX = 5000;
     private static final long PING_MS_MIN = 1000;
 
@@ -144,7 +144,7 @@ public final class ObjectWatch extends Linger {
     }
 
     private void ping() {
-        if ((ping == null || !objecter.isUnderWay(ping)) && !objecter.isUnderWay(registration)) {
+        if ((ping == null || !objecter.isInFlight(ping)) && !objecter.isInFlight(registration)) {
             // If a ping fails, the next one may be answered.
             var done = Operation.Listener.of(reply -> confirm(Objects.requireNonNull(ping), reply), (errno, why) -> {});
             // Flagged as a read, because a full or paused pool would otherwise end its watches. The OSD knows that it

@@ -10,7 +10,7 @@ import io.spirula.common.message.mon.OsdMapMessage;
 import io.spirula.common.message.op.OsdBackoff;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.message.op.OsdOpReply;
-import io.spirula.common.message.op.Redirect;
+import io.spirula.common.message.op.RequestRedirect;
 import io.spirula.common.message.op.WatchNotify;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Messenger;
@@ -43,17 +43,17 @@ public final class Objecter {
     private static final Duration LAGGY = Duration.ofSeconds(10);
 
     final Reactor reactor;
-    private final MapSource maps;
+    private final OsdMapSource maps;
     private final long features;
 
-    private final InFlight inFlight = new InFlight();
+    private final InFlightOpTable inFlight = new InFlightOpTable();
     /** The operations that have to be resent because of the maps that are being applied. */
     private final List<Operation> resend = new ArrayList<>();
 
-    private final Lingers lingers;
+    private final LingerOpRegistry lingers;
     private final OsdSessions sessions;
-    private final MapWaiters mapWaiters;
-    private @Nullable Placement placement;
+    private final OsdMapWaiters mapWaiters;
+    private @Nullable PgMappingCache placement;
     private long lastTid;
     private int incarnation;
     private boolean ticking;
@@ -65,12 +65,12 @@ public final class Objecter {
      *
      * @param features the features that are announced to OSDs
      */
-    public Objecter(Reactor reactor, Messenger messenger, MapSource maps, long features) {
+    public Objecter(Reactor reactor, Messenger messenger, OsdMapSource maps, long features) {
         this.reactor = reactor;
         this.maps = maps;
         this.features = features;
-        mapWaiters = new MapWaiters(reactor);
-        lingers = new Lingers(this);
+        mapWaiters = new OsdMapWaiters(reactor);
+        lingers = new LingerOpRegistry(this);
         sessions = new OsdSessions(messenger, this);
     }
 
@@ -92,12 +92,12 @@ public final class Objecter {
         return placement == null ? null : placement.map;
     }
 
-    public MapWaiters mapWaiters() {
+    public OsdMapWaiters mapWaiters() {
         return mapWaiters;
     }
 
     /** Returns the registrations that outlive an operation: watches, and unanswered notifications. */
-    public Lingers lingers() {
+    public LingerOpRegistry lingers() {
         return lingers;
     }
 
@@ -118,7 +118,7 @@ public final class Objecter {
         }
         inFlight.add(op);
         startTicking();
-        op.follow(placement, false);
+        op.calcTarget(placement, false);
         dispatch(op);
     }
 
@@ -127,7 +127,7 @@ public final class Objecter {
         inFlight.remove(op);
     }
 
-    boolean isUnderWay(Operation op) {
+    boolean isInFlight(Operation op) {
         return inFlight.find(op.tid) == op;
     }
 
@@ -136,7 +136,7 @@ public final class Objecter {
      * instead. Fails it if the map forbids requests to its pool.
      */
     private void dispatch(Operation op) {
-        Refusal refusal = op.refusal;
+        PoolAccessError refusal = op.refusal;
         if (refusal != null) {
             op.session = null;
             inFlight.remove(op);
@@ -152,7 +152,7 @@ public final class Objecter {
             }
             return;
         }
-        if (target.primary() == PgTarget.NOBODY) {
+        if (target.primary() == PgTarget.NO_PRIMARY) {
             op.session = null;
             requestNewerMap();
             return;
@@ -213,7 +213,7 @@ public final class Objecter {
         if (reply.retryAttempt() >= 0 && reply.retryAttempt() != op.attempts - 1) {
             return;
         }
-        Redirect redirect = reply.redirect();
+        RequestRedirect redirect = reply.redirect();
         if (redirect != null) {
             resubmitAt(op, redirect);
         } else if (reply.result() == -Errno.EAGAIN) {
@@ -225,12 +225,12 @@ public final class Objecter {
         }
     }
 
-    private void resubmitAt(Operation op, Redirect redirect) {
+    private void resubmitAt(Operation op, RequestRedirect redirect) {
         op.flags |= OsdOp.FLAG_REDIRECTED | OsdOp.FLAG_IGNORE_CACHE | OsdOp.FLAG_IGNORE_OVERLAY;
-        if (op.place instanceof OperationTarget.OfObject o) {
+        if (op.currentTarget instanceof OperationTarget.OfObject o) {
             var to = redirect.locator();
             Bytes name = redirect.object().isEmpty() ? o.name() : redirect.object();
-            op.place = new OperationTarget.OfObject(to.pool(), to.namespace(), to.key(), name);
+            op.currentTarget = new OperationTarget.OfObject(to.pool(), to.namespace(), to.key(), name);
         }
         resubmit(op);
     }
@@ -243,7 +243,7 @@ public final class Objecter {
         op.target = null;
         op.session = null;
         inFlight.add(op);
-        op.follow(placement, false);
+        op.calcTarget(placement, false);
         dispatch(op);
     }
 
@@ -253,7 +253,8 @@ public final class Objecter {
         }
         switch (backoff.op()) {
             case BLOCK -> {
-                session.backoffs.block(backoff.pg(), new Backoffs.Range(backoff.id(), backoff.begin(), backoff.end()));
+                session.backoffs.block(
+                        backoff.pg(), new OsdBackoffRanges.Range(backoff.id(), backoff.begin(), backoff.end()));
                 connection.send(new OsdBackoff(
                         backoff.pg(),
                         backoff.epoch(),
@@ -264,7 +265,7 @@ public final class Objecter {
                 markBlocked(session);
             }
             case UNBLOCK -> {
-                Backoffs.Range range = session.backoffs.unblock(backoff.pg(), backoff.id());
+                OsdBackoffRanges.Range range = session.backoffs.unblock(backoff.pg(), backoff.id());
                 if (range != null) {
                     of(session).stream()
                             .filter(op -> !op.paused && range.covers(op.object))
@@ -297,9 +298,9 @@ public final class Objecter {
         if (closed) {
             return;
         }
-        MapFeed.Delivery delivery;
+        OsdMapMessageDecoder.DecodedMaps delivery;
         try {
-            delivery = MapFeed.read(message, map());
+            delivery = OsdMapMessageDecoder.read(message, map());
         } catch (MalformedInput e) {
             unreadable(message, e);
             return;
@@ -308,9 +309,10 @@ public final class Objecter {
         List<Operation> all = inFlight.inOrder();
         resend.clear();
         for (OsdMap map : delivery.maps()) {
-            placement = new Placement(map, null);
+            placement = new PgMappingCache(map, null);
             boolean skippedMaps = skipped;
-            lingers.scan(registration -> registration.follow(placement, skippedMaps) != Operation.Change.NONE);
+            lingers.scan(
+                    registration -> registration.calcTarget(placement, skippedMaps) != Operation.TargetChange.NONE);
             scan(all, map, skipped);
             sessions.mapIs(map);
             skipped = false;
@@ -320,10 +322,10 @@ public final class Objecter {
             maps.got(epoch);
             lingers.sendAgain();
             resend.sort(Comparator.comparingLong(op -> op.tid));
-            resend.stream().distinct().filter(this::isUnderWay).forEach(this::dispatch);
+            resend.stream().distinct().filter(this::isInFlight).forEach(this::dispatch);
             mapWaiters.reached(placement.map);
         }
-        if (delivery.wantsWhole()) {
+        if (delivery.needsFullMap()) {
             maps.request(0, false);
         } else if (delivery.gap() || needsNewerMap(all)) {
             requestNewerMap();
@@ -335,13 +337,14 @@ public final class Objecter {
      * too, until a decodable map arrives.
      */
     private void unreadable(OsdMapMessage message, MalformedInput why) {
-        Refusal refusal = new Refusal(Errno.EOPNOTSUPP, "this client cannot decode the OSD map: " + why.getMessage());
+        PoolAccessError refusal =
+                new PoolAccessError(Errno.EOPNOTSUPP, "this client cannot decode the OSD map: " + why.getMessage());
         maps.got(message.newest());
         if (placement != null) {
-            placement = new Placement(placement.map, refusal);
+            placement = new PgMappingCache(placement.map, refusal);
             List<Operation> all = inFlight.inOrder();
-            all.forEach(op -> op.follow(placement, false));
-            all.stream().filter(this::isUnderWay).forEach(this::dispatch);
+            all.forEach(op -> op.calcTarget(placement, false));
+            all.stream().filter(this::isInFlight).forEach(this::dispatch);
         }
         mapWaiters.fail(refusal.exception());
     }
@@ -352,11 +355,11 @@ public final class Objecter {
      */
     private void scan(List<Operation> all, OsdMap map, boolean skipped) {
         for (Operation op : all) {
-            if (!isUnderWay(op)) {
+            if (!isInFlight(op)) {
                 continue; // ended because of an earlier one of these maps
             }
             op.forgetRemovedSnaps(map);
-            switch (op.follow(placement, skipped)) {
+            switch (op.calcTarget(placement, skipped)) {
                 case NONE -> {}
                 case RESEND -> resend.add(op);
                 case NO_POOL -> {
@@ -371,7 +374,7 @@ public final class Objecter {
         return placement == null
                 || placement.wantsEveryMap()
                 || !mapWaiters.isEmpty()
-                || all.stream().anyMatch(op -> op.session == null && isUnderWay(op));
+                || all.stream().anyMatch(op -> op.session == null && isInFlight(op));
     }
 
     /** Requests OSD maps that are newer than the current one. */
@@ -395,14 +398,14 @@ public final class Objecter {
         }
         if (op.poolMissingFrom > 0) {
             if (op.poolMissingFrom <= epoch && inFlight.remove(op)) {
-                op.listener.failed(Errno.ENOENT, "pool " + op.place.pool() + " does not exist");
+                op.listener.failed(Errno.ENOENT, "pool " + op.currentTarget.pool() + " does not exist");
             }
             return;
         }
         if (!op.askedForNewestMap) {
             op.askedForNewestMap = true;
             maps.newestEpoch(newest -> {
-                if (isUnderWay(op) && op.target == null && placement != null) {
+                if (isInFlight(op) && op.target == null && placement != null) {
                     op.poolMissingFrom = (int) newest;
                     checkPoolIsMissing(op);
                     requestNewerMap();
@@ -420,9 +423,9 @@ public final class Objecter {
     /** Resends the operations and linger ops of an OSD session that has reconnected. */
     void reopened(OsdSession session) {
         List<Operation> ops = of(session);
-        lingers.at(session).forEach(Linger::send);
+        lingers.at(session).forEach(LingerOp::send);
         for (Operation op : ops) {
-            if (isUnderWay(op) && !op.paused) {
+            if (isInFlight(op) && !op.paused) {
                 send(op, session);
             }
         }
@@ -460,8 +463,8 @@ public final class Objecter {
 
     /** Returns why the primaries of a pool's placement groups are unknown, or null if they are known. */
     @Nullable
-    Refusal unknownPlacement(long pool) {
-        Refusal refusal = placement == null ? null : placement.refusal(pool);
+    PoolAccessError unknownPlacement(long pool) {
+        PoolAccessError refusal = placement == null ? null : placement.refusal(pool);
         return refusal == null || refusal.errno() == Errno.EIO ? null : refusal;
     }
 
@@ -473,7 +476,7 @@ public final class Objecter {
             return null;
         }
         int primary = placement.target(pg.pool(), pool, pg.seed()).primary();
-        return primary == PgTarget.NOBODY ? null : connectionTo(primary);
+        return primary == PgTarget.NO_PRIMARY ? null : connectionTo(primary);
     }
 
     // Time.

@@ -45,7 +45,7 @@ public final class Operation {
         }
     }
 
-    final OperationTarget where;
+    final OperationTarget originalTarget;
     final List<ObjectOp> ops;
     SnapContext snapContext;
     final long snap;
@@ -55,7 +55,7 @@ public final class Operation {
 
     int flags;
     /** The target to which an OSD has redirected the operation; otherwise the original target. */
-    OperationTarget place;
+    OperationTarget currentTarget;
 
     long tid;
     long deadlineNanos;
@@ -81,7 +81,7 @@ public final class Operation {
      * null.
      */
     @Nullable
-    Refusal refusal;
+    PoolAccessError refusal;
 
     ObjectId object = ObjectId.MIN;
 
@@ -95,7 +95,7 @@ public final class Operation {
      * @param timeout the time until {@link Listener#failed} is called with ETIMEDOUT
      */
     public Operation(
-            OperationTarget where,
+            OperationTarget originalTarget,
             List<ObjectOp> ops,
             int flags,
             SnapContext snapContext,
@@ -103,8 +103,8 @@ public final class Operation {
             Instant mtime,
             Duration timeout,
             Listener listener) {
-        this.where = where;
-        this.place = where;
+        this.originalTarget = originalTarget;
+        this.currentTarget = originalTarget;
         this.ops = ops;
         this.flags = flags;
         this.snapContext = snapContext;
@@ -131,50 +131,50 @@ public final class Operation {
      * already trimmed them would create clones for them again. Ceph: _prune_snapc.
      */
     void forgetRemovedSnaps(OsdMap map) {
-        IntervalSet removed = map.newRemovedSnaps().get(place.pool());
+        IntervalSet removed = map.newRemovedSnaps().get(currentTarget.pool());
         if (removed != null) {
             snapContext = snapContext.without(removed);
         }
     }
 
     /** The change of an operation's target with a new map. */
-    enum Change {
+    enum TargetChange {
         NONE,
         RESEND,
         NO_POOL
     }
 
     /** Computes the operation's target. Ceph: _calc_target. */
-    Change follow(@Nullable Placement now, boolean skippedMaps) {
-        PgPool base = now == null ? null : now.pool(place.pool());
-        refusal = now == null ? null : now.refusal(place.pool());
+    TargetChange calcTarget(@Nullable PgMappingCache now, boolean skippedMaps) {
+        PgPool base = now == null ? null : now.pool(currentTarget.pool());
+        refusal = now == null ? null : now.refusal(currentTarget.pool());
         if (now == null || base == null || refusal != null) {
             target = null;
-            return refusal == null ? Change.NO_POOL : Change.RESEND;
+            return refusal == null ? TargetChange.NO_POOL : TargetChange.RESEND;
         }
         boolean forced = skippedMaps || base.lastForceOpResend() > resendsSeen;
         resendsSeen = now.epoch();
         long poolId = now.overlay(this, base);
-        refusal = poolId == place.pool() ? null : now.refusal(poolId);
+        refusal = poolId == currentTarget.pool() ? null : now.refusal(poolId);
         if (refusal != null) {
             target = null;
-            return Change.RESEND;
+            return TargetChange.RESEND;
         }
-        PgPool pool = poolId == place.pool() ? base : Objects.requireNonNull(now.pool(poolId));
+        PgPool pool = poolId == currentTarget.pool() ? base : Objects.requireNonNull(now.pool(poolId));
         if (object.pool() != poolId || target == null) {
-            object = Placement.object(place, poolId, pool);
+            object = PgMappingCache.object(currentTarget, poolId, pool);
         }
         PgTarget next = now.target(poolId, pool, object.hash());
         boolean wasPaused = paused;
         paused = now.pauses(this, base);
         boolean changed = !next.equals(target);
         target = next;
-        return changed || forced || wasPaused && !paused ? Change.RESEND : Change.NONE;
+        return changed || forced || wasPaused && !paused ? TargetChange.RESEND : TargetChange.NONE;
     }
 
     /** Describes what the operation waits for, for the error at its timeout. */
     String waitingFor() {
-        String what = where + ": ";
+        String what = originalTarget + ": ";
         if (target == null) {
             return what + "the pool is not in the OSD map yet";
         }
@@ -182,7 +182,7 @@ public final class Operation {
         if (paused) {
             return what + "paused, because the cluster or the pool is full or has the pause flag";
         }
-        if (target.primary() == PgTarget.NOBODY) {
+        if (target.primary() == PgTarget.NO_PRIMARY) {
             return what + "placement group " + pg + " has no primary OSD";
         }
         if (blocked) {

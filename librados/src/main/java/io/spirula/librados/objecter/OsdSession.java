@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class OsdSession {
     final int osd;
     final EntityAddrs addrs;
-    final Backoffs backoffs = new Backoffs();
+    final OsdBackoffRanges backoffs = new OsdBackoffRanges();
     /** The connection to the OSD; null between a reset and the next reconnect. */
     @Nullable
     Connection connection;

@@ -1,7 +1,7 @@
 package io.spirula.librados.objecter;
 
-import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.types.EntityType;
@@ -34,7 +34,7 @@ final class OsdSessions {
         if (known != null) {
             return known;
         }
-        Osd row = map.osd(osd);
+        OsdMapEntry row = map.osd(osd);
         if (!row.isUp() || row.client().isEmpty()) {
             return null;
         }
@@ -52,7 +52,7 @@ final class OsdSessions {
 
     void mapIs(OsdMap map) {
         for (OsdSession session : List.copyOf(byOsd.values())) {
-            Osd row = map.osd(session.osd);
+            OsdMapEntry row = map.osd(session.osd);
             if (!row.isUp() || !row.client().equals(session.addrs)) {
                 byOsd.remove(session.osd);
                 objecter.gone(session);

@@ -17,9 +17,9 @@ record PgTarget(
         int pgNumPending,
         List<Integer> stretchSettings,
         boolean ecOptimizations) {
-    static final int NOBODY = -1;
+    static final int NO_PRIMARY = -1;
 
-    /** Returns the PG's acting primary, or {@link #NOBODY}. */
+    /** Returns the PG's acting primary, or {@link #NO_PRIMARY}. */
     int primary() {
         return osds.actingPrimary();
     }

@@ -3,7 +3,7 @@ package io.spirula.librados.fake;
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.message.Message;
 import io.spirula.common.msgr.Connection;
-import io.spirula.common.msgr.LinkFailure;
+import io.spirula.common.msgr.ConnectionFailure;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -17,7 +17,7 @@ public final class FakeConnection implements Connection {
     public final List<Message> sent = new ArrayList<>();
     public int keepalives;
     public long lastAck;
-    public @Nullable LinkFailure failure;
+    public @Nullable ConnectionFailure failure;
     private final EntityType peerType;
     private final EntityAddrs addrs;
     private boolean closed;
@@ -77,7 +77,7 @@ public final class FakeConnection implements Connection {
     }
 
     @Override
-    public @Nullable LinkFailure failure() {
+    public @Nullable ConnectionFailure failure() {
         return failure;
     }
 

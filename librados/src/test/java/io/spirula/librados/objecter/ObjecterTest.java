@@ -17,7 +17,7 @@ import io.spirula.common.message.op.OsdBackoff;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.message.op.OsdOpReply;
-import io.spirula.common.message.op.Redirect;
+import io.spirula.common.message.op.RequestRedirect;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
@@ -77,7 +77,7 @@ class ObjecterTest {
     }
 
     /** A fake source of OSD maps, which stands for the monitors. */
-    private static final class Monitors implements MapSource {
+    private static final class Monitors implements OsdMapSource {
         final List<String> requests = new ArrayList<>();
         final List<LongConsumer> questions = new ArrayList<>();
 
@@ -178,7 +178,7 @@ class ObjecterTest {
                 messenger.connect(io.spirula.common.types.EntityType.MON, io.spirula.common.types.EntityAddrs.NONE);
     }
 
-    private static OsdOpReply reply(OsdOp op, int result, @Nullable Redirect redirect) {
+    private static OsdOpReply reply(OsdOp op, int result, @Nullable RequestRedirect redirect) {
         return Replies.to(op, result, List.of(), redirect);
     }
 
@@ -187,7 +187,7 @@ class ObjecterTest {
     }
 
     @Test
-    void anOperationGoesToThePrimaryWithTheFieldsThatStockSends() {
+    void anOperationGoesToThePrimaryWithTheFieldsThatUpstreamSends() {
         Outcome outcome = write("a");
         OsdOp op = osd(0).last(OsdOp.class);
         assertThat(op.tid()).isEqualTo(1);
@@ -501,7 +501,10 @@ class ObjecterTest {
         OsdOp first = osd(0).last(OsdOp.class);
         objecter.dispatch(
                 osd(0),
-                reply(first, 0, new Redirect(ObjectLocator.of(1, Bytes.EMPTY, Bytes.EMPTY), Bytes.of("elsewhere"))));
+                reply(
+                        first,
+                        0,
+                        new RequestRedirect(ObjectLocator.of(1, Bytes.EMPTY, Bytes.EMPTY), Bytes.of("elsewhere"))));
         OsdOp second = osd(0).last(OsdOp.class);
         assertThat(second.object().name()).isEqualTo(Bytes.of("elsewhere"));
         assertThat(second.tid()).isEqualTo(2);

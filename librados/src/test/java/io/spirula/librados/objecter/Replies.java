@@ -3,7 +3,7 @@ package io.spirula.librados.objecter;
 import io.spirula.common.message.op.ObjectOpResult;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.common.message.op.OsdOpReply;
-import io.spirula.common.message.op.Redirect;
+import io.spirula.common.message.op.RequestRedirect;
 import io.spirula.common.types.EVersion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Replies {
     private Replies() {}
 
-    static OsdOpReply to(OsdOp op, int result, List<ObjectOpResult> results, @Nullable Redirect redirect) {
+    static OsdOpReply to(OsdOp op, int result, List<ObjectOpResult> results, @Nullable RequestRedirect redirect) {
         return new OsdOpReply(
                 op.tid(),
                 op.object().name(),

@@ -3,8 +3,8 @@ package io.spirula.librados.objecter;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.pool.PgPool;
@@ -48,11 +48,11 @@ final class TestMaps {
     }
 
     static OsdMap withPrimary(int epoch, int primary) {
-        List<Osd> rows = new ArrayList<>();
+        List<OsdMapEntry> rows = new ArrayList<>();
         for (int osd = 0; osd < 3; osd++) {
-            rows.add(Osd.NONE
+            rows.add(OsdMapEntry.NONE
                     .withState(OsdState.EXISTS | OsdState.UP)
-                    .withWeight(Osd.IN)
+                    .withWeight(OsdMapEntry.IN)
                     .withUpAddrs(addrs(osd), addrs(osd), addrs(osd)));
         }
         OsdMap simple = simple();

@@ -4,7 +4,7 @@ import static io.spirula.common.message.cephfs.CapBits.*;
 import static io.spirula.common.message.cephfs.CapBits.FILE_BUFFER;
 import static io.spirula.common.message.cephfs.CapBits.FILE_READ;
 
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.ClientCaps;
 import io.spirula.mds.Invariant;
 import io.spirula.mds.data.PurgeQueue;
@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Issues and revokes the clients' capabilities on inodes. Ceph: Locker.
  *
- * <p>There are no lock states. After each event on an inode, {@link #settle} derives from the clients' open files and
- * the waiting requests which caps each client must lose and which it can get. Caps are revoked only on a conflict, and
- * caps that a client merely finds useful are offered only in replies, so idle clients get no messages.
+ * <p>There are no lock states. After each event on an inode, {@link #reevaluate} derives from the clients' open files
+ * and the waiting requests which caps each client must lose and which it can get. Caps are revoked only on a conflict,
+ * and caps that a client merely finds useful are offered only in replies, so idle clients get no messages.
  */
 public final class CapIssuer {
     private static final long CONTENTION_NANOS = Duration.ofSeconds(5).toNanos();
@@ -36,7 +36,7 @@ public final class CapIssuer {
     private static final int DATA_ACCESS = FILE_READ | ANY_FILE_WRITE;
 
     /** A directory whose tree is write-frozen while its snapshot is being taken. */
-    public record Freeze(Inode directory, boolean isSubvolume) {}
+    public record SnapshotFreeze(Inode directory, boolean isSubvolume) {}
 
     private final RankContext fs;
     private final PurgeQueue purgeQueue;
@@ -63,7 +63,7 @@ public final class CapIssuer {
 
     public CapIssuer(RankContext fs) {
         this.fs = fs;
-        purgeQueue = new PurgeQueue(fs, this::settle);
+        purgeQueue = new PurgeQueue(fs, this::reevaluate);
         ranges = new ClientWriteRanges(fs);
     }
 
@@ -123,7 +123,7 @@ public final class CapIssuer {
     /** Removes capabilities. A file's size is recovered if the client could still write. */
     public void remove(List<Cap> caps) {
         caps.forEach(this::forget);
-        caps.stream().map(cap -> cap.inode).distinct().forEach(this::settle);
+        caps.stream().map(cap -> cap.inode).distinct().forEach(this::reevaluate);
     }
 
     /** Removes a capability without re-evaluating its inode, for an inode that is being exported to another rank. */
@@ -137,11 +137,11 @@ public final class CapIssuer {
     public void release(Cap cap) {
         ranges.clear(cap);
         forget(cap);
-        settle(cap.inode);
+        reevaluate(cap.inode);
     }
 
     /** Returns whether all clients have released the caps on an inode that a waiting request needs revoked. */
-    public static boolean isClear(Inode inode, Inode.Hold hold) {
+    public static boolean isClear(Inode inode, Inode.CapRestriction hold) {
         for (Cap cap : inode.caps()) {
             if ((cap.held() & hold.forbids(cap)) != 0) {
                 return false;
@@ -150,15 +150,15 @@ public final class CapIssuer {
         return true;
     }
 
-    public void freeze(Freeze freeze) {
+    public void freeze(SnapshotFreeze freeze) {
         countFreeze(freeze, 1);
     }
 
-    public void thaw(Freeze freeze) {
+    public void thaw(SnapshotFreeze freeze) {
         countFreeze(freeze, -1);
     }
 
-    private void countFreeze(Freeze freeze, int added) {
+    private void countFreeze(SnapshotFreeze freeze, int added) {
         frozen.merge(freeze.directory, added, Integer::sum);
         frozen.remove(freeze.directory, 0);
         freezesOutsideSubvolumes += freeze.isSubvolume ? 0 : added;
@@ -203,7 +203,7 @@ public final class CapIssuer {
     void extend(Cap cap, long wantedMaxSize) {
         cap.setWantedMaxSize(wantedMaxSize);
         if (active && (cap.issued() & FILE_WRITE) != 0 && ranges.extend(cap, wantedMaxSize)) {
-            tell(cap, cap.issued());
+            issueAndSend(cap, cap.issued());
         }
     }
 
@@ -211,8 +211,8 @@ public final class CapIssuer {
      * Revokes and grants capabilities until they match the open files and waiting requests of an inode, and wakes its
      * waiters.
      */
-    public void settle(Inode inode) {
-        if (!active || inode.isCopy()) {
+    public void reevaluate(Inode inode) {
+        if (!active || inode.isReplica()) {
             return;
         }
         var holders = new CapSummary(inode);
@@ -258,7 +258,7 @@ public final class CapIssuer {
             cap.setRevokedAtNanos(fs.nanoTime());
         }
         cap.inode.markContendedUntil(fs.nanoTime() + CONTENTION_NANOS);
-        tell(cap, cap.issued() & ~bits);
+        issueAndSend(cap, cap.issued() & ~bits);
         dropIfExpired(cap);
     }
 
@@ -296,7 +296,7 @@ public final class CapIssuer {
             ranges.extend(cap, cap.wantedMaxSize());
         }
         if (added != 0) {
-            tell(cap, cap.issued() | added);
+            issueAndSend(cap, cap.issued() | added);
         }
     }
 
@@ -307,7 +307,7 @@ public final class CapIssuer {
                         awaitingJournal.remove(ino);
                         Inode file = fs.cache().cached(ino);
                         if (file != null) {
-                            settle(file);
+                            reevaluate(file);
                         }
                     }));
         }
@@ -321,7 +321,7 @@ public final class CapIssuer {
         for (Cap cap : inode.caps()) {
             boolean concerned = cap.session == requester ? (cap.issued() & LINK_SHARED) != 0 : inode.isDeleted();
             if (active && concerned && (cap.held() & ~cap.issued() & LINK_SHARED) == 0) {
-                tell(cap, cap.issued() | LINK_SHARED);
+                issueAndSend(cap, cap.issued() | LINK_SHARED);
             }
         }
     }
@@ -330,7 +330,7 @@ public final class CapIssuer {
     public void refresh(MdsSession session, Inode inode) {
         Cap cap = session.capOn(inode.ino);
         if (active && cap != null && (cap.issued() & FILE_SHARED) != 0) {
-            tell(cap, cap.issued());
+            issueAndSend(cap, cap.issued());
         }
     }
 
@@ -346,7 +346,7 @@ public final class CapIssuer {
         if (cap.inode.attributes().isDirectory() && (cap.issued() & FILE_SHARED) != 0) {
             revoke(cap, FILE_SHARED | FILE_EXCL);
         } else {
-            tell(cap, cap.issued());
+            issueAndSend(cap, cap.issued());
         }
     }
 
@@ -360,11 +360,11 @@ public final class CapIssuer {
                 revoke(cap, ~PIN);
             } else if ((cap.issued() & FILE_WRITE) != 0 && cap.isWritable()) {
                 ranges.extend(cap, cap.wantedMaxSize()); // A client asks only once, perhaps during the recovery.
-                tell(cap, cap.issued());
+                issueAndSend(cap, cap.issued());
             }
         }
         if (!inode.isPurged()) {
-            settle(inode);
+            reevaluate(inode);
         }
     }
 
@@ -376,10 +376,10 @@ public final class CapIssuer {
     public void revokeForExport(Inode inode) {
         for (Cap cap : inode.caps()) {
             if (cap.session.hasExpired() && cap.held() == PIN) {
-                tell(cap, PIN | LINK_SHARED);
+                issueAndSend(cap, PIN | LINK_SHARED);
             }
         }
-        settle(inode);
+        reevaluate(inode);
     }
 
     /** Makes all clients forget the entries of a directory that a scrub has changed. */
@@ -427,20 +427,20 @@ public final class CapIssuer {
         return holders.mustWaitForData ? bits | ANY_FILE : bits;
     }
 
-    private void tell(Cap cap, int bits) {
+    private void issueAndSend(Cap cap, int bits) {
         Invariant.check(active, "no capability changes before the clients have reported theirs", cap.inode);
 
         int op = (cap.issued() & ~bits) != 0 ? ClientCaps.REVOKE : ClientCaps.GRANT;
         cap.issue(bits);
-        send(cap, op, ClientCaps.Move.NONE);
+        send(cap, op, ClientCaps.CapPeer.NONE);
     }
 
-    void send(Cap cap, int op, ClientCaps.Move move) {
+    void send(Cap cap, int op, ClientCaps.CapPeer move) {
         Inode inode = cap.inode;
         InodeAttributes a = inode.attributes();
-        var state = new ClientCaps.State(
+        var state = new ClientCaps.CapState(
                 inode.ino, SnapRealms.of(inode), cap.id, cap.seq(), cap.replySeq(), cap.issued(), cap.wanted(), 0);
-        var attributes = new ClientCaps.Attributes(
+        var attributes = new ClientCaps.CapInodeAttributes(
                 a.owner(),
                 a.linkCount(),
                 a.xattrVersion(),
@@ -455,6 +455,16 @@ public final class CapIssuer {
         cap.session.observe(inode);
         cap.session.setEpochBarrier(epochBarrier);
         cap.session.send(new ClientCaps(
-                0, op, state, 0, attributes, inode.maxSizeOf(cap.session.id), epochBarrier, 0, Caller.ROOT, 0, move));
+                0,
+                op,
+                state,
+                0,
+                attributes,
+                inode.maxSizeOf(cap.session.id),
+                epochBarrier,
+                0,
+                CallerCredentials.ROOT,
+                0,
+                move));
     }
 }

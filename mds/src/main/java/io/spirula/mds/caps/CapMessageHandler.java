@@ -2,13 +2,13 @@ package io.spirula.mds.caps;
 
 import static io.spirula.common.message.cephfs.CapBits.*;
 
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.ClientCapRelease;
 import io.spirula.common.message.cephfs.ClientCaps;
 import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.InlineData;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAttributes;
@@ -36,22 +36,22 @@ public record CapMessageHandler(RankContext fs, CapIssuer caps, BiConsumer<MdsSe
      * @param permitted the dirty cap bits that the client may flush
      */
     public void handle(MdsSession session, ClientCaps message, int permitted) {
-        ClientCaps.State told = message.cap();
+        ClientCaps.CapState reported = message.cap();
         if (message.op() == ClientCaps.FLUSHSNAP) {
             // Everything that a snapshot shows was flushed before it was taken.
             session.send(acknowledgement(ClientCaps.FLUSHSNAP_ACK, message));
             return;
         }
         caps.raiseEpochBarrier(message.epochBarrier());
-        Cap cap = session.capOn(told.ino());
-        if (told.dirty() != 0) {
+        Cap cap = session.capOn(reported.ino());
+        if (reported.dirty() != 0) {
             flush(session, cap, message, permitted);
         }
-        if (cap != null && cap.id == told.id()) {
-            confirm(cap, told.seq(), told.issueSeq(), told.caps(), told.wanted());
+        if (cap != null && cap.id == reported.id()) {
+            confirm(cap, reported.seq(), reported.issueSeq(), reported.caps(), reported.wanted());
             // After its last write, libcephfs repeats the limit that it has, which is no wish for a higher one.
-            caps.extend(cap, (told.wanted() & ANY_FILE_WRITE) == 0 ? 0 : message.maxSize());
-            caps.settle(cap.inode);
+            caps.extend(cap, (reported.wanted() & ANY_FILE_WRITE) == 0 ? 0 : message.maxSize());
+            caps.reevaluate(cap.inode);
         }
     }
 
@@ -59,16 +59,16 @@ public record CapMessageHandler(RankContext fs, CapIssuer caps, BiConsumer<MdsSe
      * Handles the cap releases that a request carries. Re-evaluates each inode only once, because that takes time for
      * each client with caps on it.
      */
-    public void handle(MdsSession session, List<ClientRequest.Release> releases) {
+    public void handle(MdsSession session, List<ClientRequest.CapRelease> releases) {
         Set<Inode> changed = new LinkedHashSet<>();
-        for (ClientRequest.Release release : releases) {
+        for (ClientRequest.CapRelease release : releases) {
             Cap cap = session.capOn(release.ino());
             if (cap != null && cap.id == release.capId()) {
                 confirm(cap, release.seq(), release.issueSeq(), release.caps(), release.wanted());
                 changed.add(cap.inode);
             }
         }
-        changed.forEach(caps::settle);
+        changed.forEach(caps::reevaluate);
     }
 
     public void handle(MdsSession session, ClientCapRelease message) {
@@ -84,7 +84,7 @@ public record CapMessageHandler(RankContext fs, CapIssuer caps, BiConsumer<MdsSe
                 caps.release(cap);
             } else if (outdated.add(cap)) { // A reply is on its way that gives the client the inode again.
                 cap.confirm(cap.replySeq() - 1, 0);
-                caps.settle(cap.inode);
+                caps.reevaluate(cap.inode);
             }
         }
     }
@@ -122,10 +122,10 @@ public record CapMessageHandler(RankContext fs, CapIssuer caps, BiConsumer<MdsSe
 
     private void take(Inode inode, ClientCaps message, boolean mayChown) {
         InodeAttributes now = inode.attributes();
-        ClientCaps.Attributes told = message.inode();
+        ClientCaps.CapInodeAttributes reported = message.inode();
         int dirty = message.cap().dirty();
         FileTimes old = now.times();
-        FileTimes times = told.times();
+        FileTimes times = reported.times();
         Instant mtime = old.mtime();
         Instant atime = old.atime();
         int warpSeq = old.warpSeq();
@@ -144,20 +144,20 @@ public record CapMessageHandler(RankContext fs, CapIssuer caps, BiConsumer<MdsSe
                 atime,
                 mayChown ? times.btime() : old.btime(),
                 warpSeq));
-        now.raiseChangeAttr(told.changeAttr());
+        now.raiseChangeAttr(reported.changeAttr());
         if (mayChown) {
-            now.setOwner(new Ownership(
-                    now.owner().type() | told.owner().mode() & 0xfff,
-                    told.owner().uid(),
-                    told.owner().gid()));
+            now.setOwner(new ModeAndOwner(
+                    now.owner().type() | reported.owner().mode() & 0xfff,
+                    reported.owner().uid(),
+                    reported.owner().gid()));
         }
         // The kernel's client leaves the number of the truncation at 0. Source: encode_cap_msg in fs/ceph/caps.c.
-        boolean isCurrent = told.size().truncateSeq() == 0
-                || told.size().truncateSeq() == now.size().truncateSeq();
+        boolean isCurrent = reported.size().truncateSeq() == 0
+                || reported.size().truncateSeq() == now.size().truncateSeq();
         if (now.isFile() && (dirty & ANY_FILE_WRITE) != 0 && isCurrent) {
-            long size = Math.min(told.size().bytes(), fs.map().maxFileSize());
+            long size = Math.min(reported.size().bytes(), fs.map().maxFileSize());
             now.setSize(now.size().withBytes(Math.max(now.size().bytes(), size)));
-            InlineData inline = told.inline();
+            InlineData inline = reported.inline();
             // Only a client that ignores the revocation of Fb gets this far beyond the limit.
             boolean fits = inline.data().size() <= MAX_INLINE_BYTES
                     && (!inline.isInline() || inode.historyBytes() <= Inode.MAX_HISTORY_BYTES * 5 / 4);
@@ -173,6 +173,15 @@ public record CapMessageHandler(RankContext fs, CapIssuer caps, BiConsumer<MdsSe
 
     private static ClientCaps acknowledgement(int op, ClientCaps flush) {
         return new ClientCaps(
-                flush.tid(), op, flush.cap(), flush.follows(), ClientCaps.Attributes.NONE, 0, 0, 0, Caller.ROOT, 0);
+                flush.tid(),
+                op,
+                flush.cap(),
+                flush.follows(),
+                ClientCaps.CapInodeAttributes.NONE,
+                0,
+                0,
+                0,
+                CallerCredentials.ROOT,
+                0);
     }
 }

@@ -1,7 +1,7 @@
 package io.spirula.mds.caps;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientCaps;
 import io.spirula.mds.state.Cap;
@@ -38,9 +38,10 @@ public record CapMigration(RankContext fs, CacheCoherence coherence) {
         cap.makeAuthoritative();
         cap.session.dependOn(fs.snapshots().changedIn());
         Bytes realms = coherence.realms().encodedTrace(cap.session, cap.inode);
-        var move = new ClientCaps.Move(formerRank, formerId, (int) fs.subtrees().clock(), realms);
+        var move =
+                new ClientCaps.CapPeer(formerRank, formerId, (int) fs.subtrees().clock(), realms);
         coherence.caps().send(cap, ClientCaps.IMPORT, move);
-        coherence.caps().settle(cap.inode);
+        coherence.caps().reevaluate(cap.inode);
     }
 
     /**
@@ -48,19 +49,29 @@ public record CapMigration(RankContext fs, CacheCoherence coherence) {
      * method exports one and imports it back. The inode is busy until the client has answered.
      */
     public void introduce(Cap cap, int rank) {
-        var move = new ClientCaps.Move(rank, cap.id, 0, Bytes.EMPTY);
+        var move = new ClientCaps.CapPeer(rank, cap.id, 0, Bytes.EMPTY);
         cap.session.sendAfterMap(fs.cluster(), export(cap.inode.ino, cap.id, move));
         adopt(cap, rank, cap.id);
     }
 
     /** Makes a client drop a capability on an inode that has left this rank, if it still has that capability. */
     public static void end(MdsSession session, long ino, long id) {
-        session.send(export(ino, id, ClientCaps.Move.NONE));
+        session.send(export(ino, id, ClientCaps.CapPeer.NONE));
     }
 
-    private static ClientCaps export(long ino, long id, ClientCaps.Move move) {
-        var state = new ClientCaps.State(ino, 0, id, 0, 0, 0, 0, 0);
+    private static ClientCaps export(long ino, long id, ClientCaps.CapPeer move) {
+        var state = new ClientCaps.CapState(ino, 0, id, 0, 0, 0, 0, 0);
         return new ClientCaps(
-                0, ClientCaps.EXPORT, state, 0, ClientCaps.Attributes.NONE, 0, 0, 0, Caller.ROOT, 0, move);
+                0,
+                ClientCaps.EXPORT,
+                state,
+                0,
+                ClientCaps.CapInodeAttributes.NONE,
+                0,
+                0,
+                0,
+                CallerCredentials.ROOT,
+                0,
+                move);
     }
 }

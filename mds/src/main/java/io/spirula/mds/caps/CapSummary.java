@@ -15,8 +15,8 @@ final class CapSummary {
     /**
      * The cap bits that at least one client has ({@code once}), and the bits that at least two have ({@code twice}).
      */
-    private record Union(int once, int twice) {
-        static <T> Union of(Collection<T> clients, ToIntFunction<T> bitsOf) {
+    private record CapBitUnion(int once, int twice) {
+        static <T> CapBitUnion of(Collection<T> clients, ToIntFunction<T> bitsOf) {
             int once = 0;
             int twice = 0;
             for (T client : clients) {
@@ -24,7 +24,7 @@ final class CapSummary {
                 twice |= once & bits;
                 once |= bits;
             }
-            return new Union(once, twice);
+            return new CapBitUnion(once, twice);
         }
 
         int without(int own) {
@@ -35,37 +35,39 @@ final class CapSummary {
     final boolean sharesInlineData;
     final boolean mustWaitForData;
 
-    private final Union uses;
-    private final Union dues;
-    private final Union held;
+    private final CapBitUnion uses;
+    private final CapBitUnion dues;
+    private final CapBitUnion held;
     private final Set<Long> withRanges;
 
     /** For each session, the cap bits that its waiting requests need revoked from the other sessions. */
     private final Map<MdsSession, Integer> holdsBySession;
 
-    private final Union holds;
+    private final CapBitUnion holds;
     private final int heldBackFromAll;
 
     CapSummary(Inode inode) {
-        Union all = Union.of(inode.caps(), CapRules::use);
+        CapBitUnion all = CapBitUnion.of(inode.caps(), CapRules::use);
         uses = all;
-        dues = all.once == 0 ? all : Union.of(inode.caps(), cap -> CapRules.due(cap, all.without(CapRules.use(cap))));
-        held = Union.of(inode.caps(), Cap::held);
+        dues = all.once == 0
+                ? all
+                : CapBitUnion.of(inode.caps(), cap -> CapRules.due(cap, all.without(CapRules.use(cap))));
+        held = CapBitUnion.of(inode.caps(), Cap::held);
         // libcephfs reads its copy of inline data even without Fc, and would miss the writes of other clients.
         sharesInlineData = inode.attributes().inline().isInline() && CapRules.isSharedWithWriter(inode);
         mustWaitForData = inode.mustWaitForData();
         withRanges = inode.ranges().isEmpty() ? Set.of() : new HashSet<>();
-        for (Inode.Range range : inode.ranges()) {
+        for (Inode.ClientWriteRange range : inode.ranges()) {
             withRanges.add(range.client());
         }
         holdsBySession = inode.holds().isEmpty() ? Map.of() : new HashMap<>();
         int fromAll = 0;
-        for (Inode.Hold hold : inode.holds()) {
+        for (Inode.CapRestriction hold : inode.holds()) {
             holdsBySession.merge(hold.session(), hold.fromOthers(), (a, b) -> a | b);
             fromAll |= hold.fromAll();
         }
         heldBackFromAll = fromAll;
-        holds = Union.of(holdsBySession.values(), bits -> bits);
+        holds = CapBitUnion.of(holdsBySession.values(), bits -> bits);
     }
 
     boolean hasRange(Cap cap) {

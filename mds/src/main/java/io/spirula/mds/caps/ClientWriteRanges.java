@@ -19,8 +19,8 @@ public record ClientWriteRanges(RankContext fs) {
      * Returns the initial max_size range of a new file's creator. It is part of the create request, which the client
      * would replay.
      */
-    public static Inode.Range initial(MdsSession creator, FileLayout layout) {
-        return new Inode.Range(creator.id, layout.periodBytes());
+    public static Inode.ClientWriteRange initial(MdsSession creator, FileLayout layout) {
+        return new Inode.ClientWriteRange(creator.id, layout.periodBytes());
     }
 
     /**
@@ -41,7 +41,7 @@ public record ClientWriteRanges(RankContext fs) {
         }
         fs.namespace().change(inode, null);
         inode.setLastWriter(cap.session.account);
-        inode.setRanges(Stream.concat(others(cap), Stream.of(new Inode.Range(cap.session.id, limit)))
+        inode.setRanges(Stream.concat(others(cap), Stream.of(new Inode.ClientWriteRange(cap.session.id, limit)))
                 .toList());
         return true;
     }
@@ -67,7 +67,7 @@ public record ClientWriteRanges(RankContext fs) {
         }
     }
 
-    private static Stream<Inode.Range> others(Cap cap) {
+    private static Stream<Inode.ClientWriteRange> others(Cap cap) {
         return cap.inode.ranges().stream().filter(range -> range.client() != cap.session.id);
     }
 }

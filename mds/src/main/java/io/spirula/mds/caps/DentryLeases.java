@@ -27,7 +27,7 @@ public final class DentryLeases {
     private static final int MAX_NAMES = 200_000;
 
     /** The clients' leases on one dentry, with the requests that wait for their revocation. */
-    private static final class Leased {
+    private static final class LeasedDentry {
         final Map<MdsSession, Integer> seqs = new LinkedHashMap<>(2);
         final List<Runnable> waiters = new ArrayList<>(0);
         long expiresAtNanos;
@@ -46,7 +46,7 @@ public final class DentryLeases {
     private final RankContext fs;
 
     /** The leased dentries, ordered by the time at which their leases expire. */
-    private final SequencedMap<Inode.Link, Leased> names = new LinkedHashMap<>();
+    private final SequencedMap<Inode.Link, LeasedDentry> names = new LinkedHashMap<>();
 
     private final Set<Inode.Link> revoking = new LinkedHashSet<>();
     private int lastSeq;
@@ -61,7 +61,7 @@ public final class DentryLeases {
                 || session.account.leaseCount() >= fs.settings().limits().leasesPerKey()) {
             return LeaseStat.NONE;
         }
-        Leased leased = Objects.requireNonNullElseGet(names.get(name), Leased::new);
+        LeasedDentry leased = Objects.requireNonNullElseGet(names.get(name), LeasedDentry::new);
         leased.expiresAtNanos = fs.nanoTime() + DURATION_MS * 1_000_000L;
         if (leased.seqs.put(session, ++lastSeq) == null) {
             session.account.addLeases(1);
@@ -77,7 +77,7 @@ public final class DentryLeases {
      * @throws RetryException if a client has yet to release its lease
      */
     public void revoke(MdsSession changer, Inode.Link name, Runnable retry) {
-        Leased leased = names.get(name);
+        LeasedDentry leased = names.get(name);
         if (leased == null
                 || leased.seqs.keySet().stream().allMatch(s -> s == changer || s.state() == MdsSession.State.CLOSED)) {
             return;
@@ -91,8 +91,8 @@ public final class DentryLeases {
      * Revokes all dentry leases in some directories. Returns true if none is left; otherwise {@code retry} runs later.
      */
     public boolean revokeAll(Set<Long> directories, Runnable retry) {
-        Leased last = null;
-        for (Map.Entry<Inode.Link, Leased> name : names.entrySet()) {
+        LeasedDentry last = null;
+        for (Map.Entry<Inode.Link, LeasedDentry> name : names.entrySet()) {
             if (directories.contains(name.getKey().directory())) {
                 last = name.getValue();
                 startRevoking(name.getKey(), last);
@@ -106,13 +106,13 @@ public final class DentryLeases {
 
     /** Revokes the leases on a name that does not change, without waiting. */
     public void invalidate(Inode.Link name) {
-        Leased leased = names.get(name);
+        LeasedDentry leased = names.get(name);
         if (leased != null) {
             startRevoking(name, leased);
         }
     }
 
-    private void startRevoking(Inode.Link name, Leased leased) {
+    private void startRevoking(Inode.Link name, LeasedDentry leased) {
         if (revoking.add(name)) {
             leased.seqs.forEach((session, seq) ->
                     session.send(new ClientLease(ClientLease.REVOKE, name.directory(), seq, 0, name.name())));
@@ -121,7 +121,7 @@ public final class DentryLeases {
 
     public void handle(MdsSession session, ClientLease message) {
         var name = new Inode.Link(message.directory(), message.name());
-        Leased leased = names.get(name);
+        LeasedDentry leased = names.get(name);
         if (leased != null && message.action() != ClientLease.RENEW && leased.seqs.remove(session, message.seq())) {
             session.account.addLeases(-1);
             endIfUnused(name, leased);
@@ -136,7 +136,7 @@ public final class DentryLeases {
         List.copyOf(revoking).forEach(name -> endIfUnused(name, requireNonNull(names.get(name))));
     }
 
-    private void endIfUnused(Inode.Link name, Leased leased) {
+    private void endIfUnused(Inode.Link name, LeasedDentry leased) {
         if (leased.seqs.keySet().stream().allMatch(session -> session.state() == MdsSession.State.CLOSED)) {
             end(name);
         }
@@ -144,7 +144,7 @@ public final class DentryLeases {
 
     private void end(Inode.Link name) {
         revoking.remove(name);
-        Leased leased = requireNonNull(names.remove(name));
+        LeasedDentry leased = requireNonNull(names.remove(name));
         leased.seqs.keySet().forEach(session -> session.account.addLeases(-1));
         leased.waiters.forEach(fs.reactor()::execute);
     }

@@ -4,7 +4,7 @@ import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.Invariant;
-import io.spirula.mds.state.ResourceAccount;
+import io.spirula.mds.state.CephxKeyUsage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -40,14 +40,14 @@ public final class FileLocks {
     private static final int MAX_ATTEMPTS = 4;
 
     /** A lock on a file. */
-    public record Held(long ino, int rule, FileLock lock) {}
+    public record InodeLock(long ino, int rule, FileLock lock) {}
 
-    private record Key(long ino, int rule) {}
+    private record LockTableKey(long ino, int rule) {}
 
-    private record Waiter(Key key, FileLock lock, IntConsumer answer) {}
+    private record Waiter(LockTableKey key, FileLock lock, IntConsumer answer) {}
 
     /** The last attempt to grant a blocked lock request, with the lock that conflicted with it. */
-    private record Attempt(Waiter waiter, int number, FileLock obstacle) {
+    private record LockAttempt(Waiter waiter, int number, FileLock obstacle) {
         boolean mayPassAfter(FileLock shared) {
             return waiter.lock.type() == FileLock.SHARED
                     && FileLockTable.sameOwner(obstacle, shared)
@@ -55,19 +55,19 @@ public final class FileLocks {
         }
     }
 
-    private final Map<Key, FileLockTable> tables = new LinkedHashMap<>();
+    private final Map<LockTableKey, FileLockTable> tables = new LinkedHashMap<>();
     private final Set<Waiter> waiters = new LinkedHashSet<>();
-    private final Map<Key, Set<Waiter>> waitersByFile = new HashMap<>();
-    private final Map<Long, Usage> usageByClient = new HashMap<>();
+    private final Map<LockTableKey, Set<Waiter>> waitersByFile = new HashMap<>();
+    private final Map<Long, ClientLockCount> usageByClient = new HashMap<>();
     private final long perKey;
-    private final LongFunction<ResourceAccount> accountOf;
+    private final LongFunction<CephxKeyUsage> accountOf;
 
     /** The number of file locks that a client holds, and the account of its cephx key. */
-    private static final class Usage {
-        final ResourceAccount account;
+    private static final class ClientLockCount {
+        final CephxKeyUsage account;
         int locks;
 
-        Usage(ResourceAccount account) {
+        ClientLockCount(CephxKeyUsage account) {
             this.account = account;
         }
     }
@@ -77,29 +77,29 @@ public final class FileLocks {
      *
      * @param accountOf returns the account of a client that has a session
      */
-    public FileLocks(long perKey, LongFunction<ResourceAccount> accountOf) {
+    public FileLocks(long perKey, LongFunction<CephxKeyUsage> accountOf) {
         this.perKey = perKey;
         this.accountOf = accountOf;
     }
 
     /** Returns whether a client's cephx key is still below its limit of file locks. */
-    public boolean hasRoom(long client) {
+    public boolean isBelowLimit(long client) {
         return usage(client).account.lockCount() < perKey;
     }
 
-    private Usage usage(long client) {
-        return usageByClient.computeIfAbsent(client, id -> new Usage(accountOf.apply(id)));
+    private ClientLockCount usage(long client) {
+        return usageByClient.computeIfAbsent(client, id -> new ClientLockCount(accountOf.apply(id)));
     }
 
     private void count(long client, int added) {
-        Usage usage = usage(client);
+        ClientLockCount usage = usage(client);
         usage.locks += added;
         usage.account.addLocks(added);
     }
 
     /** Returns a lock of another owner that conflicts with {@code wanted}, or null. */
     public @Nullable FileLock conflict(long ino, int rule, FileLock wanted) {
-        FileLockTable table = tables.get(new Key(ino, rule));
+        FileLockTable table = tables.get(new LockTableKey(ino, rule));
         return table == null || wanted.type() == FileLock.UNLOCK ? null : table.conflict(wanted);
     }
 
@@ -108,13 +108,13 @@ public final class FileLocks {
      * the lock is free.
      */
     public void set(long ino, int rule, FileLock lock, boolean blocks, IntConsumer answer) {
-        Key key = new Key(ino, rule);
+        LockTableKey key = new LockTableKey(ino, rule);
         FileLock obstacle = conflict(ino, rule, lock);
         List<Waiter> waiting = List.copyOf(waitersByFile.getOrDefault(key, Set.of()));
         long comparisons = comparisons(key, waiting.size());
         if (obstacle == null) {
             // Lock holders have a higher limit than waiters, so that they can finish their work.
-            answer.accept(apply(key, lock, hasRoom(lock.client()) && comparisons <= 2L * MAX_COMPARISONS));
+            answer.accept(apply(key, lock, isBelowLimit(lock.client()) && comparisons <= 2L * MAX_COMPARISONS));
             wake(waiting);
         } else if (!blocks) {
             answer.accept(Errno.EAGAIN);
@@ -135,7 +135,7 @@ public final class FileLocks {
      */
     public void restore(long ino, int rule, FileLock lock) {
         if (lock.type() != FileLock.UNLOCK) {
-            FileLockTable table = tables.computeIfAbsent(new Key(ino, rule), key -> new FileLockTable());
+            FileLockTable table = tables.computeIfAbsent(new LockTableKey(ino, rule), key -> new FileLockTable());
             if (table.size() < MAX_PER_FILE) {
                 table.restore(lock);
                 count(lock.client(), 1);
@@ -145,7 +145,7 @@ public final class FileLocks {
 
     /** Ends an owner's wait for a lock with EINTR. */
     public void interrupt(long ino, int rule, FileLock lock) {
-        Key key = new Key(ino, rule);
+        LockTableKey key = new LockTableKey(ino, rule);
         endWaits(
                 w -> w.key.equals(key) && FileLockTable.sameOwner(w.lock, lock) && w.lock.start() == lock.start(),
                 Errno.EINTR);
@@ -166,7 +166,7 @@ public final class FileLocks {
         endWaits(waiter -> clients.contains(waiter.lock.client()), Errno.ESHUTDOWN);
         boolean hadLocks = false;
         for (long client : clients) {
-            Usage usage = usageByClient.remove(client);
+            ClientLockCount usage = usageByClient.remove(client);
             if (usage != null && usage.locks != 0) {
                 usage.account.addLocks(-usage.locks);
                 hadLocks = true;
@@ -175,7 +175,7 @@ public final class FileLocks {
         if (!hadLocks) {
             return;
         }
-        Map<Key, List<Waiter>> waiting = waiters.stream().collect(Collectors.groupingBy(Waiter::key));
+        Map<LockTableKey, List<Waiter>> waiting = waiters.stream().collect(Collectors.groupingBy(Waiter::key));
         List<List<Waiter>> concerned = new ArrayList<>();
         tables.forEach((key, table) -> {
             if (table.removeClients(clients)) {
@@ -187,11 +187,11 @@ public final class FileLocks {
     }
 
     /** Removes and returns the locks on files that are being exported to another rank. */
-    public List<Held> removeFiles(Set<Long> files) {
-        List<Held> removed = new ArrayList<>();
+    public List<InodeLock> removeFiles(Set<Long> files) {
+        List<InodeLock> removed = new ArrayList<>();
         tables.forEach((key, table) -> {
             if (files.contains(key.ino)) {
-                table.all().forEach(lock -> removed.add(new Held(key.ino, key.rule, lock)));
+                table.all().forEach(lock -> removed.add(new InodeLock(key.ino, key.rule, lock)));
             }
         });
         removed.forEach(held -> count(held.lock.client(), -1));
@@ -200,10 +200,11 @@ public final class FileLocks {
         return removed;
     }
 
-    private int apply(Key key, FileLock lock, boolean keyHasRoom) {
+    private int apply(LockTableKey key, FileLock lock, boolean keyIsBelowLimit) {
         FileLockTable table = tables.computeIfAbsent(key, k -> new FileLockTable());
         int before = table.size();
-        boolean fits = keyHasRoom && before < MAX_PER_FILE || lock.type() == FileLock.UNLOCK && !table.isSplitBy(lock);
+        boolean fits =
+                keyIsBelowLimit && before < MAX_PER_FILE || lock.type() == FileLock.UNLOCK && !table.isSplitBy(lock);
         if (fits) {
             Invariant.check(conflict(key.ino, key.rule, lock) == null, "a granted lock conflicts with no other", key);
 
@@ -221,19 +222,19 @@ public final class FileLocks {
      * exclusive one, so the waiters that it blocked are retried.
      */
     private void wake(List<Waiter> waiting) {
-        Deque<Attempt> candidates = new ArrayDeque<>();
-        waiting.forEach(waiter -> candidates.add(new Attempt(waiter, 0, waiter.lock)));
-        List<Attempt> blocked = new ArrayList<>();
+        Deque<LockAttempt> candidates = new ArrayDeque<>();
+        waiting.forEach(waiter -> candidates.add(new LockAttempt(waiter, 0, waiter.lock)));
+        List<LockAttempt> blocked = new ArrayList<>();
         while (!candidates.isEmpty()) {
-            Attempt last = candidates.removeFirst();
+            LockAttempt last = candidates.removeFirst();
             Waiter waiter = last.waiter;
             FileLock obstacle = obstacle(waiter);
             if (obstacle != null && last.number < MAX_ATTEMPTS) {
-                blocked.add(new Attempt(waiter, last.number + 1, obstacle));
+                blocked.add(new LockAttempt(waiter, last.number + 1, obstacle));
                 continue;
             }
             forget(waiter);
-            int errno = obstacle != null ? ENOLCK : apply(waiter.key, waiter.lock, hasRoom(waiter.lock.client()));
+            int errno = obstacle != null ? ENOLCK : apply(waiter.key, waiter.lock, isBelowLimit(waiter.lock.client()));
             waiter.answer.accept(errno);
             if (errno == 0 && waiter.lock.type() == FileLock.SHARED) {
                 blocked.stream()
@@ -247,7 +248,7 @@ public final class FileLocks {
     /**
      * Estimates the number of lock comparisons that one change of a file's locks costs, given the number of waiters.
      */
-    private long comparisons(Key key, long waiting) {
+    private long comparisons(LockTableKey key, long waiting) {
         FileLockTable table = tables.get(key);
         return waiting * (waiting + (table == null ? 0 : table.size()));
     }

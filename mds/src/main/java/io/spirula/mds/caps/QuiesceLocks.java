@@ -80,28 +80,28 @@ public final class QuiesceLocks {
      * @param violated is called if a client changes an inode although the directory is quiesced
      */
     public QuiesceLock begin(Inode root, Runnable violated) {
-        var pause = new QuiesceLock(root, violated);
+        var lock = new QuiesceLock(root, violated);
         root.pin();
-        add(byRoot, root, pause);
-        add(byScope, pause.scope, pause);
-        pause.path.forEach(directory -> add(byAncestor, directory, pause));
-        return pause;
+        add(byRoot, root, lock);
+        add(byScope, lock.scope, lock);
+        lock.path.forEach(directory -> add(byAncestor, directory, lock));
+        return lock;
     }
 
     /** Releases a quiesce lock. The caller re-evaluates the caps of the covered inodes and runs the waiters. */
-    public void end(QuiesceLock pause) {
-        pause.root.unpin();
-        remove(byRoot, pause.root, pause);
-        remove(byScope, pause.scope, pause);
-        pause.path.forEach(directory -> remove(byAncestor, directory, pause));
+    public void end(QuiesceLock lock) {
+        lock.root.unpin();
+        remove(byRoot, lock.root, lock);
+        remove(byScope, lock.scope, lock);
+        lock.path.forEach(directory -> remove(byAncestor, directory, lock));
     }
 
-    private static void add(Map<Inode, Set<QuiesceLock>> index, Inode directory, QuiesceLock pause) {
-        index.computeIfAbsent(directory, d -> new LinkedHashSet<>()).add(pause);
+    private static void add(Map<Inode, Set<QuiesceLock>> index, Inode directory, QuiesceLock lock) {
+        index.computeIfAbsent(directory, d -> new LinkedHashSet<>()).add(lock);
     }
 
-    private static void remove(Map<Inode, Set<QuiesceLock>> index, Inode directory, QuiesceLock pause) {
-        index.computeIfPresent(directory, (d, pauses) -> pauses.remove(pause) && pauses.isEmpty() ? null : pauses);
+    private static void remove(Map<Inode, Set<QuiesceLock>> index, Inode directory, QuiesceLock lock) {
+        index.computeIfPresent(directory, (d, locks) -> locks.remove(lock) && locks.isEmpty() ? null : locks);
     }
 
     public boolean isEmpty() {
@@ -140,7 +140,7 @@ public final class QuiesceLocks {
         Bytes before = covering.isEmpty() ? null : attributesOf(inode);
         flush.run();
         if (before != null && !before.equals(attributesOf(inode))) {
-            covering.stream().filter(pause -> pause.isComplete).forEach(pause -> pause.violated.run());
+            covering.stream().filter(lock -> lock.isComplete).forEach(lock -> lock.violated.run());
         }
     }
 

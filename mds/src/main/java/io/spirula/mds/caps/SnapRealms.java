@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * an empty realm, because clients find the quotas above an inode by its realms.
  */
 public final class SnapRealms {
-    private record RootTrace(long seq, Instant modified, Bytes plain, Bytes dated) {}
+    private record CachedRootSnapTrace(long seq, Instant modified, Bytes plain, Bytes dated) {}
 
     private final RankContext fs;
     private final Collection<MdsSession> sessions;
-    private RootTrace root = new RootTrace(0, Instant.EPOCH, Bytes.EMPTY, Bytes.EMPTY);
+    private CachedRootSnapTrace root = new CachedRootSnapTrace(0, Instant.EPOCH, Bytes.EMPTY, Bytes.EMPTY);
 
     /**
      * Creates the snap realm service of a rank.
@@ -59,7 +59,8 @@ public final class SnapRealms {
         }
         if (root.seq != seq || !root.modified.equals(modified)) {
             List<SnapRealm> trace = trace(null);
-            root = new RootTrace(seq, modified, SnapRealm.TRACE.toBytes(trace), SnapRealm.datedTrace(trace, modified));
+            root = new CachedRootSnapTrace(
+                    seq, modified, SnapRealm.TRACE.toBytes(trace), SnapRealm.datedTrace(trace, modified));
         }
         return isDated ? root.dated : root.plain;
     }
@@ -86,7 +87,7 @@ public final class SnapRealms {
      * Sends clients a realm split, which moves their inodes to the right snap realm after a directory has got or lost a
      * quota, or was renamed.
      */
-    public void regroup(Inode directory) {
+    public void announceSplit(Inode directory) {
         long realm = of(directory);
         var below = new AncestorSearch(at -> at == directory);
         var quotas =

@@ -79,7 +79,7 @@ final class BeaconSender implements Rank.Beacon {
                 env.config().name().id(),
                 MdsCompat.ALL.plus(MdsCompat.SPIRULA),
                 health.get(),
-                wanted == MdsState.BOOT ? env.facts() : Map.of(),
+                wanted == MdsState.BOOT ? env.metadata() : Map.of(),
                 Features.PACIFIC,
                 env.config().get(MDS_JOIN_FS)));
     }

@@ -36,11 +36,11 @@ import io.spirula.common.monclient.MonClient;
 import io.spirula.common.monclient.MonClientListener;
 import io.spirula.common.monclient.MonClientSettings;
 import io.spirula.common.msgr.Connection;
+import io.spirula.common.msgr.ConnectionPolicy;
 import io.spirula.common.msgr.Dispatcher;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.MessengerOptions;
-import io.spirula.common.msgr.Policy;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
@@ -49,10 +49,10 @@ import io.spirula.common.types.Errno;
 import io.spirula.mds.hook.FsHook;
 import io.spirula.mds.rank.Rank;
 import io.spirula.mds.rank.RankCommands;
+import io.spirula.mds.state.CephxKeyUsage;
 import io.spirula.mds.state.MdsSettings;
 import io.spirula.mds.state.MemoryLimits;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.store.MetadataPool;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -70,16 +70,16 @@ import org.slf4j.LoggerFactory;
  * A metadata server, from its start as a standby to the loss of its rank. All its code runs in tasks of its reactor. If
  * it cannot continue, it closes everything and calls the handler in its {@link Env}.
  */
-public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataPool.Failures {
+public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataPool.FailureHandler {
     private static final Logger LOG = LoggerFactory.getLogger(MdsDaemon.class);
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
-    private static final Duration FAREWELL = Duration.ofSeconds(2);
+    private static final Duration LAST_BEACON_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration TICK = Duration.ofSeconds(1);
 
     /**
      * The dependencies of a metadata server.
      *
-     * @param facts the metadata of the daemon and its host, for the monitors
+     * @param metadata the metadata of the daemon and its host, for the monitors
      * @param failed is called once if the daemon cannot continue
      */
     public record Env(
@@ -93,7 +93,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
             AuthSettings auth,
             Keyring keyring,
             List<FsHook> hooks,
-            Map<String, String> facts,
+            Map<String, String> metadata,
             Consumer<MdsException> failed) {
         /** Returns the current options, which include those from the monitors. */
         MdsSettings settings() {
@@ -115,7 +115,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
     private MdsMap map = MdsMap.EMPTY;
     private MdsState state = MdsState.BOOT;
     private @Nullable Rank rank;
-    private @Nullable Runnable afterFarewell;
+    private @Nullable Runnable afterLastBeacon;
 
     public MdsDaemon(Env env) {
         this.env = env;
@@ -124,13 +124,14 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
         List<EntityType> tickets = List.of(EntityType.MON, EntityType.OSD, EntityType.MDS, EntityType.MGR);
         var auth = new ClientAuth(env.auth(), name, env.keyring(), tickets, env.random(), reactor.clock());
         MessengerOptions options = MessengerOptions.client()
-                .withPolicy(EntityType.CLIENT, Policy.STATEFUL_SERVER)
+                .withPolicy(EntityType.CLIENT, ConnectionPolicy.STATEFUL_SERVER)
                 .withFrameMax(new MemoryLimits(env.heapBytes()).requestBytesPerKey());
         var server = new ServiceAuthServer(env.auth(), auth.rotatingKeys(), env.random());
         messenger = env.messengers().make(new EntityId(EntityType.MDS, -1), options, auth, server);
         monitors = new MonClient(
                 MonClientSettings.of(env.config()), env.monitors(), reactor, env.random(), messenger, auth, this);
-        log = new ClusterLogClient(name, messenger::self, messenger::addrs, reactor, ClusterLogClient.GATHER, monitors);
+        log = new ClusterLogClient(
+                name, messenger::self, messenger::addrs, reactor, ClusterLogClient.BATCH_INTERVAL, monitors);
         services = new MonClientServices(reactor, messenger, monitors, log);
         reports = new MgrReporter(env.config(), reactor, messenger, monitors, counters);
         beacon = new BeaconSender(env, reactor, monitors, () -> rank == null ? List.of() : rank.health());
@@ -239,7 +240,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
                     o -> client.send(new CommandReply(command.tid(), o.result(), o.text(), o.output()));
             var caller = new CommandCall.Caller(peer.name(), client.peerId(), client.peerAddrs());
             if (!services.accessOf(client).allowsAll()) {
-                if (client.undeliveredBytes() > ResourceAccount.FREE_UNDELIVERED_BYTES) {
+                if (client.undeliveredBytes() > CephxKeyUsage.FREE_UNDELIVERED_BYTES) {
                     client.close();
                 }
                 services.audit().denied(client, () -> "tell");
@@ -263,7 +264,7 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
         map = next;
         MdsInfo self = map.daemons().get(monitors.globalId());
         if (self == null) {
-            if (afterFarewell == null && (state != MdsState.BOOT || map.epoch() == Integer.MAX_VALUE)) {
+            if (afterLastBeacon == null && (state != MdsState.BOOT || map.epoch() == Integer.MAX_VALUE)) {
                 fail(MdsException.restart("the monitors have removed this daemon from the map"));
             }
             monitors.got("mdsmap", map.epoch());
@@ -384,18 +385,18 @@ public final class MdsDaemon implements Dispatcher, MonClientListener, MetadataP
     }
 
     private void leave(MdsState last, Runnable done) {
-        afterFarewell = () -> {
+        afterLastBeacon = () -> {
             close();
             done.run();
         };
         beacon.want(last);
-        reactor.schedule(FAREWELL, afterFarewell);
+        reactor.schedule(LAST_BEACON_TIMEOUT, afterLastBeacon);
     }
 
     private void acknowledged(MdsBeacon ack) {
         beacon.acknowledged();
-        if (afterFarewell != null && ack.state() == beacon.wanted()) {
-            reactor.execute(afterFarewell);
+        if (afterLastBeacon != null && ack.state() == beacon.wanted()) {
+            reactor.execute(afterLastBeacon);
         }
     }
 

@@ -3,23 +3,23 @@ package io.spirula.mds.daemon;
 import static io.spirula.common.config.GlobalConf.PUBLIC_ADDR;
 import static io.spirula.common.config.MdsConf.MDS_DATA;
 
-import io.spirula.common.admin.AdminDesk;
+import io.spirula.common.admin.AdminSocketService;
 import io.spirula.common.admin.CephRelease;
 import io.spirula.common.admin.DaemonLog;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
-import io.spirula.common.config.SystemNames;
+import io.spirula.common.config.SystemNameService;
+import io.spirula.common.daemon.BindAddressPicker;
 import io.spirula.common.daemon.DaemonOptions;
 import io.spirula.common.daemon.DaemonProgram;
-import io.spirula.common.daemon.HostAddresses;
-import io.spirula.common.daemon.HostFacts;
-import io.spirula.common.daemon.MetricsPage;
-import io.spirula.common.daemon.NetworkOptions;
+import io.spirula.common.daemon.HostMetadata;
+import io.spirula.common.daemon.MetricsEndpoint;
+import io.spirula.common.daemon.StartupConfigFetcher;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.metrics.text.Labels;
-import io.spirula.common.metrics.text.MetricsText;
+import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.common.monclient.InitialMonitors;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 /** The program {@code ceph-mds}. It runs in the foreground until SIGTERM, and respawns when it loses its rank. */
 public final class MdsMain {
     private static final Logger LOG = LoggerFactory.getLogger(MdsMain.class);
-    private static final Duration LOOKUP_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
     private static final long LEAVE_SECONDS = 5;
 
     private MdsMain() {}
@@ -59,7 +59,7 @@ public final class MdsMain {
                 throw new ConfigException(
                         "MDS id '" + name + "' is invalid: give one with -i that does not start with a digit");
             }
-            program.heedSignals(log);
+            program.installSignalHandlers(log);
             while (true) {
                 live(program, options, log);
                 if (!(program.failure() instanceof MdsException why && why.restarts())) {
@@ -77,28 +77,28 @@ public final class MdsMain {
     private static @Nullable Config withNetworkOptions(
             DaemonProgram program, Config local, Keyring keyring, List<MonInfo> monitors) throws InterruptedException {
         try (NettyReactor reactor = NettyReactor.start("mds-start", program::die)) {
-            return new NetworkOptions(program, reactor, keyring, monitors)
+            return new StartupConfigFetcher(program, reactor, keyring, monitors)
                     .addTo(local, new EntityId(EntityType.MDS, -1));
         }
     }
 
     private static void live(DaemonProgram program, DaemonOptions options, DaemonLog log) throws InterruptedException {
         Keyring keyring = options.keyring(options.config().get(MDS_DATA) + "/keyring");
-        List<MonInfo> monitors = InitialMonitors.find(options.config(), new SystemNames(LOOKUP_PATIENCE));
+        List<MonInfo> monitors = InitialMonitors.find(options.config(), new SystemNameService(LOOKUP_TIMEOUT));
         Config central = withNetworkOptions(program, options.config(), keyring, monitors);
         if (central == null) {
             return;
         }
-        Config config = HostAddresses.choose(
+        Config config = BindAddressPicker.choose(
                 central, monitors.stream().map(MonInfo::addrs).toList());
         EntityAddr address = address(config.get(PUBLIC_ADDR));
         RandomGenerator random = new SecureRandom();
         NettyReactor reactor = NettyReactor.start("mds", program::die);
-        try (MetricsPage metrics = new MetricsPage(config, address.host())) {
-            SortedMap<String, String> facts = HostFacts.collect();
-            facts.putAll(CephRelease.METADATA);
+        try (MetricsEndpoint metrics = new MetricsEndpoint(config, address.host())) {
+            SortedMap<String, String> metadata = HostMetadata.collect();
+            metadata.putAll(CephRelease.METADATA);
             if (!metrics.address().isEmpty()) {
-                facts.put(MetricsText.PAGE_ADDRESS, metrics.address());
+                metadata.put(PrometheusTextWriter.ENDPOINT_ADDRESS, metrics.address());
             }
             var env = new MdsDaemon.Env(
                     config,
@@ -106,7 +106,7 @@ public final class MdsMain {
                     reactor,
                     random,
                     NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY)
-                            .adjusted(o -> o.withPorts(HostAddresses.ports(config))
+                            .adjusted(o -> o.withPorts(BindAddressPicker.ports(config))
                                     .withHeap(Runtime.getRuntime().maxMemory())),
                     address,
                     monitors,
@@ -115,21 +115,21 @@ public final class MdsMain {
                     ServiceLoader.load(FsHook.class).stream()
                             .map(ServiceLoader.Provider::get)
                             .toList(),
-                    facts,
+                    metadata,
                     program::failed);
             MdsDaemon daemon = DaemonProgram.on(reactor, () -> {
                 MdsDaemon started = new MdsDaemon(env);
                 started.start();
                 return started;
             });
-            metrics.show(MetricsPage.counters(
+            metrics.setSource(MetricsEndpoint.counters(
                     reactor,
                     daemon.counters(),
                     Labels.of("ceph_daemon", config.name().toString())));
-            AdminDesk desk =
-                    DaemonProgram.on(reactor, () -> AdminDesk.open(config, daemon.commandTable(), reactor, log));
+            AdminSocketService adminSocket = DaemonProgram.on(
+                    reactor, () -> AdminSocketService.open(config, daemon.commandTable(), reactor, log));
             program.awaitStop();
-            desk.close();
+            adminSocket.close();
             CountDownLatch left = new CountDownLatch(1);
             reactor.execute(() -> daemon.stop(left::countDown));
             left.await(LEAVE_SECONDS, TimeUnit.SECONDS);

@@ -10,8 +10,8 @@ import io.spirula.common.message.mgr.MgrOpen;
 import io.spirula.common.message.mgr.MgrReport;
 import io.spirula.common.message.mgr.PerfCounterType;
 import io.spirula.common.message.mon.MgrMapMessage;
+import io.spirula.common.metrics.PerfCounterSample;
 import io.spirula.common.metrics.PerfCounters;
-import io.spirula.common.metrics.PerfReading;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.monclient.MonClient;
 import io.spirula.common.msgr.Connection;
@@ -89,14 +89,14 @@ final class MgrReporter {
     private MgrReport report() {
         List<PerfCounterType> types = new ArrayList<>();
         Map<String, Long> values = new TreeMap<>();
-        for (PerfReading reading : counters.read(PerfCounters.SHOWN)) {
-            if (reading.value() instanceof PerfReading.Count count) {
+        for (PerfCounterSample reading : counters.read(PerfCounters.SHOWN)) {
+            if (reading.value() instanceof PerfCounterSample.Count count) {
                 values.put(reading.name(), count.value());
-            } else if (reading.value() instanceof PerfReading.Gauge gauge) {
+            } else if (reading.value() instanceof PerfCounterSample.Gauge gauge) {
                 values.put(reading.name(), gauge.value());
             }
             if (values.containsKey(reading.name()) && declared.add(reading.name())) {
-                int kind = reading.value() instanceof PerfReading.Count ? COUNTER : GAUGE;
+                int kind = reading.value() instanceof PerfCounterSample.Count ? COUNTER : GAUGE;
                 types.add(new PerfCounterType(reading.name(), reading.text(), "", kind, PerfCounters.SHOWN, NO_UNIT));
             }
         }
@@ -104,6 +104,6 @@ final class MgrReporter {
                 .struct(1, 1, out -> values.values().forEach(out::u64))
                 .toBytes();
         return new MgrReport(
-                name, types, packed, List.of(), "mds", null, List.of(), config.news(), MgrReport.NO_METRICS);
+                name, types, packed, List.of(), "mds", null, List.of(), config.changes(), MgrReport.NO_METRICS);
     }
 }

@@ -21,8 +21,8 @@ import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Features;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.types.EntityAddr;
-import io.spirula.librados.objecter.MapSource;
 import io.spirula.librados.objecter.Objecter;
+import io.spirula.librados.objecter.OsdMapSource;
 import io.spirula.mds.state.ClientPermissions;
 import io.spirula.mds.state.ClusterServices;
 import java.time.Duration;
@@ -36,10 +36,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends a rank's requests to the monitors. Each request is repeated until it has succeeded. */
-final class MonClientServices implements ClusterServices, MapSource {
+final class MonClientServices implements ClusterServices, OsdMapSource {
     private static final Logger LOG = LoggerFactory.getLogger(MonClientServices.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration PAUSE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
     final Objecter objecter;
     final RankConnections links;
@@ -84,14 +84,13 @@ final class MonClientServices implements ClusterServices, MapSource {
 
     @Override
     public void withNewestOsdMap(Runnable then) {
-        CompletableFuture<?> newest = monitors.versions("osdmap", PATIENCE)
-                .thenCompose(
-                        versions -> objecter.mapWaiters().await(objecter.map(), (int) versions.newest(), PATIENCE));
+        CompletableFuture<?> newest = monitors.versions("osdmap", TIMEOUT)
+                .thenCompose(versions -> objecter.mapWaiters().await(objecter.map(), (int) versions.newest(), TIMEOUT));
         Futures.whenDone(newest, reactor, (map, failure) -> {
             if (failure == null) {
                 reactor.execute(then);
             } else {
-                reactor.schedule(PAUSE, () -> withNewestOsdMap(then));
+                reactor.schedule(RETRY_DELAY, () -> withNewestOsdMap(then));
             }
         });
     }
@@ -102,14 +101,14 @@ final class MonClientServices implements ClusterServices, MapSource {
                 .put("prefix", "osd blocklist")
                 .put("blocklistop", "add")
                 .put("addr", client.hostPortNonce());
-        var answer = monitors.command(List.of(Json.render(command, "json").utf8()), Bytes.EMPTY, PATIENCE);
+        var answer = monitors.command(List.of(Json.render(command, "json").utf8()), Bytes.EMPTY, TIMEOUT);
         Futures.whenDone(answer, reactor, (outcome, failure) -> {
             if (failure == null && outcome.code() == 0) {
                 withNewestOsdMap(then);
             } else {
                 String why = failure == null ? outcome.status() : failure.getMessage();
                 LOG.warn("cannot blocklist {}: {}", client, why);
-                reactor.schedule(PAUSE, () -> blocklist(client, then));
+                reactor.schedule(RETRY_DELAY, () -> blocklist(client, then));
             }
         });
     }
@@ -126,7 +125,7 @@ final class MonClientServices implements ClusterServices, MapSource {
     private void sendUntilConfirmed(RemoveSnaps request) {
         if (removals.containsKey(request)) {
             monitors.send(request);
-            reactor.schedule(PAUSE, () -> sendUntilConfirmed(request));
+            reactor.schedule(RETRY_DELAY, () -> sendUntilConfirmed(request));
         }
     }
 

@@ -63,7 +63,7 @@ final class ObjecterRadosIo implements RadosIo {
      * FULL_FORCE, it would overtake a write that waits for space, or be dropped and never be resent.
      */
     @Override
-    public void read(Place object, ObjectOp op, Consumer<Answer> then) {
+    public void read(ObjectLocation object, ObjectOp op, Consumer<OsdReply> then) {
         reads.increment();
         int flags = OsdOp.FLAG_READ | OsdOp.FLAG_RWORDERED | OsdOp.FLAG_FULL_FORCE;
         submit(target(object), List.of(op), flags, SnapContext.EMPTY, then);
@@ -71,17 +71,17 @@ final class ObjecterRadosIo implements RadosIo {
 
     /** Writes an object, even in a full cluster, because deleting files needs metadata writes. */
     @Override
-    public void write(Place object, List<ObjectOp> ops, SnapContext snaps, Consumer<Answer> then) {
+    public void write(ObjectLocation object, List<ObjectOp> ops, SnapContext snaps, Consumer<OsdReply> then) {
         writes.increment();
         submit(target(object), ops, OsdOp.FLAG_WRITE | OsdOp.FLAG_FULL_FORCE, snaps, then);
     }
 
     @Override
-    public void list(long pool, BiConsumer<List<Place>, Runnable> page, IntConsumer then) {
+    public void list(long pool, BiConsumer<List<ObjectLocation>, Runnable> page, IntConsumer then) {
         list(pool, ObjectId.MIN, page, then);
     }
 
-    private void list(long pool, ObjectId from, BiConsumer<List<Place>, Runnable> page, IntConsumer then) {
+    private void list(long pool, ObjectId from, BiConsumer<List<ObjectLocation>, Runnable> page, IntConsumer then) {
         if (from.max()) {
             then.accept(0);
             return;
@@ -97,20 +97,20 @@ final class ObjecterRadosIo implements RadosIo {
                 return;
             }
             PgNlsResponse listed = PgNlsResponse.CODEC.fromBytes(answer.output());
-            List<Place> objects = listed.entries().stream()
-                    .map(e -> new Place(pool, e.namespace(), e.name().utf8()))
+            List<ObjectLocation> objects = listed.entries().stream()
+                    .map(e -> new ObjectLocation(pool, e.namespace(), e.name().utf8()))
                     .toList();
             page.accept(objects, () -> list(pool, listed.handle(), page, then));
         });
     }
 
-    private static OperationTarget target(Place object) {
+    private static OperationTarget target(ObjectLocation object) {
         return new OperationTarget.OfObject(object.pool(), object.namespace(), Bytes.EMPTY, Bytes.of(object.name()));
     }
 
     private void submit(
-            OperationTarget target, List<ObjectOp> ops, int flags, SnapContext snaps, Consumer<Answer> then) {
-        Consumer<Answer> deliver = answer -> reactor.execute(() -> {
+            OperationTarget target, List<ObjectOp> ops, int flags, SnapContext snaps, Consumer<OsdReply> then) {
+        Consumer<OsdReply> deliver = answer -> reactor.execute(() -> {
             if (answer.result() == -Errno.ESHUTDOWN) {
                 fenced.accept("the OSDs have blocklisted this daemon");
             } else {
@@ -119,16 +119,16 @@ final class ObjecterRadosIo implements RadosIo {
         });
         var listener = Operation.Listener.of(reply -> deliver.accept(answerOf(reply)), (errno, reason) -> {
             // A missing pool must not pass for a missing object.
-            deliver.accept(new Answer(errno == Errno.ENOENT ? -Errno.ENXIO : -errno, Bytes.EMPTY));
+            deliver.accept(new OsdReply(errno == Errno.ENOENT ? -Errno.ENXIO : -errno, Bytes.EMPTY));
         });
         Instant now = reactor.clock().now();
         long version = ops.getFirst().op() == OsdOpCode.LIST_SNAPS ? ObjectId.SNAPDIR : InodeStat.HEAD;
         objecter.submit(new Operation(target, ops, flags, snaps, version, now, TIMEOUT, listener));
     }
 
-    private static Answer answerOf(OsdOpReply reply) {
+    private static OsdReply answerOf(OsdOpReply reply) {
         Bytes output =
                 reply.ops().isEmpty() ? Bytes.EMPTY : reply.ops().getLast().output();
-        return new Answer(Math.min(0, reply.result()), output);
+        return new OsdReply(Math.min(0, reply.result()), output);
     }
 }

@@ -19,13 +19,13 @@ final class RankConnections {
      * The time without a message from a rank after which the connection to it is replaced, so that messages do not pile
      * up in it.
      */
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long IDLE_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
-    private record Link(long gid, Connection connection, long heardAtNanos) {}
+    private record RankConnection(long gid, Connection connection, long heardAtNanos) {}
 
     private final Messenger messenger;
     private final Clock clock;
-    private final Map<Integer, Link> links = new TreeMap<>();
+    private final Map<Integer, RankConnection> links = new TreeMap<>();
 
     RankConnections(Messenger messenger, Clock clock) {
         this.messenger = messenger;
@@ -33,15 +33,16 @@ final class RankConnections {
     }
 
     void send(MdsInfo holder, Bytes message) {
-        Link link = links.get(holder.rank());
+        RankConnection link = links.get(holder.rank());
         if (link == null
                 || link.gid != holder.gid()
                 || link.connection.isClosed()
-                || clock.nanoTime() - link.heardAtNanos > PATIENCE_NANOS) {
+                || clock.nanoTime() - link.heardAtNanos > IDLE_TIMEOUT_NANOS) {
             if (link != null) {
                 link.connection.close();
             }
-            link = new Link(holder.gid(), messenger.connect(EntityType.MDS, holder.addrs()), clock.nanoTime());
+            link = new RankConnection(
+                    holder.gid(), messenger.connect(EntityType.MDS, holder.addrs()), clock.nanoTime());
             links.put(holder.rank(), link);
         }
         link.connection.send(new RankMessage(message));
@@ -57,14 +58,15 @@ final class RankConnections {
                 ? peer.globalId()
                 : links.values().stream()
                         .filter(link -> peer == null && link.connection == from)
-                        .mapToLong(Link::gid)
+                        .mapToLong(RankConnection::gid)
                         .findFirst()
                         .orElse(0);
         MdsInfo sender = map.daemons().get(gid);
         if (sender == null || !sender.holdsRank()) {
             return MdsInfo.NO_RANK;
         }
-        links.computeIfPresent(sender.rank(), (rank, link) -> new Link(link.gid, link.connection, clock.nanoTime()));
+        links.computeIfPresent(
+                sender.rank(), (rank, link) -> new RankConnection(link.gid, link.connection, clock.nanoTime()));
         return sender.rank();
     }
 }

@@ -10,7 +10,7 @@ import io.spirula.mds.state.RankContext;
 import io.spirula.mds.store.AsyncForEach;
 import io.spirula.mds.store.ObjectOps;
 import io.spirula.mds.store.RadosIo;
-import io.spirula.mds.store.RadosIo.Place;
+import io.spirula.mds.store.RadosIo.ObjectLocation;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
 /** Lists all objects of the data pools, and derives files and their paths from them. Ceph: cephfs-data-scan. */
 public final class DataScan {
     private static final Pattern NAME = Pattern.compile("([0-9a-f]{11,13})\\.([0-9a-f]{8})");
-    private static final int OBJECTS_AT_ONCE = 64;
+    private static final int MAX_OBJECTS_IN_FLIGHT = 64;
     private static final int MAX_STRIPE_COUNT = 4096;
 
     /** The layout, size and mtime of a file, as derived from its RADOS objects. */
-    public static final class File {
+    public static final class ScannedFile {
         private FileLayout layout;
         private long bytes;
         private Instant mtime = Instant.EPOCH;
@@ -41,7 +41,7 @@ public final class DataScan {
         /** The number of the last object that exists, or -1. */
         private long lastObject = -1;
 
-        private File(FileLayout layout) {
+        private ScannedFile(FileLayout layout) {
             this.layout = layout;
         }
 
@@ -58,22 +58,22 @@ public final class DataScan {
         }
     }
 
-    interface Visitor {
-        void visit(Place object, long ino, long number, Runnable done);
+    interface ObjectVisitor {
+        void visit(ObjectLocation object, long ino, long number, Runnable done);
     }
 
     /**
      * The key under which the scan collects objects: an inode number, with the default layout of the pool and namespace
      * in which they lie.
      */
-    private record Group(long ino, FileLayout where) {}
+    private record InodeInPool(long ino, FileLayout where) {}
 
-    private record Name(Inode.Link link, long version) {}
+    private record BacktraceDentry(Inode.Link link, long version) {}
 
     private final RankContext fs;
     private final RadosIo pools;
-    private final SortedMap<Long, File> files = new TreeMap<>();
-    private final Map<Long, Name> names = new HashMap<>();
+    private final SortedMap<Long, ScannedFile> files = new TreeMap<>();
+    private final Map<Long, BacktraceDentry> names = new HashMap<>();
     private long highest;
     private int errno;
 
@@ -82,13 +82,13 @@ public final class DataScan {
         pools = fs.pools();
     }
 
-    public SortedMap<Long, File> files() {
+    public SortedMap<Long, ScannedFile> files() {
         return files;
     }
 
     /** Returns the name of a file or directory in the newest backtrace that has it, or null. */
     public Inode.@Nullable Link nameOf(long ino) {
-        Name name = names.get(ino);
+        BacktraceDentry name = names.get(ino);
         return name == null ? null : name.link;
     }
 
@@ -102,7 +102,7 @@ public final class DataScan {
      * gets 0 or an errno.
      */
     public void findHighest(IntConsumer then) {
-        Visitor visitor = (object, ino, number, done) -> {
+        ObjectVisitor visitor = (object, ino, number, done) -> {
             highest = Math.max(highest, InodeAllocator.inFirstRange(ino));
             if (number > 0) {
                 fs.reactor().execute(done);
@@ -124,8 +124,8 @@ public final class DataScan {
 
     /** Scans the data pools for the files whose inode numbers pass a test. {@code then} gets 0 or an errno. */
     public void findFiles(LongPredicate wanted, IntConsumer then) {
-        Map<Group, File> groups = new LinkedHashMap<>();
-        Visitor visitor = (object, ino, number, done) -> {
+        Map<InodeInPool, ScannedFile> groups = new LinkedHashMap<>();
+        ObjectVisitor visitor = (object, ino, number, done) -> {
             if (!wanted.test(ino)) {
                 fs.reactor().execute(done);
                 return;
@@ -134,7 +134,8 @@ public final class DataScan {
             // A listing also has the objects that exist only in snapshots.
             pools.read(object, ObjectOps.STAT, answer -> {
                 if (succeeded(answer)) {
-                    File file = groups.computeIfAbsent(new Group(ino, where), group -> new File(where));
+                    ScannedFile file =
+                            groups.computeIfAbsent(new InodeInPool(ino, where), group -> new ScannedFile(where));
                     file.lastObject = Math.max(file.lastObject, number);
                     Instant time = new Decoder(answer.output()).skip(8).time();
                     file.mtime = time.isAfter(file.mtime) ? time : file.mtime;
@@ -142,12 +143,12 @@ public final class DataScan {
                 done.run();
             });
         };
-        BiConsumer<Map.Entry<Group, File>, Runnable> examine =
+        BiConsumer<Map.Entry<InodeInPool, ScannedFile>, Runnable> examine =
                 (group, done) -> examine(group.getKey().ino, group.getValue(), wanted, done);
         Runnable end = () -> then.accept(errno);
         visitAll(
                 visitor,
-                () -> AsyncForEach.run(OBJECTS_AT_ONCE, groups.entrySet().iterator(), examine, end));
+                () -> AsyncForEach.run(MAX_OBJECTS_IN_FLIGHT, groups.entrySet().iterator(), examine, end));
     }
 
     /** Returns the last error of the OSDs, or 0. */
@@ -155,19 +156,20 @@ public final class DataScan {
         return errno;
     }
 
-    void visitAll(Visitor visitor, Runnable then) {
+    void visitAll(ObjectVisitor visitor, Runnable then) {
         AsyncForEach.run(1, fs.map().dataPools().iterator(), (pool, done) -> visitPool(pool, visitor, done), then);
     }
 
-    private void visitPool(long pool, Visitor visitor, Runnable then) {
-        BiConsumer<Place, Runnable> step = (object, done) -> visit(object, visitor, done);
-        pools.list(pool, (page, next) -> AsyncForEach.run(OBJECTS_AT_ONCE, page.iterator(), step, next), result -> {
-            errno = result < 0 ? -result : errno;
-            then.run();
-        });
+    private void visitPool(long pool, ObjectVisitor visitor, Runnable then) {
+        BiConsumer<ObjectLocation, Runnable> step = (object, done) -> visit(object, visitor, done);
+        pools.list(
+                pool, (page, next) -> AsyncForEach.run(MAX_OBJECTS_IN_FLIGHT, page.iterator(), step, next), result -> {
+                    errno = result < 0 ? -result : errno;
+                    then.run();
+                });
     }
 
-    private void visit(Place object, Visitor visitor, Runnable done) {
+    private void visit(ObjectLocation object, ObjectVisitor visitor, Runnable done) {
         Matcher name = NAME.matcher(object.name());
         if (name.matches() && InodeAllocator.isPossible(Long.parseLong(name.group(1), 16))) {
             visitor.visit(object, Long.parseLong(name.group(1), 16), Long.parseLong(name.group(2), 16), done);
@@ -180,14 +182,14 @@ public final class DataScan {
      * Reads a file's layout, size and backtrace. If the inode has objects in several pools or namespaces, the largest
      * set wins.
      */
-    private void examine(long ino, File file, LongPredicate wanted, Runnable then) {
-        Place first = FileObjectOps.place(ino, file.layout, 0);
+    private void examine(long ino, ScannedFile file, LongPredicate wanted, Runnable then) {
+        ObjectLocation first = FileObjectOps.locate(ino, file.layout, 0);
         pools.read(first, ObjectOps.xattr(Backtrace.LAYOUT_ATTRIBUTE), answer -> {
             if (succeeded(answer)) {
                 takeLayout(file, answer);
             }
             Consumer<@Nullable Backtrace> record = backtrace -> {
-                File other = files.get(ino);
+                ScannedFile other = files.get(ino);
                 if (other == null || other.bytes < file.bytes) {
                     files.put(ino, file);
                 }
@@ -200,7 +202,7 @@ public final class DataScan {
         });
     }
 
-    private static void takeLayout(File file, RadosIo.Answer answer) {
+    private static void takeLayout(ScannedFile file, RadosIo.OsdReply answer) {
         try {
             FileLayout stored = FileLayout.CODEC.fromBytes(answer.output());
             if (stored.isValid() && stored.stripeCount() <= MAX_STRIPE_COUNT) {
@@ -220,18 +222,19 @@ public final class DataScan {
         long ino = backtrace.ino();
         for (Inode.Link link : backtrace.links()) {
             if (wanted.test(ino)) {
-                names.merge(ino, new Name(link, backtrace.version()), (a, b) -> b.version > a.version ? b : a);
+                names.merge(
+                        ino, new BacktraceDentry(link, backtrace.version()), (a, b) -> b.version > a.version ? b : a);
             }
             ino = link.directory();
         }
     }
 
     /** Derives a file's size from the sizes of the objects in its last object set. */
-    private void measure(long ino, File file, Runnable then) {
+    private void measure(long ino, ScannedFile file, Runnable then) {
         long most = fs.map().maxFileSize();
         long first = file.lastObject - file.lastObject % file.layout.stripeCount();
         BiConsumer<Long, Runnable> stat =
-                (object, done) -> pools.read(FileObjectOps.place(ino, file.layout, object), ObjectOps.STAT, answer -> {
+                (object, done) -> pools.read(FileObjectOps.locate(ino, file.layout, object), ObjectOps.STAT, answer -> {
                     if (succeeded(answer)) {
                         long end = file.layout.fileEnd(object, new Decoder(answer.output()).u64());
                         // An empty object may be what a hole has left of the end of the file.
@@ -243,14 +246,14 @@ public final class DataScan {
         AsyncForEach.run(4, LongStream.rangeClosed(first, file.lastObject).iterator(), stat, then);
     }
 
-    private void readBacktrace(Place object, long ino, Consumer<@Nullable Backtrace> then) {
+    private void readBacktrace(ObjectLocation object, long ino, Consumer<@Nullable Backtrace> then) {
         var op = ObjectOps.xattr(Backtrace.ATTRIBUTE);
         pools.read(
                 object, op, answer -> then.accept(succeeded(answer) ? Backtrace.decode(ino, answer.output()) : null));
     }
 
     /** Returns whether an OSD read has succeeded. Records any error other than a missing object or xattr. */
-    boolean succeeded(RadosIo.Answer answer) {
+    boolean succeeded(RadosIo.OsdReply answer) {
         if (answer.hasFailed() && answer.result() != -Errno.ENODATA) {
             errno = -answer.result();
         }

@@ -28,10 +28,10 @@ import java.util.stream.LongStream;
  * @param failed gets the errno of each call that an OSD refuses, before the operation ends
  */
 record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inode> failed) {
-    private static final int OBJECTS_AT_ONCE = 8;
+    private static final int MAX_OBJECTS_IN_FLIGHT = 8;
 
     /** The file size and mtime that a probe of the file's RADOS objects has found. */
-    static final class Probe {
+    static final class SizeProbe {
         long bytes;
         Instant mtime = Instant.EPOCH;
     }
@@ -46,7 +46,7 @@ record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inod
     void remove(Inode inode, long count, Runnable then) {
         SnapContext kept = inode.isInSnapshots() ? snapshots.context() : new SnapContext(snapshots.seq(), List.of());
         BiConsumer<Long, Runnable> delete = (object, done) -> pools.write(
-                place(inode, object), List.of(ObjectOps.DELETE), kept, answer -> finish(inode, answer, done));
+                locate(inode, object), List.of(ObjectOps.DELETE), kept, answer -> finish(inode, answer, done));
         each(0, count, delete, then);
     }
 
@@ -67,17 +67,18 @@ record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inod
         each(layout.firstObjectAt(size.truncateSize()), layout.objectCount(inode.truncateFrom()), trim, then);
     }
 
-    void probe(Inode inode, Probe probe, Runnable then) {
+    void probe(Inode inode, SizeProbe probe, Runnable then) {
         FileLayout layout = inode.attributes().layout();
-        BiConsumer<Long, Runnable> stat = (object, done) -> pools.read(place(inode, object), ObjectOps.STAT, answer -> {
-            if (answer.result() >= 0) {
-                Decoder in = new Decoder(answer.output());
-                long end = layout.fileEnd(object, in.u64());
-                probe.bytes = Math.max(probe.bytes, end);
-                probe.mtime = end == 0 ? probe.mtime : Collections.max(List.of(probe.mtime, in.time()));
-            }
-            finish(inode, answer, done);
-        });
+        BiConsumer<Long, Runnable> stat =
+                (object, done) -> pools.read(locate(inode, object), ObjectOps.STAT, answer -> {
+                    if (answer.result() >= 0) {
+                        Decoder in = new Decoder(answer.output());
+                        long end = layout.fileEnd(object, in.u64());
+                        probe.bytes = Math.max(probe.bytes, end);
+                        probe.mtime = end == 0 ? probe.mtime : Collections.max(List.of(probe.mtime, in.time()));
+                    }
+                    finish(inode, answer, done);
+                });
         long first = layout.firstObjectAt(inode.attributes().size().bytes());
         each(first, layout.objectCount(inode.extentBytes()), stat, then);
     }
@@ -111,7 +112,7 @@ record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inod
 
     /** Checks whether the backtrace on a file's first object matches the file's current path. */
     void checkBacktrace(Inode inode, Consumer<Boolean> then) {
-        pools.read(place(inode, 0), ObjectOps.xattr(Backtrace.ATTRIBUTE), answer -> {
+        pools.read(locate(inode, 0), ObjectOps.xattr(Backtrace.ATTRIBUTE), answer -> {
             Backtrace stored = Backtrace.decode(inode.ino, answer.output());
             then.accept(stored != null
                     && stored.links().equals(Backtrace.of(inode, 0).links()));
@@ -119,25 +120,25 @@ record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inod
     }
 
     private static void each(long first, long end, BiConsumer<Long, Runnable> step, Runnable then) {
-        AsyncForEach.run(OBJECTS_AT_ONCE, LongStream.range(first, end).iterator(), step, then);
+        AsyncForEach.run(MAX_OBJECTS_IN_FLIGHT, LongStream.range(first, end).iterator(), step, then);
     }
 
     private void write(Inode inode, long object, List<ObjectOp> ops, Runnable done) {
-        pools.write(place(inode, object), ops, snapshots.context(), answer -> finish(inode, answer, done));
+        pools.write(locate(inode, object), ops, snapshots.context(), answer -> finish(inode, answer, done));
     }
 
-    private void finish(Inode inode, RadosIo.Answer answer, Runnable done) {
+    private void finish(Inode inode, RadosIo.OsdReply answer, Runnable done) {
         if (answer.hasFailed() && answer.result() != -Errno.ENXIO) { // A pool that is gone has no objects.
             failed.accept(inode, -answer.result());
         }
         done.run();
     }
 
-    private static RadosIo.Place place(Inode inode, long object) {
-        return place(inode.ino, inode.attributes().layout(), object);
+    private static RadosIo.ObjectLocation locate(Inode inode, long object) {
+        return locate(inode.ino, inode.attributes().layout(), object);
     }
 
-    static RadosIo.Place place(long ino, FileLayout layout, long object) {
-        return new RadosIo.Place(layout.pool(), layout.namespace(), FileLayout.objectName(ino, object));
+    static RadosIo.ObjectLocation locate(long ino, FileLayout layout, long object) {
+        return new RadosIo.ObjectLocation(layout.pool(), layout.namespace(), FileLayout.objectName(ino, object));
     }
 }

@@ -4,12 +4,12 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.message.cephfs.FileSize;
 import io.spirula.common.message.cephfs.InlineData;
-import io.spirula.common.message.op.CopyChunk;
+import io.spirula.common.message.op.CopyGetChunk;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.InodeAttributes;
 import io.spirula.mds.state.RankContext;
 import io.spirula.mds.store.OmapTable;
-import io.spirula.mds.store.RadosIo.Place;
+import io.spirula.mds.store.RadosIo.ObjectLocation;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  * <p>One pass over the data pools finds these files, and a second one measures them, so other files take no memory.
  */
 public final class FileSizeRepair {
-    private static final int INODES_AT_ONCE = 64;
+    private static final int MAX_INODES_IN_FLIGHT = 64;
 
     /** The file size, mtime and truncate_seq that some RADOS objects of a file indicate. */
-    private record Evidence(Inode inode, long endBytes, Instant mtime, long truncateSeq) {
+    private record ObservedFileState(Inode inode, long endBytes, Instant mtime, long truncateSeq) {
         boolean showsTruncation() {
             return truncateSeq
                     > Integer.toUnsignedLong(inode.attributes().size().truncateSeq());
@@ -45,8 +45,8 @@ public final class FileSizeRepair {
                             : endBytes > known.size().bytes());
         }
 
-        Evidence plus(Evidence other) {
-            return new Evidence(
+        ObservedFileState plus(ObservedFileState other) {
+            return new ObservedFileState(
                     inode,
                     Math.max(endBytes, other.endBytes),
                     Collections.max(List.of(mtime, other.mtime)),
@@ -56,7 +56,7 @@ public final class FileSizeRepair {
 
     private final RankContext fs;
     private final DataScan scan;
-    private final SortedMap<Long, Evidence> outdated = new TreeMap<>();
+    private final SortedMap<Long, ObservedFileState> outdated = new TreeMap<>();
 
     public FileSizeRepair(RankContext fs) {
         this.fs = fs;
@@ -74,7 +74,7 @@ public final class FileSizeRepair {
         });
     }
 
-    private void compare(Place object, long ino, long number, Runnable done) {
+    private void compare(ObjectLocation object, long ino, long number, Runnable done) {
         Bytes key = OmapTable.key(ino);
         fs.tables().read(Inode.tableOf(ino), List.of(key), records -> {
             Inode file = decodeFile(ino, records.getOrDefault(key, Bytes.EMPTY));
@@ -86,10 +86,10 @@ public final class FileSizeRepair {
         });
     }
 
-    private void measure(Place object, long ino, long number, Runnable done) {
-        Evidence known = outdated.get(ino);
+    private void measure(ObjectLocation object, long ino, long number, Runnable done) {
+        ObservedFileState known = outdated.get(ino);
         Inode file = known == null ? null : known.inode;
-        examine(file, object, number, done, found -> outdated.merge(ino, found, Evidence::plus));
+        examine(file, object, number, done, found -> outdated.merge(ino, found, ObservedFileState::plus));
     }
 
     private static @Nullable Inode decodeFile(long ino, Bytes record) {
@@ -104,23 +104,28 @@ public final class FileSizeRepair {
     /**
      * Reads the size, mtime and truncate_seq of a RADOS object, if it lies in the pool and the namespace of its file.
      */
-    private void examine(@Nullable Inode file, Place object, long number, Runnable done, Consumer<Evidence> found) {
+    private void examine(
+            @Nullable Inode file,
+            ObjectLocation object,
+            long number,
+            Runnable done,
+            Consumer<ObservedFileState> found) {
         if (file == null
                 || !object.equals(
-                        FileObjectOps.place(file.ino, file.attributes().layout(), number))) {
+                        FileObjectOps.locate(file.ino, file.attributes().layout(), number))) {
             fs.reactor().execute(done);
             return;
         }
         // Asks for an empty part of a copy, because no other operation tells the truncation.
-        fs.pools().read(object, CopyChunk.Cursor.END.read(0), answer -> {
+        fs.pools().read(object, CopyGetChunk.Cursor.END.read(0), answer -> {
             if (scan.succeeded(answer)) {
-                found.accept(evidence(file, number, CopyChunk.CODEC.fromBytes(answer.output())));
+                found.accept(evidence(file, number, CopyGetChunk.CODEC.fromBytes(answer.output())));
             }
             done.run();
         });
     }
 
-    private Evidence evidence(Inode file, long number, CopyChunk object) {
+    private ObservedFileState evidence(Inode file, long number, CopyGetChunk object) {
         FileSize size = file.attributes().size();
         boolean awaitsTruncation =
                 size.truncateSize() >= 0 && object.truncateSequence() < Integer.toUnsignedLong(size.truncateSeq());
@@ -130,7 +135,7 @@ public final class FileSizeRepair {
                         number,
                         awaitsTruncation ? size.truncateSize() : fs.map().maxFileSize());
         long end = file.attributes().layout().fileEnd(number, Math.min(object.size(), most));
-        return new Evidence(file, end, object.mtime(), object.truncateSequence());
+        return new ObservedFileState(file, end, object.mtime(), object.truncateSequence());
     }
 
     private void store(IntConsumer then) {
@@ -139,7 +144,7 @@ public final class FileSizeRepair {
             return;
         }
         fs.log().warn(outdated.size() + " files are newer than their inodes, and get the sizes of their objects");
-        fs.cache().visit(INODES_AT_ONCE, outdated.values(), e -> e.inode.ino, this::update, () -> then.accept(0));
+        fs.cache().visit(MAX_INODES_IN_FLIGHT, outdated.values(), e -> e.inode.ino, this::update, () -> then.accept(0));
     }
 
     /**
@@ -147,7 +152,7 @@ public final class FileSizeRepair {
      *
      * @param cached null if a directory above the file is lost, whose repair will count the new size
      */
-    private void update(Evidence found, @Nullable Inode cached) {
+    private void update(ObservedFileState found, @Nullable Inode cached) {
         Inode file = Objects.requireNonNullElse(cached, found.inode);
         fs.namespace().update(file, null, now -> {
             now.setSize(

@@ -32,7 +32,7 @@ public final class PurgeQueue {
      * The number of inodes that are processed concurrently. Concurrency helps because OSDs commit writes in batches.
      * Ceph: mds_max_purge_files.
      */
-    private static final int INODES_AT_ONCE = 64;
+    private static final int MAX_INODES_IN_FLIGHT = 64;
 
     /** The delay before a file's backtrace is written. Files that are deleted sooner cost no write. */
     private static final long BACKTRACE_DELAY_NANOS = Duration.ofSeconds(30).toNanos();
@@ -40,7 +40,7 @@ public final class PurgeQueue {
     private static final Duration RETRY = Duration.ofSeconds(30);
 
     /** A callback that runs when the queued operations on a set of inodes have finished. */
-    private record Flush(Set<Long> left, Runnable then) {}
+    private record FlushWaiter(Set<Long> left, Runnable then) {}
 
     private final RankContext fs;
     private final FileObjectOps objects;
@@ -57,9 +57,9 @@ public final class PurgeQueue {
     /** The inodes whose operation an OSD has failed, and that wait for a retry. */
     private final Set<Long> postponed = new HashSet<>();
 
-    private final PurgeThrottle shares = new PurgeThrottle();
+    private final PurgeThrottle throttle = new PurgeThrottle();
     private final Set<Long> running = new HashSet<>();
-    private final List<Flush> flushes = new ArrayList<>();
+    private final List<FlushWaiter> flushes = new ArrayList<>();
     private boolean started;
     private boolean pumping;
 
@@ -91,7 +91,7 @@ public final class PurgeQueue {
         if (inode.isUnreachable()) {
             backtraceDueNanos.remove(inode.ino);
             if (!inode.hasObjects() && inode.ranges().isEmpty()) {
-                shares.refund(inode.ino);
+                throttle.refund(inode.ino);
                 fs.namespace().purge(inode);
                 return;
             }
@@ -102,12 +102,12 @@ public final class PurgeQueue {
             deleted.add(inode.ino);
         } else {
             if (inode.needsBacktrace()) {
-                shares.charge(inode);
+                throttle.charge(inode);
                 backtraceDueNanos.putIfAbsent(inode.ino, fs.nanoTime() + BACKTRACE_DELAY_NANOS);
             }
             return;
         }
-        shares.charge(inode);
+        throttle.charge(inode);
         pump();
     }
 
@@ -129,13 +129,13 @@ public final class PurgeQueue {
         Set<Long> left = new HashSet<>(deleted);
         left.addAll(urgent);
         left.addAll(running);
-        left.addAll(shares.inLanes());
-        flushes.add(new Flush(left, then));
+        left.addAll(throttle.inLanes());
+        flushes.add(new FlushWaiter(left, then));
         pump();
     }
 
     public int backlog() {
-        return urgent.size() + deleted.size() + postponed.size() + running.size() + shares.parkedCount();
+        return urgent.size() + deleted.size() + postponed.size() + running.size() + throttle.parkedCount();
     }
 
     /** Starts queued operations, up to the limit of inodes in flight. */
@@ -157,10 +157,10 @@ public final class PurgeQueue {
     }
 
     private long next() {
-        if (!urgent.isEmpty() && running.size() < 2 * INODES_AT_ONCE) {
+        if (!urgent.isEmpty() && running.size() < 2 * MAX_INODES_IN_FLIGHT) {
             return urgent.removeFirst();
         }
-        if (running.size() >= INODES_AT_ONCE) {
+        if (running.size() >= MAX_INODES_IN_FLIGHT) {
             return 0;
         }
         if (!deleted.isEmpty()) {
@@ -172,7 +172,7 @@ public final class PurgeQueue {
     }
 
     private void begin(long ino, @Nullable Inode inode) {
-        if (inode == null || !mayWorkOn(inode) || !shares.admit(inode)) {
+        if (inode == null || !mayWorkOn(inode) || !throttle.admit(inode)) {
             vacate(ino);
             goOnAfter(ino);
             return;
@@ -200,7 +200,7 @@ public final class PurgeQueue {
             end(inode);
             goOnAfter(inode.ino);
         };
-        if (fs.journal().isDurable(neededBatch(inode)) && shares.admit(inode)) {
+        if (fs.journal().isDurable(neededBatch(inode)) && throttle.admit(inode)) {
             work(inode, done);
         } else {
             done.run();
@@ -209,7 +209,7 @@ public final class PurgeQueue {
 
     private void vacate(long ino) {
         running.remove(ino);
-        long next = shares.leave(ino);
+        long next = throttle.leave(ino);
         if (next != 0) {
             urgent.add(next);
         }
@@ -219,9 +219,9 @@ public final class PurgeQueue {
         if (!running.contains(ino)
                 && !urgent.contains(ino)
                 && !deleted.contains(ino)
-                && !shares.inLanes().contains(ino)) {
+                && !throttle.inLanes().contains(ino)) {
             if (!postponed.contains(ino) && !backtraceDueNanos.containsKey(ino)) {
-                shares.refund(ino);
+                throttle.refund(ino);
             }
             flushes.forEach(flush -> flush.left.remove(ino));
         }
@@ -275,9 +275,9 @@ public final class PurgeQueue {
                 inode.setTruncateFrom(0);
             }));
         } else if (inode.needsRecovery()) {
-            List<Inode.Range> abandoned =
+            List<Inode.ClientWriteRange> abandoned =
                     inode.ranges().stream().filter(inode::isAbandoned).toList();
-            var probe = new FileObjectOps.Probe();
+            var probe = new FileObjectOps.SizeProbe();
             objects.probe(inode, probe, ifSucceeded(inode, done, () -> recover(inode, probe, abandoned)));
         } else if (inode.attributes().inline().isLeaving()) {
             objects.writeInlineData(
@@ -291,7 +291,7 @@ public final class PurgeQueue {
         }
     }
 
-    private void recover(Inode inode, FileObjectOps.Probe probe, List<Inode.Range> abandoned) {
+    private void recover(Inode inode, FileObjectOps.SizeProbe probe, List<Inode.ClientWriteRange> abandoned) {
         fs.namespace().update(inode, null, now -> {
             if (probe.bytes > now.size().bytes()) {
                 now.setSize(now.size().withBytes(probe.bytes));

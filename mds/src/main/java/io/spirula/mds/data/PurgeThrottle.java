@@ -1,8 +1,8 @@
 package io.spirula.mds.data;
 
 import io.spirula.common.message.cephfs.FileLayout;
+import io.spirula.mds.state.CephxKeyUsage;
 import io.spirula.mds.state.Inode;
-import io.spirula.mds.state.ResourceAccount;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -21,20 +21,20 @@ final class PurgeThrottle {
     private static final int SHORT_OBJECTS = 2;
     private static final int LANE_WIDTH = 4;
 
-    private record Name(@Nullable ResourceAccount payer, boolean isPurge, int order) {}
+    private record LaneKey(@Nullable CephxKeyUsage payer, boolean isPurge, int order) {}
 
     private static final class Lane {
-        final Name name;
+        final LaneKey name;
         final Set<Long> admitted = new HashSet<>();
         final Deque<Long> parked = new ArrayDeque<>();
 
-        Lane(Name name) {
+        Lane(LaneKey name) {
             this.name = name;
         }
     }
 
-    private final Map<Long, ResourceAccount> payers = new HashMap<>();
-    private final Map<Name, Lane> lanes = new HashMap<>();
+    private final Map<Long, CephxKeyUsage> payers = new HashMap<>();
+    private final Map<LaneKey, Lane> lanes = new HashMap<>();
     private final Map<Long, Lane> laneOf = new HashMap<>();
     private int parkedCount;
 
@@ -45,7 +45,7 @@ final class PurgeThrottle {
     }
 
     void refund(long ino) {
-        ResourceAccount payer = payers.remove(ino);
+        CephxKeyUsage payer = payers.remove(ino);
         if (payer != null) {
             payer.charge(-ITEM_BYTES);
         }
@@ -63,7 +63,7 @@ final class PurgeThrottle {
                 return true;
             }
             int order = objects <= 256 ? 0 : 1;
-            lane = lanes.computeIfAbsent(new Name(payers.get(inode.ino), inode.isUnreachable(), order), Lane::new);
+            lane = lanes.computeIfAbsent(new LaneKey(payers.get(inode.ino), inode.isUnreachable(), order), Lane::new);
             laneOf.put(inode.ino, lane);
             if (lane.admitted.size() < (order == 0 ? LANE_WIDTH : LANE_WIDTH / 2)) {
                 lane.admitted.add(inode.ino);

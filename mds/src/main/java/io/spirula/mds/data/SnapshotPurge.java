@@ -11,7 +11,7 @@ import java.util.List;
  * Frees the data that only removed snapshots contained: clones in the data pools, and the records of deleted inodes.
  */
 public final class SnapshotPurge {
-    private static final int INODES_AT_ONCE = 256;
+    private static final int MAX_INODES_IN_FLIGHT = 256;
 
     private final RankContext fs;
     private boolean running;
@@ -37,7 +37,7 @@ public final class SnapshotPurge {
         fs.tables()
                 .visitKeys(
                         FsNamespace.RETAINED,
-                        (keys, next) -> AsyncForEach.run(INODES_AT_ONCE, keys.iterator(), this::release, next),
+                        (keys, next) -> AsyncForEach.run(MAX_INODES_IN_FLIGHT, keys.iterator(), this::release, next),
                         then);
     }
 

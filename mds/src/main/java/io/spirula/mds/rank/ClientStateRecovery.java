@@ -12,11 +12,11 @@ import io.spirula.mds.caps.CacheCoherence;
 import io.spirula.mds.caps.CapMigration;
 import io.spirula.mds.request.RequestServer;
 import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.CephxKeyUsage;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.MessageSizes;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.store.AsyncForEach;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,17 +34,17 @@ import org.jspecify.annotations.Nullable;
  * it is durable.
  */
 final class ClientStateRecovery {
-    private record Claim(MdsSession session, ClientReconnect.Held held) {}
+    private record CapToRestore(MdsSession session, ClientReconnect.ReconnectedCap held) {}
 
-    private record Replay(MdsSession session, ClientRequest request) {}
+    private record ReplayedRequest(MdsSession session, ClientRequest request) {}
 
     private final RankContext fs;
     private final CacheCoherence coherence;
     private final RequestServer server;
     private final SessionMap sessions;
-    private final Map<ResourceAccount, Long> reportedBytes = new LinkedHashMap<>();
-    private final Map<Long, List<Claim>> claims = new LinkedHashMap<>();
-    private final List<Replay> replays = new ArrayList<>();
+    private final Map<CephxKeyUsage, Long> reportedBytes = new LinkedHashMap<>();
+    private final Map<Long, List<CapToRestore>> claims = new LinkedHashMap<>();
+    private final List<ReplayedRequest> replays = new ArrayList<>();
 
     /** The inodes whose reconnected caps have yet to be re-evaluated when the rank becomes active. */
     private final Set<Long> claimed = new LinkedHashSet<>();
@@ -72,8 +72,8 @@ final class ClientStateRecovery {
         if (!admit(session, message)) {
             return;
         }
-        for (ClientReconnect.Held held : message.caps()) {
-            claims.computeIfAbsent(held.ino(), ino -> new ArrayList<>(1)).add(new Claim(session, held));
+        for (ClientReconnect.ReconnectedCap held : message.caps()) {
+            claims.computeIfAbsent(held.ino(), ino -> new ArrayList<>(1)).add(new CapToRestore(session, held));
         }
         if (!message.more()) {
             session.open(fs.nanoTime());
@@ -92,7 +92,7 @@ final class ClientStateRecovery {
 
     void replay(MdsSession session, ClientRequest request) {
         if (admit(session, request)) {
-            replays.add(new Replay(session, request));
+            replays.add(new ReplayedRequest(session, request));
         }
     }
 
@@ -106,7 +106,7 @@ final class ClientStateRecovery {
      * Replays one unsafe request. If it creates an inode, the cap on that inode is restored immediately, because later
      * requests may delete it.
      */
-    private void repeat(Replay replay, Runnable done) {
+    private void repeat(ReplayedRequest replay, Runnable done) {
         server.handle(replay.session, replay.request, () -> {
             install(fs.cache().cached(replay.request.ino()), false);
             fs.reactor().execute(done);
@@ -123,16 +123,16 @@ final class ClientStateRecovery {
      * loaded inode may yet permit it.
      */
     private void install(@Nullable Inode inode, boolean isLastTry) {
-        if (inode == null || inode.isCopy()) {
+        if (inode == null || inode.isReplica()) {
             return;
         }
         claimed.add(inode.ino);
-        for (Claim claim : Objects.requireNonNullElse(claims.remove(inode.ino), List.<Claim>of())) {
+        for (CapToRestore claim : Objects.requireNonNullElse(claims.remove(inode.ino), List.<CapToRestore>of())) {
             MdsSession session = claim.session;
             if (!session.isOpen() || inode.isPurged() || session.caps().containsKey(inode.ino)) {
                 continue;
             }
-            if (ClientMessageRule.mayRestore(session, inode, fs.cache())) {
+            if (ClientMessageAccess.mayRestore(session, inode, fs.cache())) {
                 install(session, inode, claim.held);
                 sessions.evictIfOverdrawn(session);
             } else if (isLastTry) {
@@ -144,7 +144,7 @@ final class ClientStateRecovery {
         }
     }
 
-    private void install(MdsSession session, Inode inode, ClientReconnect.Held held) {
+    private void install(MdsSession session, Inode inode, ClientReconnect.ReconnectedCap held) {
         Cap cap = coherence.caps().add(session, inode, held.capId(), held.issued() | CapBits.PIN);
         cap.setWanted(held.wanted());
         cap.makeAuthoritative();
@@ -158,7 +158,7 @@ final class ClientStateRecovery {
 
     private void relock(MdsSession session, Inode inode, int rule, FileLock lock) {
         var own = new FileLock(lock.start(), lock.length(), session.id, lock.owner(), lock.pid(), lock.type());
-        if (coherence.locks().hasRoom(session.id)) {
+        if (coherence.locks().isBelowLimit(session.id)) {
             coherence.locks().restore(inode.ino, rule, own);
         } else if (session.isOpen()) {
             sessions.evict(session, "whose key reports too many locks", () -> {});
@@ -174,7 +174,7 @@ final class ClientStateRecovery {
         claimed.clear();
         if (fs.subtrees().clock() > 0) {
             // These inodes may have left. The capability of an open file stays until its new rank replaces it.
-            List<Claim> unused = claims.values().stream()
+            List<CapToRestore> unused = claims.values().stream()
                     .flatMap(List::stream)
                     .filter(claim -> claim.held.wanted() == 0)
                     .toList();

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  * cannot change, so the second pass finds all of them.
  */
 final class InodeTableScan {
-    private static final int TABLES_AT_ONCE = 4;
+    private static final int MAX_TABLES_IN_FLIGHT = 4;
     private static final int PER_SET = 1024;
 
     private final RankContext fs;
@@ -104,6 +104,6 @@ final class InodeTableScan {
                     });
                     done.run();
                 });
-        AsyncForEach.run(TABLES_AT_ONCE, ids.iterator(), read, then);
+        AsyncForEach.run(MAX_TABLES_IN_FLIGHT, ids.iterator(), read, then);
     }
 }

@@ -8,7 +8,7 @@ import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.FileSize;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.InodeStat;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.mds.caps.CapIssuer;
 import io.spirula.mds.data.DataScan;
 import io.spirula.mds.state.Directory;
@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LostInodeRecovery {
     private static final Bytes LOST_AND_FOUND = Bytes.of("lost+found");
-    private static final int INODES_AT_ONCE = 256;
-    private static final int FILE_MODE = Ownership.FILE | 0x180;
-    private static final int DIRECTORY_MODE = Ownership.DIRECTORY | 0x1c0;
+    private static final int MAX_INODES_IN_FLIGHT = 256;
+    private static final int FILE_MODE = ModeAndOwner.FILE | 0x180;
+    private static final int DIRECTORY_MODE = ModeAndOwner.DIRECTORY | 0x1c0;
     private static final int MAX_LOGGED = 100;
 
     private final RankContext fs;
@@ -206,7 +206,7 @@ final class LostInodeRecovery {
                 })
                 .toList();
         AsyncForEach.run(
-                INODES_AT_ONCE,
+                MAX_INODES_IN_FLIGHT,
                 ready.iterator(),
                 (ino, done) -> restore(ino, () -> fs.reactor().execute(done)),
                 () -> {
@@ -290,15 +290,15 @@ final class LostInodeRecovery {
     }
 
     private InodeAttributes newDirectory() {
-        return new InodeAttributes(new Ownership(DIRECTORY_MODE, 0, 0), FileTimes.at(fs.now()));
+        return new InodeAttributes(new ModeAndOwner(DIRECTORY_MODE, 0, 0), FileTimes.at(fs.now()));
     }
 
     private InodeAttributes attributesOf(long ino) {
         if (directories.contains(ino)) {
             return newDirectory();
         }
-        DataScan.File file = requireNonNull(data.files().get(ino));
-        var attributes = new InodeAttributes(new Ownership(FILE_MODE, 0, 0), FileTimes.at(file.mtime()));
+        DataScan.ScannedFile file = requireNonNull(data.files().get(ino));
+        var attributes = new InodeAttributes(new ModeAndOwner(FILE_MODE, 0, 0), FileTimes.at(file.mtime()));
         attributes.setLayout(file.layout());
         // The OSDs cut off a write whose sequence number is below that of the object's last truncation. That number is
         // lost, so this one is made of the time.

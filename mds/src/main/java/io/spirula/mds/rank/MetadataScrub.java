@@ -7,7 +7,7 @@ import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.InodeStat;
-import io.spirula.common.message.cephfs.TreeStats;
+import io.spirula.common.message.cephfs.RecursiveStats;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.caps.CapIssuer;
 import io.spirula.mds.state.DamageTable;
@@ -36,7 +36,7 @@ final class MetadataScrub {
     /** The scrub option that scans the data pools for lost files even if no damage is found. */
     static final String SCAN_DATA = "scan data";
 
-    private static final int INODES_AT_ONCE = 256;
+    private static final int MAX_INODES_IN_FLIGHT = 256;
     private static final int MAX_ROUNDS = 16;
 
     /** The damaged directories that have been found. They stay in the cache, and so read-only, until their repair. */
@@ -200,7 +200,7 @@ final class MetadataScrub {
             });
         };
         AsyncForEach.run(
-                INODES_AT_ONCE, List.copyOf(directory.entries().keySet()).iterator(), checkEntry, then);
+                MAX_INODES_IN_FLIGHT, List.copyOf(directory.entries().keySet()).iterator(), checkEntry, then);
     }
 
     private void check(Inode parent, Bytes name, @Nullable Inode child, Runnable then) {
@@ -260,7 +260,7 @@ final class MetadataScrub {
                 namespace.setEntry(inode, key, 0);
             }
         });
-        TreeStats sum = new TreeStats(
+        RecursiveStats sum = new RecursiveStats(
                 0,
                 0,
                 1,
@@ -272,7 +272,7 @@ final class MetadataScrub {
             boolean counts = child.links().indexOf(new Inode.Link(inode.ino, Directory.nameOf(entry.getKey()))) == 0;
             sum = counts ? sum.plus(child.attributes().share()) : sum;
         }
-        TreeStats tree = sum;
+        RecursiveStats tree = sum;
         namespace.rewrite(inode);
         long subdirectories = found.values().stream()
                 .filter(child -> child.attributes().isDirectory())

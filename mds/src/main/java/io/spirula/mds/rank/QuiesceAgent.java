@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
  * subtrees stay with rank 0 until the lock is released, so no other rank takes part. Ceph: QuiesceAgent.
  */
 final class QuiesceAgent {
-    private final class Root implements Runnable {
+    private final class QuiesceRoot implements Runnable {
         final String path;
 
         /** The inodes below the quiesce root that may still have write caps or a pending operation in the data pool. */
         final Deque<Long> busy = new ArrayDeque<>();
 
         QuiesceState state = QuiesceState.QUIESCING;
-        QuiesceLocks.@Nullable QuiesceLock pause;
+        QuiesceLocks.@Nullable QuiesceLock lock;
 
         /**
          * Whether this quiesce root waits for an inode to be read or for caps to be released, after which {@link #run}
@@ -45,7 +45,7 @@ final class QuiesceAgent {
          */
         boolean isWaiting;
 
-        Root(String path) {
+        QuiesceRoot(String path) {
             this.path = path;
         }
 
@@ -64,7 +64,7 @@ final class QuiesceAgent {
     private final RankContext fs;
     private final CapIssuer caps;
     private final Runnable progressed;
-    private final SortedMap<String, Root> roots = new TreeMap<>();
+    private final SortedMap<String, QuiesceRoot> roots = new TreeMap<>();
     private boolean isScheduled;
     private boolean awaitsSubtrees;
 
@@ -81,7 +81,7 @@ final class QuiesceAgent {
 
     /** Returns the quiesce state of a path: QUIESCING, QUIESCED or FAILED. */
     QuiesceState stateOf(String path) {
-        Root root = roots.get(path);
+        QuiesceRoot root = roots.get(path);
         return root == null ? QuiesceState.QUIESCING : root.state;
     }
 
@@ -90,27 +90,27 @@ final class QuiesceAgent {
      * is still being resolved.
      */
     boolean keeps(Inode directory) {
-        return caps.quiesceLocks().overlap(directory) || roots.values().stream().anyMatch(root -> root.pause == null);
+        return caps.quiesceLocks().overlap(directory) || roots.values().stream().anyMatch(root -> root.lock == null);
     }
 
     /** Starts quiescing the given paths, unless that has begun, and releases the quiesce locks of all other paths. */
-    void pauseOnly(Set<String> paths) {
+    void quiesceOnly(Set<String> paths) {
         boolean hasEnded = false;
-        for (Root root : List.copyOf(roots.values())) {
+        for (QuiesceRoot root : List.copyOf(roots.values())) {
             if (!paths.contains(root.path)) {
                 roots.remove(root.path);
-                if (root.pause != null) {
-                    caps.quiesceLocks().end(root.pause);
-                    root.pause.wakeWaiters(fs.reactor());
+                if (root.lock != null) {
+                    caps.quiesceLocks().end(root.lock);
+                    root.lock.wakeWaiters(fs.reactor());
                     hasEnded = true;
                 }
             }
         }
         if (hasEnded) {
-            fs.cache().select(QuiesceAgent::hasWaitingWriter).forEach(caps::settle);
+            fs.cache().select(QuiesceAgent::hasWaitingWriter).forEach(caps::reevaluate);
         }
         for (String path : paths) {
-            if (roots.putIfAbsent(path, new Root(path)) == null) {
+            if (roots.putIfAbsent(path, new QuiesceRoot(path)) == null) {
                 stepLater();
             }
         }
@@ -136,26 +136,26 @@ final class QuiesceAgent {
 
     private void step() {
         isScheduled = false;
-        Map<QuiesceLocks.QuiesceLock, Root> begun = new HashMap<>();
-        for (Root root : roots.values()) {
-            Inode directory = root.pause == null && isDue(root) ? locate(root) : null;
+        Map<QuiesceLocks.QuiesceLock, QuiesceRoot> begun = new HashMap<>();
+        for (QuiesceRoot root : roots.values()) {
+            Inode directory = root.lock == null && isDue(root) ? locate(root) : null;
             if (directory != null) {
-                root.pause = caps.quiesceLocks().begin(directory, root::fail);
-                begun.put(root.pause, root);
+                root.lock = caps.quiesceLocks().begin(directory, root::fail);
+                begun.put(root.lock, root);
             }
         }
         if (!begun.isEmpty()) {
             fs.cache().select(QuiesceAgent::isBusy).forEach(inode -> revoke(inode, begun));
         }
-        for (Root root : roots.values()) {
-            if (root.pause != null && isDue(root)) {
-                drain(root, root.pause);
+        for (QuiesceRoot root : roots.values()) {
+            if (root.lock != null && isDue(root)) {
+                drain(root, root.lock);
             }
         }
         progressed.run();
     }
 
-    private static boolean isDue(Root root) {
+    private static boolean isDue(QuiesceRoot root) {
         return root.state == QuiesceState.QUIESCING && !root.isWaiting;
     }
 
@@ -163,7 +163,7 @@ final class QuiesceAgent {
      * Resolves the path of a quiesce root. Returns its directory once this rank is authoritative for its whole scope,
      * and else null.
      */
-    private @Nullable Inode locate(Root root) {
+    private @Nullable Inode locate(QuiesceRoot root) {
         try {
             Inode at = fs.cache().get(FilePath.ROOT_INO, root);
             for (Bytes name : FilePath.of(0, root.path.substring(1)).components()) {
@@ -200,21 +200,21 @@ final class QuiesceAgent {
         return any;
     }
 
-    private void revoke(Inode inode, Map<QuiesceLocks.QuiesceLock, Root> begun) {
+    private void revoke(Inode inode, Map<QuiesceLocks.QuiesceLock, QuiesceRoot> begun) {
         boolean isCovered = false;
-        for (QuiesceLocks.QuiesceLock pause : caps.quiesceLocks().of(inode)) {
-            Root root = begun.get(pause);
+        for (QuiesceLocks.QuiesceLock lock : caps.quiesceLocks().of(inode)) {
+            QuiesceRoot root = begun.get(lock);
             if (root != null) {
                 root.busy.add(inode.ino);
                 isCovered = true;
             }
         }
         if (isCovered) {
-            caps.settle(inode);
+            caps.reevaluate(inode);
         }
     }
 
-    private void drain(Root root, QuiesceLocks.QuiesceLock pause) {
+    private void drain(QuiesceRoot root, QuiesceLocks.QuiesceLock lock) {
         try {
             for (; !root.busy.isEmpty(); root.busy.removeFirst()) {
                 Inode inode = fs.cache().get(root.busy.getFirst(), root);
@@ -225,7 +225,7 @@ final class QuiesceAgent {
                     return;
                 }
             }
-            pause.markComplete();
+            lock.markComplete();
             root.state = QuiesceState.QUIESCED;
         } catch (RetryException e) {
             root.isWaiting = true;

@@ -3,9 +3,9 @@ package io.spirula.mds.rank;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.Errno;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The quiesce sets of a file system, and the commands that await them. It does no I/O: commands, the time and the
- * states of the members go in, and {@link Effects} come out. Source of the semantics: mds/QuiesceDbManager.cc.
+ * states of the members go in, and {@link WritesAndReplies} come out. Source of the semantics: mds/QuiesceDbManager.cc.
  */
 final class QuiesceDb {
     /** The limit of the memory, in bytes, that the active quiesce sets of one cephx key take. */
@@ -45,9 +45,9 @@ final class QuiesceDb {
      * @param records the quiesce sets to store by their ids; an empty value removes one
      * @param answers the replies to send when the records are durable
      */
-    record Effects(SortedMap<String, Bytes> records, List<Answer> answers) {}
+    record WritesAndReplies(SortedMap<String, Bytes> records, List<PendingReply> answers) {}
 
-    record Answer(Outcome outcome, Consumer<Outcome> reply) implements Runnable {
+    record PendingReply(Outcome outcome, Consumer<Outcome> reply) implements Runnable {
         @Override
         public void run() {
             reply.accept(outcome);
@@ -57,7 +57,7 @@ final class QuiesceDb {
     /**
      * A {@code quiesce db} command that has not been answered yet. {@code id} is that of its set, and may be generated.
      */
-    private static final class Call {
+    private static final class PendingQuiesceCommand {
         final QuiesceRequest request;
         final Consumer<Outcome> reply;
         final long deadlineNanos;
@@ -69,7 +69,7 @@ final class QuiesceDb {
         @Nullable
         Outcome result;
 
-        Call(QuiesceRequest request, Consumer<Outcome> reply, long nowNanos) {
+        PendingQuiesceCommand(QuiesceRequest request, Consumer<Outcome> reply, long nowNanos) {
             this.request = request;
             this.reply = reply;
             deadlineNanos = nowNanos + request.awaitNanos();
@@ -81,7 +81,7 @@ final class QuiesceDb {
 
     private final SortedMap<String, QuiesceSet> sets = new TreeMap<>();
     private final SortedSet<String> unsaved = new TreeSet<>();
-    private final List<Call> calls = new ArrayList<>();
+    private final List<PendingQuiesceCommand> calls = new ArrayList<>();
     private long version;
     private boolean hasChanged;
 
@@ -129,17 +129,17 @@ final class QuiesceDb {
 
     /** Carries out a request. The caller calls {@link #advance} before and after it, with the same time. */
     void submit(QuiesceRequest request, long nowNanos, Consumer<Outcome> reply) {
-        var call = new Call(request, reply, nowNanos);
+        var call = new PendingQuiesceCommand(request, reply, nowNanos);
         try {
             carryOut(call, nowNanos);
             call.result = request.awaitNanos() == QuiesceRequest.NONE ? SUCCESS : null;
-        } catch (Refusal r) {
+        } catch (CommandException r) {
             call.result = Outcome.refused(r.errno(), r.text());
         }
         calls.add(call);
     }
 
-    private void carryOut(Call call, long nowNanos) {
+    private void carryOut(PendingQuiesceCommand call, long nowNanos) {
         QuiesceRequest request = call.request;
         if (call.id == null && !request.addsRoots()) {
             if (request.action() == Action.CANCEL) {
@@ -197,7 +197,7 @@ final class QuiesceDb {
         require(set.isActive() || request.action() == Action.RESET, Errno.EPERM, "the set is " + set.state());
         boolean hasNewOwner = request.addsRoots() && !set.owner.equals(request.owner());
         if (request.addsRoots()) {
-            makeRoom(set, request);
+            trimTerminatedSets(set, request);
             // The earlier owner may have no right to the new members, and must not prolong their pause.
             set.owner = request.owner();
             sets.put(set.id, set);
@@ -207,7 +207,7 @@ final class QuiesceDb {
         if (hasOtherMembers || hasNewOwner || request.setsTimes()) {
             changed(set);
         }
-        for (Call call : calls) {
+        for (PendingQuiesceCommand call : calls) {
             if (hasOtherMembers && set.isActive() && set.id.equals(call.id)) {
                 call.result = Outcome.refused(Errno.EINTR, "the members of the set have changed");
             }
@@ -218,7 +218,7 @@ final class QuiesceDb {
      * Drops terminated quiesce sets until a new or enlarged set fits. Takes the oldest sets of the cephx keys that use
      * the most, so that no key erases the results of another.
      */
-    private void makeRoom(QuiesceSet set, QuiesceRequest request) {
+    private void trimTerminatedSets(QuiesceSet set, QuiesceRequest request) {
         long own = set.bytesWith(request.roots());
         long active = own;
         Map<String, Long> endedBytes = new TreeMap<>();
@@ -265,7 +265,7 @@ final class QuiesceDb {
      * @param pauses returns QUIESCING, QUIESCED or FAILED for a path
      * @param header the first fields of each answer
      */
-    Effects advance(Function<String, QuiesceState> pauses, Json header, long nowNanos) {
+    WritesAndReplies advance(Function<String, QuiesceState> pauses, Json header, long nowNanos) {
         long wereActive = active().count();
         active().filter(set -> set.follow(pauses, nowNanos)).forEach(this::changed);
         // An await succeeds before an expiration of 0 ends the set, which makes a barrier.
@@ -273,12 +273,12 @@ final class QuiesceDb {
         active().filter(set -> set.expire(nowNanos)).forEach(this::changed);
         hasChanged = false;
 
-        var effects = new Effects(new TreeMap<>(), new ArrayList<>());
-        for (Call call : calls) {
+        var effects = new WritesAndReplies(new TreeMap<>(), new ArrayList<>());
+        for (PendingQuiesceCommand call : calls) {
             if (call.result != null) {
                 Bytes listing = Json.render(describe(call, header, nowNanos), "json-pretty");
                 var outcome = new Outcome(call.result.result(), call.result.text(), listing, false);
-                effects.answers.add(new Answer(outcome, call.reply));
+                effects.answers.add(new PendingReply(outcome, call.reply));
             }
         }
         calls.removeIf(call -> call.result != null);
@@ -297,7 +297,7 @@ final class QuiesceDb {
      * Returns the result of a command with {@code --await}, or null if it keeps waiting. A successful await restarts
      * the set's expiration timer.
      */
-    private @Nullable Outcome await(Call call, long nowNanos) {
+    private @Nullable Outcome await(PendingQuiesceCommand call, long nowNanos) {
         QuiesceSet set = requireNonNull(sets.get(call.id));
         String text = "the set is " + set.state();
         return switch (set.state()) {
@@ -314,7 +314,7 @@ final class QuiesceDb {
         };
     }
 
-    private Json describe(Call call, Json header, long nowNanos) {
+    private Json describe(PendingQuiesceCommand call, Json header, long nowNanos) {
         QuiesceRequest request = call.request;
         Stream<QuiesceSet> shown = call.id != null
                 ? Stream.ofNullable(sets.get(call.id))
@@ -326,7 +326,7 @@ final class QuiesceDb {
 
     private static void require(boolean condition, int errno, String otherwise) {
         if (!condition) {
-            throw new Refusal(errno, otherwise);
+            throw new CommandException(errno, otherwise);
         }
     }
 }

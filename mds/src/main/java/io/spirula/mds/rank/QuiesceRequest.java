@@ -1,7 +1,7 @@
 package io.spirula.mds.rank;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Refusal;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.types.Errno;
 import java.util.List;
 import java.util.Locale;
@@ -52,7 +52,7 @@ record QuiesceRequest(
     /**
      * Parses the arguments of {@code quiesce db}.
      *
-     * @throws Refusal with EINVAL if the arguments do not fit together
+     * @throws CommandException with EINVAL if the arguments do not fit together
      */
     static QuiesceRequest of(CommandCall call) {
         SortedSet<String> roots = new TreeSet<>();
@@ -132,7 +132,7 @@ record QuiesceRequest(
 
     private static void require(boolean condition, String otherwise) {
         if (!condition) {
-            throw new Refusal(Errno.EINVAL, otherwise);
+            throw new CommandException(Errno.EINVAL, otherwise);
         }
     }
 

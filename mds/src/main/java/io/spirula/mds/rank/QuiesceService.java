@@ -1,8 +1,8 @@
 package io.spirula.mds.rank;
 
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.types.Errno;
@@ -76,12 +76,12 @@ final class QuiesceService {
     /**
      * Runs a {@code quiesce db} command, and replies when its result is durable.
      *
-     * @throws Refusal with EAGAIN if the journal does not keep up
+     * @throws CommandException with EAGAIN if the journal does not keep up
      */
     void submit(QuiesceRequest request, Consumer<Outcome> reply) {
         String key = request.owner();
         if (unanswered.getOrDefault(key, 0) >= (answerBytes > MAX_ANSWER_BYTES ? 1 : MAX_UNANSWERED_PER_KEY)) {
-            throw new Refusal(Errno.EAGAIN, "too many commands of this key wait for the journal, try again");
+            throw new CommandException(Errno.EAGAIN, "too many commands of this key wait for the journal, try again");
         }
         unanswered.merge(key, 1, Integer::sum);
         long now = nowNanos();
@@ -100,8 +100,8 @@ final class QuiesceService {
         Json header = Json.object()
                 .put("epoch", fs.map().epoch())
                 .put("leader", fs.map().up().getOrDefault(0, 0L));
-        QuiesceDb.Effects effects = db.advance(agent::stateOf, header, nowNanos);
-        agent.pauseOnly(db.roots());
+        QuiesceDb.WritesAndReplies effects = db.advance(agent::stateOf, header, nowNanos);
+        agent.quiesceOnly(db.roots());
         effects.records().forEach((id, record) -> {
             if (record.isEmpty()) {
                 fs.journal().remove(TABLE, Bytes.of(id));

@@ -26,10 +26,10 @@ import io.spirula.mds.hook.FsHook;
 import io.spirula.mds.request.FsEventLog;
 import io.spirula.mds.request.FsHookRunner;
 import io.spirula.mds.request.RequestServer;
+import io.spirula.mds.state.CephxKeyUsage;
 import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.MessageSizes;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.state.Subtree;
 import io.spirula.mds.store.OmapTable;
 import java.time.Duration;
@@ -48,7 +48,7 @@ public final class Rank {
         boolean isLaggy();
     }
 
-    private record Deferred(ResourceAccount account, Connection client, Message message) {}
+    private record DeferredMessage(CephxKeyUsage account, Connection client, Message message) {}
 
     final RankContext fs;
     final CacheCoherence coherence;
@@ -65,7 +65,7 @@ public final class Rank {
     private final ClientStateRecovery recovery;
     private final SessionWatchdog watchdog;
     private final SnapshotPurge snapshotPurge;
-    private final List<Deferred> deferred = new ArrayList<>();
+    private final List<DeferredMessage> deferred = new ArrayList<>();
     private RankState state = new RankState.Standby();
     private int blocklistEpoch;
 
@@ -259,7 +259,7 @@ public final class Rank {
         }
         become(state instanceof RankState.Creating ? new RankState.Creating(true) : new RankState.Starting(true));
         if (createsFileSystem()) {
-            ReusedPoolScan.avoid(fs, this::start);
+            LeftoverObjectScan.avoid(fs, this::start);
         } else {
             start();
         }
@@ -292,7 +292,7 @@ public final class Rank {
      * have released those caps to the previous daemon.
      */
     private void activate() {
-        List<Deferred> waiting = List.copyOf(deferred);
+        List<DeferredMessage> waiting = List.copyOf(deferred);
         deferred.clear();
 
         waiting.stream().filter(d -> d.message instanceof ClientCaps).forEach(this::resume);
@@ -306,7 +306,7 @@ public final class Rank {
                 .forEach(d -> fs.scheduler().submit(d.account, 0, () -> resume(d)));
     }
 
-    private void resume(Deferred waiting) {
+    private void resume(DeferredMessage waiting) {
         waiting.account.charge(-MessageSizes.of(waiting.message));
         if (isActive()) {
             serve(waiting.client, waiting.message);
@@ -314,7 +314,7 @@ public final class Rank {
     }
 
     public void dispatch(Connection client, Message message) {
-        if (!ClientMessageRule.existsFor(message.getClass())) {
+        if (!ClientMessageAccess.existsFor(message.getClass())) {
             fs.cluster().audit().denied(client, () -> message.getClass().getSimpleName());
             return;
         }
@@ -349,13 +349,13 @@ public final class Rank {
     }
 
     private void defer(Connection client, Message message) {
-        ResourceAccount account = sessions.accountOf(client);
+        CephxKeyUsage account = sessions.accountOf(client);
         if (account.isOverdrawn()) {
             client.close();
             return;
         }
         account.charge(MessageSizes.of(message));
-        deferred.add(new Deferred(account, client, message));
+        deferred.add(new DeferredMessage(account, client, message));
     }
 
     /**
@@ -363,7 +363,7 @@ public final class Rank {
      * does not make an idle key count as active.
      */
     private void schedule(Connection client, Message message) {
-        ResourceAccount account = sessions.accountOf(client);
+        CephxKeyUsage account = sessions.accountOf(client);
         if (message instanceof ClientSession m && m.op() == ClientSession.REQUEST_RENEWCAPS && keeps(client)) {
             serve(client, message);
             return;
@@ -406,7 +406,7 @@ public final class Rank {
                             .handle(
                                     session,
                                     m,
-                                    ClientMessageRule.flushable(
+                                    ClientMessageAccess.flushable(
                                             session, m, coherence.caps().isActive()));
                     if (m.cap().dirty() != 0 || m.op() == ClientCaps.FLUSHSNAP) {
                         sessions.evictIfOverdrawn(session);

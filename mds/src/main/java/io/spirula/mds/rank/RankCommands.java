@@ -1,10 +1,10 @@
 package io.spirula.mds.rank;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.types.EntityName;
@@ -44,7 +44,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
             + " name=cancel,type=CephBool,req=false"
             + " name=owner,type=CephString,req=false name=own_only,type=CephBool,req=false";
 
-    private interface Action {
+    private interface RankCommand {
         void run(Rank rank, CommandCall call, Consumer<Outcome> done);
     }
 
@@ -90,20 +90,21 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         add(signature, help, (rank, call, done) -> done.accept(Json.answer(call, query.apply(rank, call))));
     }
 
-    private void add(String signature, String help, Action action) {
-        table.addLater(signature, help, "mds", "rw", (call, done) -> {
+    private void add(String signature, String help, RankCommand action) {
+        table.addAsync(signature, help, "mds", "rw", (call, done) -> {
             Rank rank = current.get();
             try {
                 if (rank == null || !rank.isActive()) {
-                    throw new Refusal(Errno.ENOSYS, "this daemon holds no active rank");
+                    throw new CommandException(Errno.ENOSYS, "this daemon holds no active rank");
                 }
                 for (String name : call.arguments().keySet()) {
                     if (!name.equals("format") && !signature.contains("name=" + name + ",")) {
-                        throw new Refusal(Errno.EINVAL, "unsupported argument '" + CommandCall.shown(name) + "'");
+                        throw new CommandException(
+                                Errno.EINVAL, "unsupported argument '" + CommandCall.shown(name) + "'");
                     }
                 }
                 action.run(rank, call, done);
-            } catch (Refusal r) {
+            } catch (CommandException r) {
                 done.accept(Outcome.refused(r.errno(), r.text()));
             }
         });
@@ -114,7 +115,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         for (String filter : call.strings("filters")) {
             String[] parts = (filter.matches("\\d+") ? "id=" + filter : filter).split("=", 2);
             if (!FILTER.matcher(filter).matches()) {
-                throw new Refusal(Errno.EINVAL, "Invalid filter '" + CommandCall.shown(filter) + "'");
+                throw new CommandException(Errno.EINVAL, "Invalid filter '" + CommandCall.shown(filter) + "'");
             }
             sessions = sessions.filter(session -> switch (parts[0]) {
                 case "id" -> parts[1].equals(Long.toString(session.id));
@@ -160,7 +161,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
 
     private static void evict(Rank rank, CommandCall call, Consumer<Outcome> done) {
         if (call.strings("filters").isEmpty()) {
-            throw new Refusal(Errno.EINVAL, "name the clients to evict, for example with id=4305");
+            throw new CommandException(Errno.EINVAL, "name the clients to evict, for example with id=4305");
         }
         AsyncForEach.run(
                 8,
@@ -196,7 +197,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
             Json root =
                     Json.object().put("path", subtree.pathText()).put("dirfrag", "0x" + Long.toHexString(subtree.root));
             return Json.object()
-                    .put("is_auth", subtree.phase() == Subtree.Phase.HERE)
+                    .put("is_auth", subtree.phase() == Subtree.MigrationState.HERE)
                     .put("auth_first", subtree.rank)
                     .put("state", subtree.phase().name().toLowerCase(Locale.ROOT))
                     .put("dir", root);
@@ -205,7 +206,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
 
     private static void requireRankZero(Rank rank) {
         if (rank.fs.subtrees().self != 0) {
-            throw new Refusal(Errno.EXDEV, "only rank 0 takes this command");
+            throw new CommandException(Errno.EXDEV, "only rank 0 takes this command");
         }
     }
 
@@ -221,7 +222,7 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
     private static void scrub(Rank rank, String path, List<String> options, CommandCall call, Consumer<Outcome> done) {
         requireRankZero(rank);
         if (rank.isScrubbing) {
-            throw new Refusal(Errno.EBUSY, "a scrub is running: wait until 'scrub status' shows its end");
+            throw new CommandException(Errno.EBUSY, "a scrub is running: wait until 'scrub status' shows its end");
         }
         rank.isScrubbing = true;
         List<Bytes> names = FilePath.of(0, path).components().stream()

@@ -19,11 +19,11 @@ import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.caps.CacheCoherence;
 import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.CephxKeyUsage;
 import io.spirula.mds.state.ClientPermissions;
 import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.MessageSizes;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.store.OmapTable;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,7 +52,7 @@ final class SessionMap {
      */
     private static final long RECLAIM_NANOS = Duration.ofSeconds(10).toNanos();
 
-    private static final int RECLAIMS_AT_ONCE = 32;
+    private static final int RECLAIM_BURST = 32;
 
     private final RankContext fs;
     private final CacheCoherence coherence;
@@ -142,7 +142,7 @@ final class SessionMap {
         }
     }
 
-    ResourceAccount accountOf(Connection client) {
+    CephxKeyUsage accountOf(Connection client) {
         AuthenticatedPeer peer = requireNonNull(client.authenticated());
         MdsSession session = find(client);
         return session != null ? session.account : fs.accounts().of(peer.name().toString());
@@ -225,7 +225,7 @@ final class SessionMap {
      */
     private boolean hasOwnAddress(Connection client) {
         EntityAddr stated = client.peerAddrs().front();
-        ResourceAccount account = accountOf(client);
+        CephxKeyUsage account = accountOf(client);
         Stream<EntityAddr> others = Stream.concat(
                 fs.map().daemons().values().stream().flatMap(daemon -> daemon.addrs().list().stream()),
                 byId.values().stream().filter(other -> other.account != account).map(other -> other.address));
@@ -372,7 +372,7 @@ final class SessionMap {
                 errno == 0 && earlier != null ? EntityAddrs.of(earlier.address) : EntityAddrs.NONE));
         if (request.flags() != ClientReclaim.RESET) {
             reply.accept(Errno.EOPNOTSUPP);
-        } else if (earlier != null && !ClientMessageRule.mayReclaim(session, earlier)) {
+        } else if (earlier != null && !ClientMessageAccess.mayReclaim(session, earlier)) {
             reply.accept(Errno.EPERM);
         } else if (earlier != null && !takeReclaim(session.account)) {
             reply.accept(Errno.EBUSY);
@@ -386,9 +386,9 @@ final class SessionMap {
         }
     }
 
-    private boolean takeReclaim(ResourceAccount account) {
+    private boolean takeReclaim(CephxKeyUsage account) {
         long restoredAt = Math.max(account.reclaimsRestoredAtNanos(), fs.nanoTime()) + RECLAIM_NANOS;
-        boolean granted = restoredAt - fs.nanoTime() <= RECLAIMS_AT_ONCE * RECLAIM_NANOS;
+        boolean granted = restoredAt - fs.nanoTime() <= RECLAIM_BURST * RECLAIM_NANOS;
         if (granted) {
             account.setReclaimsRestoredAtNanos(restoredAt);
             account.charge(1); // An account that uses nothing is forgotten.

@@ -9,9 +9,9 @@ import io.spirula.common.message.mon.MdsHealthMetric;
 import io.spirula.mds.caps.CacheCoherence;
 import io.spirula.mds.request.RequestServer;
 import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.CephxKeyUsage;
 import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.state.ResourceAccount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -111,7 +111,7 @@ final class SessionWatchdog {
             return;
         }
         if (coherence.caps().dropIfExpired(cap)) {
-            coherence.caps().settle(cap.inode);
+            coherence.caps().reevaluate(cap.inode);
         } else if (isOlder(session.renewedAtNanos(), session.timeout(fs.map()))) {
             evictSilent(session);
         } else if (isOlder(cap.revokedAtNanos(), fs.settings().revokeTimeout())) {
@@ -125,7 +125,7 @@ final class SessionWatchdog {
 
     /** Trims the cache, and recalls from each client its share of the caps that keep the cache above its limit. */
     private void trim() {
-        long limit = Math.min(fs.settings().cacheItems(), fs.cache().room());
+        long limit = Math.min(fs.settings().cacheItems(), fs.cache().capacity());
         fs.cache().trim(limit * 9 / 10);
         long excess = Math.max(0, fs.cache().size() - limit * 19 / 20);
         for (MdsSession session : sessions.all()) {
@@ -147,7 +147,7 @@ final class SessionWatchdog {
             metrics.add(warning(MdsHealthMetric.CLIENT_LATE_RELEASE, text));
         });
         fs.accounts().all().stream()
-                .filter(ResourceAccount::isFull)
+                .filter(CephxKeyUsage::isFull)
                 .limit(10)
                 .forEach(account -> metrics.add(warning(
                         MdsHealthMetric.CLIENT_RECALL,

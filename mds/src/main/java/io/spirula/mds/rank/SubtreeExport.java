@@ -34,7 +34,7 @@ final class SubtreeExport implements Runnable {
     private static final int MAX_MOVED = 250_000;
 
     /** The longest time for which rank 0 keeps subtrees frozen for an export, before it aborts the export. */
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(15).toNanos();
+    private static final long FREEZE_TIMEOUT_NANOS = Duration.ofSeconds(15).toNanos();
 
     /**
      * The time beyond the revocation timeout for which an export back to rank 0 waits for a client. A client is not
@@ -68,7 +68,7 @@ final class SubtreeExport implements Runnable {
     }
 
     void start() {
-        fs.subtrees().put(subtrees, Subtree.Phase.LEAVING);
+        fs.subtrees().put(subtrees, Subtree.MigrationState.LEAVING);
         for (Inode inode : rank.migrator.inodesOf(subtrees)) {
             if (inode.attributes().isDirectory()) {
                 directories.add(inode.ino);
@@ -89,7 +89,7 @@ final class SubtreeExport implements Runnable {
         }
         if (!peer.isReady() || !isReturn && subtrees.stream().anyMatch(subtree -> subtree.isRecalled())) {
             abort();
-        } else if (!isReturn && fs.nanoTime() - startNanos > PATIENCE_NANOS) {
+        } else if (!isReturn && fs.nanoTime() - startNanos > FREEZE_TIMEOUT_NANOS) {
             abort();
             rank.migrator.postpone(subtrees);
         } else if (isReturn && isHeldUpForTooLong()) {
@@ -100,7 +100,7 @@ final class SubtreeExport implements Runnable {
             if (!isReturn && caps.stream().anyMatch(cap -> mayBeOpen(cap) && FsHookRunner.keepsEvents(cap.inode))) {
                 abort();
             } else if (haveSessions()) {
-                giveUp();
+                handOver();
             }
         }
     }
@@ -170,20 +170,20 @@ final class SubtreeExport implements Runnable {
         rank.migrator.thaw(subtrees);
     }
 
-    private void giveUp() {
+    private void handOver() {
         decided = true;
-        List<SubtreeHandover.Claim> claims = caps.stream()
+        List<SubtreeHandover.ExportedCap> claims = caps.stream()
                 .filter(SubtreeExport::moves)
                 .sorted(Comparator.comparing(cap -> cap.wanted() == 0))
                 .limit(MAX_MOVED)
-                .map(cap -> new SubtreeHandover.Claim(
+                .map(cap -> new SubtreeHandover.ExportedCap(
                         cap.session.id, cap.inode.ino, cap.id, cap.wanted(), cap.isWritable()))
                 .toList();
         caps.forEach(rank.coherence.caps()::forget);
         List<Inode> inodes = rank.migrator.inodesOf(subtrees);
         Set<Long> numbers = new HashSet<>();
         inodes.forEach(inode -> numbers.add(inode.ino));
-        List<FileLocks.Held> locks = rank.coherence.locks().removeFiles(numbers).stream()
+        List<FileLocks.InodeLock> locks = rank.coherence.locks().removeFiles(numbers).stream()
                 .limit(MAX_MOVED)
                 .toList();
         if (isReturn) {
@@ -191,12 +191,12 @@ final class SubtreeExport implements Runnable {
             fs.cache().migrated(inodes);
             fs.cache()
                     .migrated(fs.cache()
-                            .select(copy -> copy.isCopy() && !fs.subtrees().keepsCopyOf(copy.ino)));
+                            .select(copy -> copy.isReplica() && !fs.subtrees().keepsReplicaOf(copy.ino)));
             List.copyOf(fs.damage().all().keySet()).forEach(fs.damage()::clear);
         } else {
             subtrees.forEach(s -> s.setCounted(
                     requireNonNull(fs.cache().cached(s.root)).attributes().tree()));
-            fs.subtrees().put(subtrees, Subtree.Phase.AWAY);
+            fs.subtrees().put(subtrees, Subtree.MigrationState.AWAY);
             fs.cache().migrated(inodes);
         }
         long number = fs.subtrees().advanceClock(0);

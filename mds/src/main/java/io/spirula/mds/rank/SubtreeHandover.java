@@ -21,12 +21,12 @@ record SubtreeHandover(
         long version,
         int osdMapEpoch,
         List<Subtree> subtrees,
-        List<Claim> claims,
-        List<FileLocks.Held> locks) {
+        List<ExportedCap> claims,
+        List<FileLocks.InodeLock> locks) {
     static final Codec<SubtreeHandover> CODEC = Codec.struct(1, 1, SubtreeHandover::encode, SubtreeHandover::decode);
 
     /** A capability that moves with its inode. */
-    record Claim(long client, long ino, long capId, int wanted, boolean writable) {}
+    record ExportedCap(long client, long ino, long capId, int wanted, boolean writable) {}
 
     private void encode(Encoder out) {
         out.u64(number).u64(version).u32(osdMapEpoch).list(subtrees, Subtree.CODEC::encode);
@@ -42,7 +42,7 @@ record SubtreeHandover(
                 in.u64(),
                 in.i32(),
                 in.list(Subtree.CODEC::decode),
-                in.list(29, d -> new Claim(d.u64(), d.u64(), d.u64(), d.i32(), d.bool())),
-                in.list(53, d -> new FileLocks.Held(d.u64(), d.i32(), d.get(FileLock.CODEC))));
+                in.list(29, d -> new ExportedCap(d.u64(), d.u64(), d.u64(), d.i32(), d.bool())),
+                in.list(53, d -> new FileLocks.InodeLock(d.u64(), d.i32(), d.get(FileLock.CODEC))));
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * and the completion is durable. If the daemon fails before that, the next daemon of this rank gets the handover again.
  */
 final class SubtreeImport implements Runnable {
-    private static final int INODES_AT_ONCE = 256;
+    private static final int MAX_INODES_IN_FLIGHT = 256;
 
     private final Rank rank;
     private final RankContext fs;
@@ -62,25 +62,25 @@ final class SubtreeImport implements Runnable {
         rank.coherence.caps().raiseEpochBarrier(handover.osdMapEpoch());
         rank.server.continueVersions(handover.version());
         fs.subtrees().advanceClock(handover.number());
-        fs.subtrees().put(subtrees, Subtree.Phase.ARRIVING);
+        fs.subtrees().put(subtrees, Subtree.MigrationState.ARRIVING);
         fs.cache()
                 .migrated(subtrees.stream()
                         .map(s -> fs.cache().cached(s.root))
                         .filter(Objects::nonNull)
                         .toList());
         // A flush may change the statistics, so the roots come first.
-        fs.cache().visit(INODES_AT_ONCE, subtrees, subtree -> subtree.root, this::take, this::loadClaims);
+        fs.cache().visit(MAX_INODES_IN_FLIGHT, subtrees, subtree -> subtree.root, this::take, this::loadClaims);
     }
 
     private void loadClaims() {
-        AsyncForEach.run(INODES_AT_ONCE, handover.claims().iterator(), this::loadClaim, this);
+        AsyncForEach.run(MAX_INODES_IN_FLIGHT, handover.claims().iterator(), this::loadClaim, this);
     }
 
     /**
      * Loads the inode of a migrating cap and imports the cap. Skips the cap if the client's cephx key is far over its
      * memory share at this rank.
      */
-    private void loadClaim(SubtreeHandover.Claim claim, Runnable done) {
+    private void loadClaim(SubtreeHandover.ExportedCap claim, Runnable done) {
         MdsSession session = rank.sessions.open(claim.client());
         if (session == null || session.account.isOverdrawn()) {
             fs.reactor().execute(done);
@@ -101,7 +101,7 @@ final class SubtreeImport implements Runnable {
         }
     }
 
-    private void take(SubtreeHandover.Claim claim, @Nullable Inode inode) {
+    private void take(SubtreeHandover.ExportedCap claim, @Nullable Inode inode) {
         MdsSession session = rank.sessions.open(claim.client());
         if (inode != null
                 && session != null
@@ -125,7 +125,7 @@ final class SubtreeImport implements Runnable {
         }
         handover.locks().stream()
                 .filter(held -> rank.sessions.open(held.lock().client()) != null)
-                .filter(held -> rank.coherence.locks().hasRoom(held.lock().client()))
+                .filter(held -> rank.coherence.locks().isBelowLimit(held.lock().client()))
                 .forEach(held -> rank.coherence.locks().restore(held.ino(), held.rule(), held.lock()));
         subtrees.forEach(isReturn ? fs.subtrees()::erase : fs.subtrees()::store);
         peer.take(handover.number());

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.message.cephfs.TreeStats;
+import io.spirula.common.message.cephfs.RecursiveStats;
 import io.spirula.mds.request.FsHookRunner;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.ExportPin;
@@ -165,13 +165,14 @@ final class SubtreeMigrator {
         if (subtrees.self != 0 && peer(0).mayExport()) {
             heldUp.values().removeIf(inode -> inode.caps().stream().noneMatch(Cap::isRevoking));
             List<Subtree> recalled = subtrees.all().stream()
-                    .filter(subtree -> (subtree.isRecalled() || stopping) && subtree.phase() == Subtree.Phase.HERE)
+                    .filter(subtree ->
+                            (subtree.isRecalled() || stopping) && subtree.phase() == Subtree.MigrationState.HERE)
                     .filter(subtree -> !heldUp.containsKey(subtree))
                     .toList();
             if (!recalled.isEmpty()) {
                 long patienceNanos =
                         Duration.ofSeconds(fs.map().sessionTimeoutSeconds()).toNanos();
-                if (rank.server.holdsExportsUp() && fs.nanoTime() - unhinderedAtNanos < patienceNanos) {
+                if (rank.server.blocksExports() && fs.nanoTime() - unhinderedAtNanos < patienceNanos) {
                     return;
                 }
                 peer(0).export(firstOf(recalled));
@@ -201,7 +202,7 @@ final class SubtreeMigrator {
     }
 
     private void exportUsedPins(int ranks) {
-        if (rank.server.usedPins().isEmpty() || rank.isScrubbing || rank.server.holdsExportsUp()) {
+        if (rank.server.usedPins().isEmpty() || rank.isScrubbing || rank.server.blocksExports()) {
             return;
         }
         SortedMap<Integer, List<Subtree>> chosen = new TreeMap<>();
@@ -280,10 +281,10 @@ final class SubtreeMigrator {
                 delays.put(subtree.root, new ExportDelay(fs.nanoTime() + length, length));
             }
         } else {
-            subtrees.put(served, Subtree.Phase.HERE);
+            subtrees.put(served, Subtree.MigrationState.HERE);
         }
         fs.cache().migrated(List.of());
-        cached.forEach(rank.coherence.caps()::settle);
+        cached.forEach(rank.coherence.caps()::reevaluate);
         rank.coherence.caps().purgeQueue().start();
     }
 
@@ -341,14 +342,14 @@ final class SubtreeMigrator {
         Inode copy = subtrees.self != 0
                 ? fs.cache().cached(id)
                 : subtree == null ? null : fs.cache().cached(subtree.root);
-        if (copy != null && copy.isCopy() && subtree == null) {
-            copy.refreshCopy(attributes.tree());
-        } else if (copy != null && copy.isCopy()) {
-            copy.refreshCopy(attributes);
+        if (copy != null && copy.isReplica() && subtree == null) {
+            copy.refreshReplica(attributes.tree());
+        } else if (copy != null && copy.isReplica()) {
+            copy.refreshReplica(attributes);
         }
         if (subtree != null && !attributes.tree().equals(subtree.counted())) {
             fs.cache().find(subtree.path().getFirst().directory(), parent -> {
-                if (parent != null && subtree.phase() == Subtree.Phase.AWAY) {
+                if (parent != null && subtree.phase() == Subtree.MigrationState.AWAY) {
                     count(subtree, parent, attributes.tree());
                 }
             });
@@ -359,7 +360,7 @@ final class SubtreeMigrator {
      * Updates the recursive statistics of the directories above an exported subtree with the subtree's current
      * statistics.
      */
-    void count(Subtree subtree, Inode parent, TreeStats tree) {
+    void count(Subtree subtree, Inode parent, RecursiveStats tree) {
         fs.namespace().count(parent, tree.minus(subtree.counted()));
         subtree.setCounted(tree);
         subtrees.store(subtree);

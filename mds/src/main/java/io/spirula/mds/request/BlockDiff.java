@@ -95,7 +95,8 @@ final class BlockDiff {
         }
         long bytes = READ_COST_BYTES + (long) RANGE_BYTES * ranges.ends().size();
         request.session.account.charge(bytes);
-        var place = new RadosIo.Place(layout.pool(), layout.namespace(), FileLayout.objectName(ino, nextObject));
+        var place =
+                new RadosIo.ObjectLocation(layout.pool(), layout.namespace(), FileLayout.objectName(ino, nextObject));
         request.fs.pools().read(place, ObjectOps.LIST_SNAPS, answer -> {
             request.session.account.charge(-bytes);
             cost.accept(READ_COST_BYTES + (long) answer.output().size());

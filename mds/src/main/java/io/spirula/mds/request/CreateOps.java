@@ -2,11 +2,11 @@ package io.spirula.mds.request;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.InlineData;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.caps.ClientWriteRanges;
@@ -24,7 +24,7 @@ final class CreateOps {
     private static final int MAX_SYMLINK_BYTES = 4096;
 
     /** The types that mknod creates: files, named pipes, devices and sockets. */
-    private static final Set<Integer> NODE_TYPES = Set.of(Ownership.FILE, 0x1000, 0x2000, 0x6000, 0xc000);
+    private static final Set<Integer> NODE_TYPES = Set.of(ModeAndOwner.FILE, 0x1000, 0x2000, 0x6000, 0xc000);
 
     private CreateOps() {}
 
@@ -40,7 +40,7 @@ final class CreateOps {
         if (opensExisting(request)) {
             return OpenOps.open(request);
         }
-        InodeAttributes file = prepare(request, target, Ownership.FILE | args.mode() & PERMISSIONS);
+        InodeAttributes file = prepare(request, target, ModeAndOwner.FILE | args.mode() & PERMISSIONS);
         file.setLayout(LayoutOps.forNewFile(request, target.directory(), args.layout()));
         // Files from mknod are never inline, because the manager writes the objects of a clone's files directly.
         if (request.fs.map().inlineData()) {
@@ -56,8 +56,8 @@ final class CreateOps {
     }
 
     static RequestResult mknod(MdsRequest request) {
-        var args = (RequestArgs.Make) request.message.args();
-        int type = (args.mode() & Ownership.TYPE) == 0 ? Ownership.FILE : args.mode() & Ownership.TYPE;
+        var args = (RequestArgs.MknodMkdir) request.message.args();
+        int type = (args.mode() & ModeAndOwner.TYPE) == 0 ? ModeAndOwner.FILE : args.mode() & ModeAndOwner.TYPE;
         ErrnoException.unless(NODE_TYPES.contains(type), Errno.EINVAL);
         ResolvedPath target = request.target();
         InodeAttributes node = prepare(request, target, type | args.mode() & PERMISSIONS);
@@ -69,7 +69,7 @@ final class CreateOps {
     static RequestResult mkdir(MdsRequest request) {
         ResolvedPath target = request.target();
         ErrnoException.unless(fitsBelow(request, target.directory(), 0), Errno.ENAMETOOLONG);
-        int mode = Ownership.DIRECTORY | ((RequestArgs.Make) request.message.args()).mode() & PERMISSIONS;
+        int mode = ModeAndOwner.DIRECTORY | ((RequestArgs.MknodMkdir) request.message.args()).mode() & PERMISSIONS;
         return created(target, add(request, target, prepare(request, target, mode)))
                 .offering(CapBits.FILE_EXCL);
     }
@@ -78,7 +78,7 @@ final class CreateOps {
         Bytes text = request.message.path2().path();
         ErrnoException.unless(text.size() <= MAX_SYMLINK_BYTES, Errno.ENAMETOOLONG);
         ResolvedPath target = request.target();
-        InodeAttributes link = prepare(request, target, Ownership.SYMLINK | ALL_MAY_ACCESS);
+        InodeAttributes link = prepare(request, target, ModeAndOwner.SYMLINK | ALL_MAY_ACCESS);
         link.setSymlink(text);
         link.setSize(link.size().withBytes(text.size()));
         link.setLayout(LayoutOps.inherited(target.directory()));
@@ -143,19 +143,20 @@ final class CreateOps {
                                     < most,
                     Errno.EDQUOT);
         }
-        Ownership owner = owner(request, target.directory(), mode);
+        ModeAndOwner owner = owner(request, target.directory(), mode);
         InodeAttributes attributes = new InodeAttributes(owner, FileTimes.at(request.time()));
         attributes.setXattrs(XattrOps.initial(request));
         return attributes;
     }
 
     /** Returns the owner of a new inode. */
-    static Ownership owner(MdsRequest request, Inode directory, int mode) {
-        Ownership parent = directory.attributes().owner();
-        Caller caller = request.message.caller();
-        boolean inheritsGroup = (parent.mode() & Ownership.SET_GID) != 0;
-        int inherited = inheritsGroup && (mode & Ownership.TYPE) == Ownership.DIRECTORY ? Ownership.SET_GID : 0;
-        return new Ownership(mode | inherited, caller.uid(), inheritsGroup ? parent.gid() : caller.gid());
+    static ModeAndOwner owner(MdsRequest request, Inode directory, int mode) {
+        ModeAndOwner parent = directory.attributes().owner();
+        CallerCredentials caller = request.message.caller();
+        boolean inheritsGroup = (parent.mode() & ModeAndOwner.SET_GID) != 0;
+        int inherited =
+                inheritsGroup && (mode & ModeAndOwner.TYPE) == ModeAndOwner.DIRECTORY ? ModeAndOwner.SET_GID : 0;
+        return new ModeAndOwner(mode | inherited, caller.uid(), inheritsGroup ? parent.gid() : caller.gid());
     }
 
     private static Inode add(MdsRequest request, ResolvedPath target, InodeAttributes attributes) {

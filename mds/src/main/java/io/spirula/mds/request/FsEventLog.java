@@ -16,7 +16,7 @@ public final class FsEventLog {
     private static final Bytes KEY = Bytes.of("last_event");
     private static final int PER_TABLE = 4096;
     private static final int TABLES = 256;
-    private static final int READ_AT_ONCE = 64;
+    private static final int READ_BATCH = 64;
     private static final int PAGE_BYTES = 1 << 20;
 
     private final RankContext fs;
@@ -56,19 +56,19 @@ public final class FsEventLog {
      * Appends the events from {@code first} to {@code end} to a page until its byte budget is used up. Reads them in
      * small batches, because their paths may be long.
      */
-    private void read(long first, long end, List<FsEvent> page, long roomBytes, Consumer<List<FsEvent>> then) {
-        if (first > end || roomBytes <= 0) {
+    private void read(long first, long end, List<FsEvent> page, long budgetBytes, Consumer<List<FsEvent>> then) {
+        if (first > end || budgetBytes <= 0) {
             then.accept(page);
             return;
         }
         List<Bytes> keys = LongStream.rangeClosed(first, end)
-                .limit(READ_AT_ONCE)
+                .limit(READ_BATCH)
                 .mapToObj(OmapTable::key)
                 .toList();
         fs.tables().read(new OmapTable(OmapTable.Kind.EVENTS, first / PER_TABLE), keys, records -> {
             new TreeMap<>(records).values().forEach(record -> page.add(FsEvent.CODEC.fromBytes(record)));
             long bytes = records.values().stream().mapToLong(Bytes::size).sum();
-            read(first + keys.size(), end, page, roomBytes - bytes, then);
+            read(first + keys.size(), end, page, budgetBytes - bytes, then);
         });
     }
 }

@@ -1,6 +1,6 @@
 package io.spirula.mds.request;
 
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.hook.FsEvent;
 import io.spirula.mds.hook.FsHook;
@@ -27,7 +27,7 @@ public final class FsHookRunner {
     static final String EVENTS = "ceph.dir.events";
 
     private static final Logger LOG = LoggerFactory.getLogger(FsHookRunner.class);
-    private static final Caller UNKNOWN = new Caller(-1, -1, List.of());
+    private static final CallerCredentials UNKNOWN = new CallerCredentials(-1, -1, List.of());
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final RankContext fs;
@@ -96,7 +96,11 @@ public final class FsHookRunner {
     }
 
     private FsEvent describe(
-            MdsSession session, Caller caller, String operation, ResolvedPath target, @Nullable ResolvedPath source) {
+            MdsSession session,
+            CallerCredentials caller,
+            String operation,
+            ResolvedPath target,
+            @Nullable ResolvedPath source) {
         return new FsEvent(
                 0,
                 fs.now(),

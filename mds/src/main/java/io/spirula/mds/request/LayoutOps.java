@@ -31,16 +31,17 @@ final class LayoutOps {
 
     private LayoutOps() {}
 
-    static String group(InodeAttributes inode) {
+    static String xattrPrefix(InodeAttributes inode) {
         return inode.isDirectory() ? "ceph.dir.layout" : "ceph.file.layout";
     }
 
     static boolean isLayout(String attribute, InodeAttributes inode) {
-        String group = group(inode);
+        String prefix = xattrPrefix(inode);
         if (!inode.isFile() && !inode.isDirectory()) {
             return attribute.matches("ceph\\.file\\.layout\\.(json|pool_name|pool_id)");
         }
-        return attribute.startsWith(group) && (attribute.equals(group) || attribute.lastIndexOf('.') == group.length());
+        return attribute.startsWith(prefix)
+                && (attribute.equals(prefix) || attribute.lastIndexOf('.') == prefix.length());
     }
 
     static FileLayout inherited(Inode directory) {
@@ -97,17 +98,17 @@ final class LayoutOps {
      * @param value null to remove the attribute
      */
     static RequestResult set(MdsRequest request, Inode inode, String name, @Nullable String value) {
-        String group = group(inode.attributes());
+        String prefix = xattrPrefix(inode.attributes());
         if (!inode.attributes().isDirectory()) {
             ErrnoException.unless(inode.attributes().isFile(), Errno.EINVAL);
             ErrnoException.unless(inode.attributes().size().equals(FileSize.EMPTY), Errno.ENOTEMPTY);
-        } else if (value == null && name.equals(group)) {
+        } else if (value == null && name.equals(prefix)) {
             return apply(request, inode, inode.isRoot() ? request.fs.defaultLayout() : FileLayout.NONE);
         }
         FileLayout layout = inherited(inode);
         String text = value == null ? "" : value;
         Map<String, String> fields =
-                name.equals(group + ".json") ? jsonFields(text) : VirtualXattrs.fields(name, group, text);
+                name.equals(prefix + ".json") ? jsonFields(text) : VirtualXattrs.fields(name, prefix, text);
         for (Map.Entry<String, String> field : fields.entrySet()) {
             layout = with(request, layout, field.getKey(), field.getValue());
         }

@@ -94,7 +94,7 @@ final class LinkOps {
             request.coherence.caps().refresh(request.session, from);
         }
         if (SnapRealms.of(from) != SnapRealms.of(to)) { // Clients refuse this themselves, but the manager does it.
-            request.coherence.realms().regroup(inode);
+            request.coherence.realms().announceSplit(inode);
         }
         // Whether the move of a directory makes a cycle depends on other clients' moves, whose order a replay loses.
         // A name in the path of a client's key decides whether the replays of that client are permitted.

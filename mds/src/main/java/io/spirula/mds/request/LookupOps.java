@@ -5,8 +5,8 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.LeaseStat;
-import io.spirula.common.message.cephfs.Listing;
 import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.message.cephfs.ReaddirPage;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.state.DamageTable;
@@ -35,7 +35,7 @@ final class LookupOps {
     /** An upper bound in bytes for an encoded readdir entry, without its parts of variable length. */
     private static final int ENTRY_BYTES = 360;
 
-    record Named(Bytes key, long ino) {}
+    record DentryRef(Bytes key, long ino) {}
 
     private LookupOps() {}
 
@@ -99,40 +99,40 @@ final class LookupOps {
         Bytes after = last.isEmpty() ? Directory.keyOf(args.offsetHash(), last) : Directory.keyOf(last);
         int most = args.maxEntries() > 0 ? Math.min(args.maxEntries(), PAGE_ENTRIES) : PAGE_ENTRIES;
         ErrnoException.unless(last.size() <= ResolvedPath.MAX_NAME_BYTES, Errno.ENAMETOOLONG);
-        List<Named> following = page(request.entries(directory), after, target.snapshot(), most + 1);
-        List<Named> page = affordable(request, following);
+        List<DentryRef> following = page(request.entries(directory), after, target.snapshot(), most + 1);
+        List<DentryRef> page = affordable(request, following);
         awaitInodes(request, page);
         if (!request.fs.subtrees().servesAll()) {
             page.forEach(entry -> use(request, entry.ino, target.snapshot()));
         }
-        List<Listing.Entry> entries = new ArrayList<>(page.size());
-        long room = pageRoom(args);
+        List<ReaddirPage.Entry> entries = new ArrayList<>(page.size());
+        long budget = pageBudget(args);
         int seen = 0;
         for (; seen < page.size() && entries.size() < most; seen++) {
             Inode inode = request.fs.cache().cached(page.get(seen).ino);
             if (inode != null) { // The entry of a damaged inode is left out.
                 InodeAttributes a = inode.atOrNow(target.snapshot());
                 Bytes name = Directory.nameOf(page.get(seen).key);
-                room -= entryBytes(name, a);
-                if (room < 0 && !entries.isEmpty()) {
+                budget -= entryBytes(name, a);
+                if (budget < 0 && !entries.isEmpty()) {
                     break;
                 }
                 InodeStat stat = request.server.replies.entry(request.session, directory, inode, target.snapshot());
-                entries.add(new Listing.Entry(name, LeaseStat.NONE, stat));
+                entries.add(new ReaddirPage.Entry(name, LeaseStat.NONE, stat));
             } else if (target.snapshot() == InodeStat.HEAD) {
                 request.fs.damage().report(page.get(seen).ino, DamageTable.Kind.INODE, "a listing has left it out");
             }
         }
         boolean fromStart = last.isEmpty() && args.offsetHash() == 0;
-        int flags = Listing.HASH_ORDER
-                | (seen < following.size() ? 0 : fromStart ? Listing.END | Listing.COMPLETE : Listing.END);
-        var listing = new Listing(request.server.replies.place(directory), flags, entries);
-        Encoder out = new Encoder((entries.size() + 1) * ENTRY_BYTES).put(Listing.CODEC, listing);
+        int flags = ReaddirPage.HASH_ORDER
+                | (seen < following.size() ? 0 : fromStart ? ReaddirPage.END | ReaddirPage.COMPLETE : ReaddirPage.END);
+        var listing = new ReaddirPage(request.server.replies.dirStat(directory), flags, entries);
+        Encoder out = new Encoder((entries.size() + 1) * ENTRY_BYTES).put(ReaddirPage.CODEC, listing);
         return RequestResult.read(directory, target.snapshot()).withExtra(out.toBytes());
     }
 
     /** Returns the byte budget for the entries of one readdir reply. */
-    static long pageRoom(RequestArgs.Readdir args) {
+    static long pageBudget(RequestArgs.Readdir args) {
         return (args.maxBytes() > 0 ? Math.min(args.maxBytes(), PAGE_BYTES) : PAGE_BYTES) - 4096L;
     }
 
@@ -145,8 +145,8 @@ final class LookupOps {
     }
 
     /** Returns the entries that follow a key. A stream would count the whole rest of the directory for each page. */
-    private static List<Named> page(Directory directory, Bytes after, long snapshot, int most) {
-        List<Named> page = new ArrayList<>();
+    private static List<DentryRef> page(Directory directory, Bytes after, long snapshot, int most) {
+        List<DentryRef> page = new ArrayList<>();
         for (Map.Entry<Bytes, Directory.Entry> entry :
                 directory.entries().tailMap(after, false).entrySet()) {
             if (page.size() == most) {
@@ -154,7 +154,7 @@ final class LookupOps {
             }
             long ino = entry.getValue().at(snapshot);
             if (ino != 0) {
-                page.add(new Named(entry.getKey(), ino));
+                page.add(new DentryRef(entry.getKey(), ino));
             }
         }
         return page;
@@ -164,16 +164,16 @@ final class LookupOps {
      * Returns the bytes of inode records that one readdir page may load. The budget shrinks if many reads are in
      * flight, or if a full cache keeps evicting the page's inodes.
      */
-    static long readRoom(MdsRequest request) {
+    static long readBudget(MdsRequest request) {
         return request.fs.cache().isReadingMany() || request.reads > PATIENT_READS ? BUSY_READ_BYTES : READ_BYTES;
     }
 
-    private static List<Named> affordable(MdsRequest request, List<Named> entries) {
+    private static List<DentryRef> affordable(MdsRequest request, List<DentryRef> entries) {
         InodeCache cache = request.fs.cache();
-        long room = readRoom(request);
+        long budget = readBudget(request);
         int count = 0;
-        while (count < entries.size() && room > 0) {
-            room -= cache.expectedBytes(entries.get(count++).ino);
+        while (count < entries.size() && budget > 0) {
+            budget -= cache.expectedBytes(entries.get(count++).ino);
         }
         return entries.subList(0, count);
     }
@@ -185,15 +185,15 @@ final class LookupOps {
     private static void use(MdsRequest request, long ino, long snapshot) {
         Inode inode = request.fs.cache().cached(ino);
         if (inode == null) {
-            request.fs.cache().checkPlace(ino);
+            request.fs.cache().checkAuthority(ino);
         } else if (snapshot != InodeStat.HEAD || !request.fs.subtrees().isRoot(ino)) {
             request.fs.subtrees().check(inode);
         }
     }
 
-    static void awaitInodes(MdsRequest request, List<Named> page) {
+    static void awaitInodes(MdsRequest request, List<DentryRef> page) {
         long missing = 0;
-        for (Named entry : page) {
+        for (DentryRef entry : page) {
             missing = request.fs.cache().prefetch(entry.ino) ? missing : entry.ino;
         }
         if (missing != 0) {

@@ -1,7 +1,7 @@
 package io.spirula.mds.request;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.InodeStat;
@@ -46,14 +46,14 @@ final class MdsRequest implements Runnable {
      */
     private static final Duration SNAPSHOT_SLACK = Duration.ofMinutes(5);
 
-    private record Held(Inode inode, Inode.Hold hold) {}
+    private record HeldInode(Inode inode, Inode.CapRestriction hold) {}
 
     final RequestServer server;
     final RankContext fs;
     final CacheCoherence coherence;
     final MdsSession session;
     final ClientRequest message;
-    final Caller caller;
+    final CallerCredentials caller;
     final @Nullable MdsOp op;
     final long startNanos;
 
@@ -93,10 +93,10 @@ final class MdsRequest implements Runnable {
      */
     boolean crossesBorder;
 
-    private final List<Held> held = new ArrayList<>(0);
+    private final List<HeldInode> held = new ArrayList<>(0);
     private final List<Inode> unsettled = new ArrayList<>(2);
     private Set<Inode> charged = Set.of();
-    private CapIssuer.@Nullable Freeze frozen;
+    private CapIssuer.@Nullable SnapshotFreeze frozen;
     private boolean hasDeadline;
 
     /** The value of {@link FsNamespace#changeCount} that shows that this attempt has changed nothing yet. */
@@ -194,10 +194,10 @@ final class MdsRequest implements Runnable {
     }
 
     Inode inode(long ino) {
-        return use(inodeOrCopy(ino));
+        return use(inodeOrReplica(ino));
     }
 
-    Inode inodeOrCopy(long ino) {
+    Inode inodeOrReplica(long ino) {
         Inode inode = fs.cache().get(ino, this);
         session.observe(inode);
         return inode;
@@ -251,7 +251,7 @@ final class MdsRequest implements Runnable {
     void wakeIfOverdue() {
         if (isOverdue()) {
             fs.subtrees().wake();
-            List.copyOf(held).forEach(each -> coherence.caps().settle(each.inode));
+            List.copyOf(held).forEach(each -> coherence.caps().reevaluate(each.inode));
         }
     }
 
@@ -275,7 +275,7 @@ final class MdsRequest implements Runnable {
      */
     Inode entry(long ino) {
         try {
-            return inodeOrCopy(ino);
+            return inodeOrReplica(ino);
         } catch (ErrnoException e) {
             fs.damage().report(ino, DamageTable.Kind.INODE, "it is part of the tree, but cannot be read");
             throw new ErrnoException(Errno.EIO);
@@ -312,16 +312,16 @@ final class MdsRequest implements Runnable {
      * Starts the revocations of {@link #acquire} without waiting. Returns whether the clients have released the caps.
      */
     boolean revoke(Inode inode, int fromOthers, int fromAll) {
-        var hold = new Inode.Hold(session, fromOthers, fromAll);
+        var hold = new Inode.CapRestriction(session, fromOthers, fromAll);
         if (isReplay() || CapIssuer.isClear(inode, hold)) {
             return true;
         }
         // A freeze asks once for each of its many inodes.
-        if (frozen != null || !held.contains(new Held(inode, hold))) {
-            held.add(new Held(inode, hold));
+        if (frozen != null || !held.contains(new HeldInode(inode, hold))) {
+            held.add(new HeldInode(inode, hold));
             inode.addHold(hold);
             charge(inode);
-            independently(() -> coherence.caps().settle(inode));
+            independently(() -> coherence.caps().reevaluate(inode));
         }
         return CapIssuer.isClear(inode, hold);
     }
@@ -349,7 +349,7 @@ final class MdsRequest implements Runnable {
     /** Makes all clients flush what they have written below a directory, and stop writing until the request ends. */
     void freeze(Inode directory) {
         if (frozen == null) {
-            frozen = new CapIssuer.Freeze(directory, directory.isSubvolume());
+            frozen = new CapIssuer.SnapshotFreeze(directory, directory.isSubvolume());
             charge(directory);
             directory.pin();
             coherence.caps().freeze(frozen);
@@ -380,7 +380,7 @@ final class MdsRequest implements Runnable {
     }
 
     private void awaitHeld() {
-        for (Held each : held) {
+        for (HeldInode each : held) {
             if (!CapIssuer.isClear(each.inode, each.hold) || each.inode.needsRecovery()) {
                 await(each.inode);
             }
@@ -421,7 +421,7 @@ final class MdsRequest implements Runnable {
 
     /** Releases the request's cap holds, memory charges and snapshot freeze. */
     void release() {
-        for (Held each : held) {
+        for (HeldInode each : held) {
             each.inode.removeHold(each.hold);
             unsettled.add(each.inode);
         }
@@ -438,7 +438,7 @@ final class MdsRequest implements Runnable {
     }
 
     void settle() {
-        independently(() -> unsettled.forEach(coherence.caps()::settle));
+        independently(() -> unsettled.forEach(coherence.caps()::reevaluate));
         unsettled.clear();
     }
 

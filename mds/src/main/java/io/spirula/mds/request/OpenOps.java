@@ -5,7 +5,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.caps.CapRules;
@@ -41,7 +41,7 @@ final class OpenOps {
         ErrnoException.unless(
                 !args.has(RequestArgs.Open.DIRECTORY)
                         || now.isDirectory()
-                        || now.owner().type() == Ownership.SYMLINK,
+                        || now.owner().type() == ModeAndOwner.SYMLINK,
                 Errno.ENOTDIR);
         ErrnoException.unless(!truncates || now.isFile(), now.isDirectory() ? Errno.EISDIR : Errno.EINVAL);
         ErrnoException.unless(!inode.isUnreachable() || target.snapshot() != InodeStat.HEAD, Errno.ESTALE);
@@ -54,7 +54,7 @@ final class OpenOps {
         request.readAttributes(inode, args.mask());
         if (truncates) {
             SetattrOps.prepareResize(request, inode);
-            Ownership owner = SetattrOps.afterTruncation(request, inode);
+            ModeAndOwner owner = SetattrOps.afterTruncation(request, inode);
             request.announce(target, null);
             request.fs.namespace().update(inode, null, a -> {
                 SetattrOps.resize(request, inode, 0);

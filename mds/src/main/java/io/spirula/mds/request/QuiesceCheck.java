@@ -29,16 +29,16 @@ final class QuiesceCheck {
      * @throws ErrnoException with EAGAIN instead, if the client has asked not to wait
      */
     static void await(MdsRequest request, ResolvedPath target, @Nullable ResolvedPath source) {
-        QuiesceLocks pauses = request.coherence.caps().quiesceLocks();
-        if (pauses.isEmpty() || EXEMPT.contains(request.op)) {
+        QuiesceLocks locks = request.coherence.caps().quiesceLocks();
+        if (locks.isEmpty() || EXEMPT.contains(request.op)) {
             return;
         }
-        List<QuiesceLocks.QuiesceLock> found = new ArrayList<>(pauses.of(target.parent()));
-        found.addAll(pauses.of(target.inode()));
+        List<QuiesceLocks.QuiesceLock> found = new ArrayList<>(locks.of(target.parent()));
+        found.addAll(locks.of(target.inode()));
         if (source != null) {
-            found.addAll(pauses.of(source.parent()));
-            found.addAll(pauses.of(source.inode()));
-            found.addAll(pauses.within(source.inode()));
+            found.addAll(locks.of(source.parent()));
+            found.addAll(locks.of(source.inode()));
+            found.addAll(locks.within(source.inode()));
         }
         if (!found.isEmpty()) {
             ErrnoException.unless(!request.session.metadata().containsKey(ClientSession.NO_QUIESCE_WAIT), Errno.EAGAIN);

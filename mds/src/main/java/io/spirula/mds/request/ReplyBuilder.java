@@ -88,14 +88,14 @@ final class ReplyBuilder {
         boolean contended = fs.nanoTime() < directory.contendedUntilNanos();
         int offered = contended ? SHARED & ~FILE_SHARED : changed ? SHARED | FILE_EXCL : SHARED;
         InodeStat stat = stat(session, directory, target.snapshot(), offered);
-        boolean leased = (stat.cap().caps() & FILE_SHARED) == 0 && target.inode() != null && !directory.isCopy();
+        boolean leased = (stat.cap().caps() & FILE_SHARED) == 0 && target.inode() != null && !directory.isReplica();
         LeaseStat lease = leased ? coherence.leases().issue(session, target.link()) : LeaseStat.NONE;
-        return new ClientReply.Dentry(stat, place(directory), target.name(), lease);
+        return new ClientReply.Dentry(stat, dirStat(directory), target.name(), lease);
     }
 
     /** Returns the dirfrag stat of a reply, which tells the client the rank for its requests in a directory. */
-    DirStat place(Inode directory) {
-        return new DirStat(0, directory.isCopy() ? 0 : fs.subtrees().self);
+    DirStat dirStat(Inode directory) {
+        return new DirStat(0, directory.isReplica() ? 0 : fs.subtrees().self);
     }
 
     /**
@@ -131,13 +131,13 @@ final class ReplyBuilder {
 
     private InodeStat stat(MdsSession session, Inode inode, long snapshot, int offered, Inode inRealm) {
         InodeAttributes a = inode.atOrNow(snapshot);
-        InodeStat.Grant grant = new InodeStat.Grant(SHARED | FILE_CACHE | FILE_READ, 0, 0, 0, 0, 0, true);
+        InodeStat.CapGrant grant = new InodeStat.CapGrant(SHARED | FILE_CACHE | FILE_READ, 0, 0, 0, 0, 0, true);
         SnapshotTable.Snapshot taken = null;
         boolean hasOtherRealm =
                 inode != inRealm && snapshot == InodeStat.HEAD && a.quota().isSet();
         boolean served = fs.subtrees().serves(inode) && !hasOtherRealm;
         if (!served) {
-            grant = InodeStat.Grant.NONE; // The client asks the inode's rank before it relies on the attributes.
+            grant = InodeStat.CapGrant.NONE; // The client asks the inode's rank before it relies on the attributes.
         } else if (snapshot == InodeStat.HEAD) {
             Cap cap = coherence.caps().capOf(session, inode);
             coherence.caps().issueInReply(cap, offered);
@@ -145,7 +145,7 @@ final class ReplyBuilder {
             if (!mustAskToWrite(cap)) {
                 cap.makeAuthoritative();
             }
-            grant = new InodeStat.Grant(
+            grant = new InodeStat.CapGrant(
                     cap.issued(),
                     cap.wanted(),
                     cap.id,

@@ -12,18 +12,18 @@ import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.MdsOp;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.metrics.Counter;
-import io.spirula.common.metrics.Latency;
+import io.spirula.common.metrics.LatencyCounter;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.caps.CacheCoherence;
 import io.spirula.mds.state.Cap;
+import io.spirula.mds.state.CephxKeyUsage;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.ExportPin;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.state.MdsSession;
 import io.spirula.mds.state.MessageSizes;
 import io.spirula.mds.state.RankContext;
-import io.spirula.mds.state.ResourceAccount;
 import io.spirula.mds.state.RetryException;
 import io.spirula.mds.state.Subtree;
 import io.spirula.mds.state.SubtreeMap;
@@ -69,7 +69,7 @@ public final class RequestServer {
     private final IntPredicate isHandingOverTo;
     private final Counter forwards;
     private final Counter requests;
-    private final Latency replyLatency;
+    private final LatencyCounter replyLatency;
 
     /**
      * Creates the server.
@@ -132,7 +132,7 @@ public final class RequestServer {
      * Returns whether a request fits within its cephx key's limit of request bytes in flight. Unlock requests get a
      * higher limit, because they let other requests finish.
      */
-    private boolean admits(ResourceAccount account, ClientRequest message) {
+    private boolean admits(CephxKeyUsage account, ClientRequest message) {
         boolean frees =
                 message.args() instanceof RequestArgs.Lock args && args.lock().type() == FileLock.UNLOCK;
         long most = fs.settings().limits().requestBytesPerKey();
@@ -233,7 +233,7 @@ public final class RequestServer {
     }
 
     /** Returns whether exports must be delayed, because they would starve a waiting request or make it run twice. */
-    public boolean holdsExportsUp() {
+    public boolean blocksExports() {
         return waiting.stream()
                 .anyMatch(request -> request.crossesBorder ? fs.subtrees().self == 0 : request.createdBefore != null);
     }

@@ -5,12 +5,12 @@ import static io.spirula.common.auth.caps.MdsCaps.WRITE;
 
 import io.spirula.common.auth.caps.MdsCaps;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.mds.state.Cap;
 import io.spirula.mds.state.ClientPermissions;
@@ -62,7 +62,7 @@ enum RequiredAccess {
     LINK_SOURCE;
 
     private static final int STICKY = 0x200;
-    private static final int SET_IDS = Ownership.SET_UID | Ownership.SET_GID;
+    private static final int SET_IDS = ModeAndOwner.SET_UID | ModeAndOwner.SET_GID;
 
     /**
      * Returns whether the client has this access. Resolves paths, and so may throw as {@link ResolvedPath#resolve}
@@ -197,7 +197,7 @@ enum RequiredAccess {
                                 target.existing().attributes().owner()));
     }
 
-    private static boolean owns(MdsRequest request, Inode place, Ownership owner) {
+    private static boolean owns(MdsRequest request, Inode place, ModeAndOwner owner) {
         return request.session.access().actsAs(place, request.caller, owner, MdsCaps.CHOWN);
     }
 
@@ -210,7 +210,7 @@ enum RequiredAccess {
         }
         int mode = args instanceof RequestArgs.Open open
                 ? open.mode()
-                : args instanceof RequestArgs.Make make && request.op == MdsOp.MKNOD ? make.mode() : 0;
+                : args instanceof RequestArgs.MknodMkdir make && request.op == MdsOp.MKNOD ? make.mode() : 0;
         return request.session.access().ignoresUsers()
                 || mayLend(request, directory, CreateOps.owner(request, directory, mode), mode)
                         && (isRoot(request, directory)
@@ -219,15 +219,15 @@ enum RequiredAccess {
     }
 
     private static boolean mayOwn(MdsRequest request, Inode inode) {
-        Ownership old = inode.attributes().owner();
-        Ownership wanted = SetattrOps.owner(inode.attributes(), (RequestArgs.Setattr) request.message.args());
+        ModeAndOwner old = inode.attributes().owner();
+        ModeAndOwner wanted = SetattrOps.owner(inode.attributes(), (RequestArgs.Setattr) request.message.args());
         int chown = wanted.uid() != old.uid() ? MdsCaps.CHOWN : 0;
         int chgrp = wanted.gid() != old.gid() ? MdsCaps.CHGRP : 0;
         int gained = wanted.mode() & ~old.mode();
         boolean chmod = gained != 0 || (old.mode() & ~wanted.mode() & ~SET_IDS) != 0; // Any writer may clear those two.
         int lent = (inode.attributes().isFile() ? gained : 0)
-                | (chown != 0 ? Ownership.SET_UID : 0)
-                | (chgrp != 0 ? Ownership.SET_GID : 0);
+                | (chown != 0 ? ModeAndOwner.SET_UID : 0)
+                | (chgrp != 0 ? ModeAndOwner.SET_GID : 0);
         return request.session.access().allows(inode, request.caller, WRITE | chown | chgrp, wanted)
                 && (!chmod || owns(request, inode, old))
                 && mayLend(request, inode, wanted, lent);
@@ -237,13 +237,13 @@ enum RequiredAccess {
      * Returns whether the client's cephx key may act as the user and the group that the setuid and setgid bits of a
      * mode would confer.
      */
-    private static boolean mayLend(MdsRequest request, Inode place, Ownership owner, int mode) {
+    private static boolean mayLend(MdsRequest request, Inode place, ModeAndOwner owner, int mode) {
         ClientPermissions access = request.session.access();
-        Caller caller = request.caller;
-        var user = new Caller(owner.uid(), caller.gid(), caller.groups());
-        var group = new Caller(caller.uid(), owner.gid(), List.of());
-        return ((mode & Ownership.SET_UID) == 0 || access.actsAs(place, user, owner, MdsCaps.CHOWN))
-                && ((mode & Ownership.SET_GID) == 0 || access.actsAs(place, group, owner, MdsCaps.CHGRP));
+        CallerCredentials caller = request.caller;
+        var user = new CallerCredentials(owner.uid(), caller.gid(), caller.groups());
+        var group = new CallerCredentials(caller.uid(), owner.gid(), List.of());
+        return ((mode & ModeAndOwner.SET_UID) == 0 || access.actsAs(place, user, owner, MdsCaps.CHOWN))
+                && ((mode & ModeAndOwner.SET_GID) == 0 || access.actsAs(place, group, owner, MdsCaps.CHGRP));
     }
 
     private static boolean maySetXattr(MdsRequest request, Inode inode) {
@@ -265,6 +265,6 @@ enum RequiredAccess {
     }
 
     private static boolean isRoot(MdsRequest request, Inode place) {
-        return request.session.access().actsAs(place, Caller.ROOT, new Ownership(0, 0, 0), 0);
+        return request.session.access().actsAs(place, CallerCredentials.ROOT, new ModeAndOwner(0, 0, 0), 0);
     }
 }

@@ -56,7 +56,7 @@ record ResolvedPath(
         ErrnoException.unless(path.path().size() <= MAX_PATH_BYTES, Errno.ENAMETOOLONG);
         boolean fromRoot = path.ino() == 0 || path.ino() == FilePath.ROOT_INO;
         Inode earlier = request.home;
-        ResolvedPath at = of(fromRoot ? request.entry(FilePath.ROOT_INO) : request.inodeOrCopy(path.ino()));
+        ResolvedPath at = of(fromRoot ? request.entry(FilePath.ROOT_INO) : request.inodeOrReplica(path.ino()));
         if (at.existing().isUnreachable()) {
             request.use(at.existing()); // Its capabilities may be on their way to this rank.
             throw new ErrnoException(Errno.ESTALE);
@@ -71,12 +71,12 @@ record ResolvedPath(
             ErrnoException.unless(passesAll || RequiredAccess.mayPass(request, directory, name), Errno.EACCES);
             ErrnoException.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
             ErrnoException.unless(name.size() <= MAX_NAME_BYTES, Errno.ENAMETOOLONG);
-            long step = directory.isCopy() && at.snapshot == HEAD
+            long step = directory.isReplica() && at.snapshot == HEAD
                     ? request.fs.subtrees().step(new Inode.Link(directory.ino, name))
                     : 0;
             request.home = at.snapshot == HEAD ? earlier : request.home;
             if (step != 0) {
-                at = new ResolvedPath(directory, name, request.inodeOrCopy(step), HEAD);
+                at = new ResolvedPath(directory, name, request.inodeOrReplica(step), HEAD);
                 continue;
             }
             request.use(directory);
@@ -109,7 +109,7 @@ record ResolvedPath(
         } else if (inode != null) {
             request.home = inode.attributes().isDirectory() ? earlier : request.home;
             request.use(inode);
-            return parent != null && parent.isCopy() && !request.message.wantsDentry() ? of(inode) : this;
+            return parent != null && parent.isReplica() && !request.message.wantsDentry() ? of(inode) : this;
         }
         return this;
     }

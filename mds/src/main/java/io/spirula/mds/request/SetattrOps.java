@@ -5,7 +5,7 @@ import static io.spirula.common.message.cephfs.RequestArgs.Setattr.*;
 
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.InlineData;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.state.ErrnoException;
@@ -25,7 +25,7 @@ final class SetattrOps {
     static RequestResult run(MdsRequest request) {
         var args = (RequestArgs.Setattr) request.message.args();
         Inode inode = request.target().changeable();
-        Ownership wanted = owner(inode.attributes(), args);
+        ModeAndOwner wanted = owner(inode.attributes(), args);
         ErrnoException.unless(!args.has(FSCRYPT), Errno.EOPNOTSUPP);
         if (args.has(LENGTH)) {
             ErrnoException.unless(
@@ -61,30 +61,32 @@ final class SetattrOps {
      * Returns a file's owner and mode after an open with O_TRUNC, which clears setuid and setgid unless the caller is
      * root. Clients leave that to the MDS.
      */
-    static Ownership afterTruncation(MdsRequest request, Inode file) {
-        Ownership old = file.attributes().owner();
+    static ModeAndOwner afterTruncation(MdsRequest request, Inode file) {
+        ModeAndOwner old = file.attributes().owner();
         if (request.message.caller().uid() == 0) {
             return old;
         }
         request.acquire(file, 0, AUTH_EXCL); // A client may have set the bits.
         // Without the group's permission to execute, setgid grants nothing.
-        int cleared = old.mode() & (Ownership.SET_UID | ((old.mode() & GROUP_EXECUTES) != 0 ? Ownership.SET_GID : 0));
+        int cleared =
+                old.mode() & (ModeAndOwner.SET_UID | ((old.mode() & GROUP_EXECUTES) != 0 ? ModeAndOwner.SET_GID : 0));
         if (cleared != 0) {
             request.acquire(file, AUTH_SHARED, AUTH_EXCL);
         }
-        return new Ownership(old.mode() & ~cleared, old.uid(), old.gid());
+        return new ModeAndOwner(old.mode() & ~cleared, old.uid(), old.gid());
     }
 
-    static Ownership owner(InodeAttributes now, RequestArgs.Setattr args) {
+    static ModeAndOwner owner(InodeAttributes now, RequestArgs.Setattr args) {
         int mode = now.owner().mode();
         if (args.has(MODE)) {
             mode = now.owner().type() | args.owner().mode() & 0xfff;
         } else if (args.has(UID | GID | KILL_SGUID) && now.isFile() && (mode & EXECUTABLE) != 0) {
-            mode &= ~(Ownership.SET_UID | Ownership.SET_GID);
+            mode &= ~(ModeAndOwner.SET_UID | ModeAndOwner.SET_GID);
         } else if (now.isFile()) {
-            mode &= ~((args.has(KILL_SUID) ? Ownership.SET_UID : 0) | (args.has(KILL_SGID) ? Ownership.SET_GID : 0));
+            mode &= ~((args.has(KILL_SUID) ? ModeAndOwner.SET_UID : 0)
+                    | (args.has(KILL_SGID) ? ModeAndOwner.SET_GID : 0));
         }
-        return new Ownership(
+        return new ModeAndOwner(
                 mode,
                 (args.has(UID) ? args.owner() : now.owner()).uid(),
                 (args.has(GID) ? args.owner() : now.owner()).gid());

@@ -3,7 +3,7 @@ package io.spirula.mds.request;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.LeaseStat;
-import io.spirula.common.message.cephfs.Listing;
+import io.spirula.common.message.cephfs.ReaddirPage;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.state.Directory;
@@ -29,7 +29,7 @@ record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer)
     private static final int STEP_NAMES = 1024;
 
     /** A dentry key with its inode numbers in the older and the newer snapshot; 0 where the name does not exist. */
-    private record Name(Bytes key, long before, long after) {}
+    private record ComparedDentry(Bytes key, long before, long after) {}
 
     private record Difference(Inode inode, long snapshot) {}
 
@@ -43,39 +43,39 @@ record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer)
                 own != InodeStat.HEAD && args.other() != InodeStat.HEAD && own != args.other(), Errno.EINVAL);
         // The histories also cover the snapshots of unrelated directories, which the client must not read here.
         Snapshot other = ErrnoException.ifNull(request.fs.snapshots().get(args.other()), Errno.ENOENT);
-        Inode base = request.inodeOrCopy(request.message.path().ino());
+        Inode base = request.inodeOrReplica(request.message.path().ino());
         ErrnoException.unless(isAbove(other, base) || isAbove(other, directory), Errno.ENOENT);
         var diff = new SnapshotDiff(request, directory, Math.min(own, other.id()), Math.max(own, other.id()));
         // The client knows the directory in its own snapshot, and needs it in the other one for the entries of that.
-        return RequestResult.read(directory, other.id()).withExtra(Listing.CODEC.toBytes(diff.page(args.page())));
+        return RequestResult.read(directory, other.id()).withExtra(ReaddirPage.CODEC.toBytes(diff.page(args.page())));
     }
 
     private static boolean isAbove(Snapshot snapshot, Inode inode) {
         return Inode.nearest(inode, at -> at.ino == snapshot.directory()) != null;
     }
 
-    private Listing page(RequestArgs.Readdir args) {
+    private ReaddirPage page(RequestArgs.Readdir args) {
         Directory all = request.entries(directory);
         ErrnoException.unless(!all.isDamaged(), Errno.EIO); // A missing entry would pass for an unchanged one.
         Bytes last = request.message.path2().path();
         ErrnoException.unless(last.size() <= ResolvedPath.MAX_NAME_BYTES, Errno.ENAMETOOLONG);
         Bytes start = last.isEmpty() ? Directory.keyOf(args.offsetHash(), last) : Directory.keyOf(last);
         Bytes compared = request.comparedKey == null ? start : request.comparedKey;
-        List<Listing.Entry> entries = new ArrayList<>();
+        List<ReaddirPage.Entry> entries = new ArrayList<>();
         int most = args.maxEntries() > 0 ? args.maxEntries() : Integer.MAX_VALUE;
-        long room = LookupOps.pageRoom(args);
-        for (Name name : readNames(all, compared)) {
+        long budget = LookupOps.pageBudget(args);
+        for (ComparedDentry name : readNames(all, compared)) {
             List<Difference> differences = differences(name);
             Bytes text = Directory.nameOf(name.key);
             for (Difference each : differences) {
-                room -= LookupOps.entryBytes(text, each.inode.atOrNow(each.snapshot));
+                budget -= LookupOps.entryBytes(text, each.inode.atOrNow(each.snapshot));
             }
-            if (!entries.isEmpty() && (room < 0 || entries.size() + differences.size() > most)) {
+            if (!entries.isEmpty() && (budget < 0 || entries.size() + differences.size() > most)) {
                 break;
             }
             for (Difference each : differences) {
                 InodeStat stat = request.server.replies.entry(request.session, directory, each.inode, each.snapshot);
-                entries.add(new Listing.Entry(text, LeaseStat.NONE, stat));
+                entries.add(new ReaddirPage.Entry(text, LeaseStat.NONE, stat));
             }
             compared = name.key;
         }
@@ -86,27 +86,27 @@ record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer)
             request.fs.reactor().execute(request);
             throw new RetryException();
         }
-        int flags = Listing.HASH_ORDER | (ends ? Listing.END : 0);
-        return new Listing(request.server.replies.place(directory), flags, entries);
+        int flags = ReaddirPage.HASH_ORDER | (ends ? ReaddirPage.END : 0);
+        return new ReaddirPage(request.server.replies.dirStat(directory), flags, entries);
     }
 
     /** Returns the next batch of names to compare. Retries the request until their inodes are in the cache. */
-    private List<Name> readNames(Directory all, Bytes after) {
-        List<Name> names = new ArrayList<>();
-        List<LookupOps.Named> inodes = new ArrayList<>();
-        long room = LookupOps.readRoom(request);
+    private List<ComparedDentry> readNames(Directory all, Bytes after) {
+        List<ComparedDentry> names = new ArrayList<>();
+        List<LookupOps.DentryRef> inodes = new ArrayList<>();
+        long budget = LookupOps.readBudget(request);
         for (Map.Entry<Bytes, Directory.Entry> entry :
                 all.entries().tailMap(after, false).entrySet()) {
-            if (names.size() == STEP_NAMES || room <= 0) {
+            if (names.size() == STEP_NAMES || budget <= 0) {
                 break;
             }
-            var name = new Name(
+            var name = new ComparedDentry(
                     entry.getKey(), entry.getValue().at(older), entry.getValue().at(newer));
             names.add(name);
             for (long ino : new long[] {name.before, name.after == name.before ? 0 : name.after}) {
                 if (ino != 0) {
-                    inodes.add(new LookupOps.Named(name.key, ino));
-                    room -= request.fs.cache().expectedBytes(ino);
+                    inodes.add(new LookupOps.DentryRef(name.key, ino));
+                    budget -= request.fs.cache().expectedBytes(ino);
                 }
             }
         }
@@ -114,7 +114,7 @@ record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer)
         return names;
     }
 
-    private List<Difference> differences(Name name) {
+    private List<Difference> differences(ComparedDentry name) {
         Inode before = find(name.before);
         Inode after = name.after == name.before ? before : find(name.after);
         List<Difference> differences = new ArrayList<>(2);

@@ -11,9 +11,9 @@ import io.spirula.common.message.cephfs.ClientSnap;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.LeaseStat;
-import io.spirula.common.message.cephfs.Listing;
+import io.spirula.common.message.cephfs.ReaddirPage;
+import io.spirula.common.message.cephfs.RecursiveStats;
 import io.spirula.common.message.cephfs.RequestArgs;
-import io.spirula.common.message.cephfs.TreeStats;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.state.ErrnoException;
 import io.spirula.mds.state.Inode;
@@ -70,21 +70,21 @@ final class SnapshotOps {
         Inode directory = request.target().changeable();
         ErrnoException.unless(directory.attributes().isDirectory(), Errno.ENOTDIR);
         Bytes last = request.message.path2().path();
-        List<Listing.Entry> entries = new ArrayList<>();
+        List<ReaddirPage.Entry> entries = new ArrayList<>();
         Map<Bytes, Snapshot> visible = visible(request, directory);
         List<Bytes> names = List.copyOf(visible.keySet());
         int next = names.indexOf(last) + 1;
         int asked = ((RequestArgs.Readdir) request.message.args()).maxEntries();
         int most = asked > 0 ? asked : Integer.MAX_VALUE;
-        for (long room = LookupOps.PAGE_BYTES; next < names.size() && room > 0 && entries.size() < most; next++) {
+        for (long budget = LookupOps.PAGE_BYTES; next < names.size() && budget > 0 && entries.size() < most; next++) {
             Snapshot snapshot = requireNonNull(visible.get(names.get(next)));
             InodeStat stat = request.server.replies.stat(request.session, directory, snapshot.id(), 0);
-            entries.add(new Listing.Entry(names.get(next), LeaseStat.NONE, stat));
-            room -= stat.xattrs().size() + XattrOps.sizeOf(snapshot.metadata());
+            entries.add(new ReaddirPage.Entry(names.get(next), LeaseStat.NONE, stat));
+            budget -= stat.xattrs().size() + XattrOps.sizeOf(snapshot.metadata());
         }
-        int flags = next < names.size() ? 0 : last.isEmpty() ? Listing.END | Listing.COMPLETE : Listing.END;
-        var listing = new Listing(request.server.replies.place(directory), flags, entries);
-        return RequestResult.read(directory, InodeStat.HEAD).withExtra(Listing.CODEC.toBytes(listing));
+        int flags = next < names.size() ? 0 : last.isEmpty() ? ReaddirPage.END | ReaddirPage.COMPLETE : ReaddirPage.END;
+        var listing = new ReaddirPage(request.server.replies.dirStat(directory), flags, entries);
+        return RequestResult.read(directory, InodeStat.HEAD).withExtra(ReaddirPage.CODEC.toBytes(listing));
     }
 
     static RequestResult make(MdsRequest request) {
@@ -191,7 +191,7 @@ final class SnapshotOps {
      * ctime.
      */
     private static void count(MdsRequest request, Inode directory, int added) {
-        var change = new TreeStats(0, 0, 0, added, request.time());
+        var change = new RecursiveStats(0, 0, 0, added, request.time());
         request.fs.namespace().update(directory, null, now -> {
             now.setTree(now.tree().plus(change));
             now.changed(request.time());

@@ -82,7 +82,7 @@ final class VirtualXattrs {
      */
     static RequestResult set(MdsRequest request, Inode inode, String name, @Nullable String value) {
         ErrnoException.unless(!UNSUPPORTED.matcher(name).matches(), value == null ? Errno.ENODATA : Errno.EOPNOTSUPP);
-        if (name.startsWith(LayoutOps.group(inode.attributes()))) {
+        if (name.startsWith(LayoutOps.xattrPrefix(inode.attributes()))) {
             return LayoutOps.set(request, inode, name, value);
         }
         ErrnoException.unless(inode.attributes().isDirectory(), Errno.EINVAL);
@@ -182,7 +182,7 @@ final class VirtualXattrs {
         boolean regroups = quota.isSet() != inode.attributes().quota().isSet();
         RequestResult result = update(request, inode, now -> now.setQuota(quota));
         if (regroups) {
-            request.coherence.realms().regroup(inode);
+            request.coherence.realms().announceSplit(inode);
         }
         request.coherence.realms().announceQuota(inode);
         return result;
@@ -201,9 +201,9 @@ final class VirtualXattrs {
      * Returns the fields that a quota or layout vxattr sets, by suffix such as {@code .max_bytes}: one field, or all
      * {@code key=value} pairs if the name is the bare prefix.
      */
-    static Map<String, String> fields(String name, String group, String value) {
-        if (!name.equals(group)) {
-            return Map.of(name.substring(group.length()), value);
+    static Map<String, String> fields(String name, String prefix, String value) {
+        if (!name.equals(prefix)) {
+            return Map.of(name.substring(prefix.length()), value);
         }
         Map<String, String> fields = new LinkedHashMap<>();
         VirtualXattrParser.pairs(value).forEach((key, text) -> fields.put("." + key, text));

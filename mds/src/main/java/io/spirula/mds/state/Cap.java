@@ -11,7 +11,7 @@ public final class Cap {
      * Cap bits that were issued at a sequence number and revoked afterwards, without the client's acknowledgement so
      * far.
      */
-    private record Told(int seq, int bits) {}
+    private record PendingRevocation(int seq, int bits) {}
 
     public final MdsSession session;
     public final Inode inode;
@@ -23,7 +23,7 @@ public final class Cap {
     private long wantedMaxSize;
     private long revokedAtNanos;
     private long lastFlushTid;
-    private final List<Told> unconfirmed = new ArrayList<>(0);
+    private final List<PendingRevocation> unconfirmed = new ArrayList<>(0);
     private int issued;
     private int held;
     private int seq;
@@ -131,7 +131,7 @@ public final class Cap {
     public void issue(int bits) {
         checkPermitted(bits);
         if ((issued & ~bits) != 0) {
-            unconfirmed.add(new Told(seq, issued));
+            unconfirmed.add(new PendingRevocation(seq, issued));
         }
         issued = bits;
         held |= bits;
@@ -153,7 +153,7 @@ public final class Cap {
         }
         unconfirmed.removeIf(told -> told.seq - seenSeq <= 0);
         int possible = bits | issued;
-        for (Told told : unconfirmed) {
+        for (PendingRevocation told : unconfirmed) {
             possible |= told.bits;
         }
         held &= possible;

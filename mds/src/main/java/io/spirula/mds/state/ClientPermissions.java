@@ -3,9 +3,9 @@ package io.spirula.mds.state;
 import io.spirula.common.auth.caps.MdsCaps;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.EscapedUtf8;
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.CapAuth;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -49,8 +49,10 @@ public final class ClientPermissions {
      * Returns a caller with only the supplementary groups that the MDS auth caps name. A request may list many groups,
      * and is checked at each path component.
      */
-    public Caller reduce(Caller caller) {
-        return dependsOnUser ? new Caller(caller.uid(), caller.gid(), caps.relevantGroups(caller.groups())) : caller;
+    public CallerCredentials reduce(CallerCredentials caller) {
+        return dependsOnUser
+                ? new CallerCredentials(caller.uid(), caller.gid(), caps.relevantGroups(caller.groups()))
+                : caller;
     }
 
     public boolean mayMount(String path) {
@@ -79,7 +81,7 @@ public final class ClientPermissions {
     }
 
     private boolean isClosed(Inode directory) {
-        Ownership owner = directory.attributes().owner();
+        ModeAndOwner owner = directory.attributes().owner();
         return (owner.mode() & SEARCH_BY_ALL) != SEARCH_BY_ALL
                 && mayRead(directory)
                 && !caps.allowsAnyUser(pathOf(directory), owner(owner), owner.mode(), MdsCaps.EXECUTE);
@@ -106,7 +108,7 @@ public final class ClientPermissions {
      *
      * @param role {@link MdsCaps#CHOWN} for the user; {@link MdsCaps#CHGRP} for the user and the group
      */
-    public boolean actsAs(Inode place, Caller caller, Ownership owner, int role) {
+    public boolean actsAs(Inode place, CallerCredentials caller, ModeAndOwner owner, int role) {
         return allowsAll
                 || caps.allows(pathOf(place), owner(owner), -1, user(caller), MdsCaps.WRITE | role, owner(owner));
     }
@@ -126,7 +128,7 @@ public final class ClientPermissions {
      * @param access the constants of {@link MdsCaps}
      * @param wanted the owner after the request
      */
-    public boolean allows(Inode inode, Caller caller, int access, Ownership wanted) {
+    public boolean allows(Inode inode, CallerCredentials caller, int access, ModeAndOwner wanted) {
         if (allowsAll) {
             return true;
         }
@@ -144,11 +146,11 @@ public final class ClientPermissions {
         return dependsOnPath ? EscapedUtf8.encode(inode.path(longestPath)) : Bytes.EMPTY;
     }
 
-    private static MdsCaps.Owner owner(Ownership owner) {
-        return new MdsCaps.Owner(Integer.toUnsignedLong(owner.uid()), Integer.toUnsignedLong(owner.gid()));
+    private static MdsCaps.FileOwner owner(ModeAndOwner owner) {
+        return new MdsCaps.FileOwner(Integer.toUnsignedLong(owner.uid()), Integer.toUnsignedLong(owner.gid()));
     }
 
-    private static MdsCaps.Caller user(Caller caller) {
+    private static MdsCaps.Caller user(CallerCredentials caller) {
         return new MdsCaps.Caller(
                 Integer.toUnsignedLong(caller.uid()), Integer.toUnsignedLong(caller.gid()), caller.groups());
     }

@@ -3,7 +3,7 @@ package io.spirula.mds.state;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.message.cephfs.TreeStats;
+import io.spirula.common.message.cephfs.RecursiveStats;
 import io.spirula.mds.Invariant;
 import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.OmapTable;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class FsNamespace {
     public static final OmapTable RETAINED = OmapTable.of(OmapTable.Kind.RETAINED);
 
-    private static final int PRUNED_AT_ONCE = 4096;
+    private static final int PRUNE_BATCH = 4096;
     private static final int RECORD_BYTES = 256;
 
     private final Journal journal;
@@ -51,7 +51,8 @@ public final class FsNamespace {
     public Inode create(long ino, InodeAttributes attributes, @Nullable MdsSession by) {
         Inode inode = new Inode(ino, attributes, SnapshotHistory.begin(snapshots));
         if (attributes.isDirectory()) {
-            attributes.replaceTree(new TreeStats(0, 0, 1, 0, attributes.times().ctime()));
+            attributes.replaceTree(
+                    new RecursiveStats(0, 0, 1, 0, attributes.times().ctime()));
             inode.directory = new Directory();
         }
         cache.create(inode);
@@ -64,7 +65,7 @@ public final class FsNamespace {
     public void update(Inode inode, @Nullable MdsSession by, Consumer<InodeAttributes> mutation) {
         change(inode, by);
         InodeAttributes now = inode.attributes();
-        TreeStats before = now.share();
+        RecursiveStats before = now.share();
         now.update(mutation);
         long grown = Math.max(0, cache.changed(inode));
         journal.expect(grown);
@@ -74,7 +75,7 @@ public final class FsNamespace {
         }
         if (now.isDirectory() && now.times().ctime().isAfter(now.tree().ctime())) {
             now.replaceTree(
-                    now.tree().plus(new TreeStats(0, 0, 0, 0, now.times().ctime())));
+                    now.tree().plus(new RecursiveStats(0, 0, 0, 0, now.times().ctime())));
         }
         weighBranch(inode);
         count(inode.parent(), now.share().minus(before));
@@ -114,7 +115,7 @@ public final class FsNamespace {
      * changes that clients cannot see.
      */
     public void save(Inode inode) {
-        Invariant.check(!inode.isCopy(), "a rank does not change a copy", inode);
+        Invariant.check(!inode.isReplica(), "a rank does not change a copy", inode);
         inode.isDirty = true;
         if (inode.history.first() <= snapshots.seq()) {
             SnapshotHistory history =
@@ -164,9 +165,9 @@ public final class FsNamespace {
     }
 
     /** Adds a delta to the recursive statistics (rstat) of a directory and its ancestors. */
-    public void count(@Nullable Inode directory, TreeStats added) {
+    public void count(@Nullable Inode directory, RecursiveStats added) {
         for (Inode at = directory; at != null; at = at.parent()) {
-            if (!at.isCopy()) {
+            if (!at.isReplica()) {
                 save(at);
             }
             at.attributes().replaceTree(at.attributes().tree().plus(added));
@@ -239,7 +240,7 @@ public final class FsNamespace {
 
     private void move(Inode inode, @Nullable Inode parent) {
         if (inode.parent() != parent) {
-            count(inode.parent(), TreeStats.ZERO.minus(inode.attributes().share()));
+            count(inode.parent(), RecursiveStats.ZERO.minus(inode.attributes().share()));
             InodeCache.setParent(inode, parent);
             weighBranch(inode);
             count(parent, inode.attributes().share());
@@ -280,7 +281,7 @@ public final class FsNamespace {
             List<Bytes> unneeded = directory.entries().entrySet().stream()
                     .filter(entry -> !entry.getValue().history().versions().isEmpty()
                             && !entry.getValue().history().isNeeded(snapshots))
-                    .limit(PRUNED_AT_ONCE)
+                    .limit(PRUNE_BATCH)
                     .map(Map.Entry::getKey)
                     .toList();
             for (Bytes key : unneeded) {
@@ -292,7 +293,7 @@ public final class FsNamespace {
                                 old.ino(), new SnapshotHistory(old.history().first(), List.of())));
             }
 
-            directory.prunedAt = unneeded.size() < PRUNED_AT_ONCE ? snapshots.seq() : 0;
+            directory.prunedAt = unneeded.size() < PRUNE_BATCH ? snapshots.seq() : 0;
         }
     }
 

@@ -8,7 +8,7 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.InodeStat;
-import io.spirula.common.message.cephfs.TreeStats;
+import io.spirula.common.message.cephfs.RecursiveStats;
 import io.spirula.mds.Invariant;
 import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.OmapTable;
@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** An inode in the cache: its record in the inode table, and its use by clients and requests. */
-public final class Inode implements Journal.Saved {
+public final class Inode implements Journal.Journalable {
     /** The size of an inode's snapshot versions above which its xattrs and inline data may not change any more. */
     public static final long MAX_HISTORY_BYTES = 8 << 20;
 
@@ -53,7 +53,7 @@ public final class Inode implements Journal.Saved {
     }
 
     /** The size up to which a client may have written without telling the server. Ceph: client_ranges. */
-    public record Range(long client, long maxSize) {}
+    public record ClientWriteRange(long client, long maxSize) {}
 
     /**
      * A restriction by which a waiting request keeps caps on an inode from being issued.
@@ -61,7 +61,7 @@ public final class Inode implements Journal.Saved {
      * @param fromOthers the cap bits that only the request's client may have
      * @param fromAll the cap bits that no client may have
      */
-    public record Hold(MdsSession session, int fromOthers, int fromAll) {
+    public record CapRestriction(MdsSession session, int fromOthers, int fromAll) {
         public int forbids(Cap cap) {
             return cap.session == session ? fromAll : fromAll | fromOthers;
         }
@@ -80,7 +80,7 @@ public final class Inode implements Journal.Saved {
     /** The id of the {@link Subtree} in which the inode was deleted, or 0. */
     long deletedIn;
 
-    private List<Range> ranges = List.of();
+    private List<ClientWriteRange> ranges = List.of();
     private long truncateFrom;
     boolean hadSecondLink;
     private boolean hasObjects;
@@ -98,7 +98,7 @@ public final class Inode implements Journal.Saved {
     @Nullable
     Directory directory;
 
-    boolean isCopy;
+    boolean isReplica;
     long changedIn;
     long savedIn;
     long historyBytes;
@@ -117,13 +117,13 @@ public final class Inode implements Journal.Saved {
     boolean isDirty;
 
     private final List<Cap> caps = new ArrayList<>(1);
-    private final List<Hold> holds = new ArrayList<>(0);
+    private final List<CapRestriction> holds = new ArrayList<>(0);
     private final List<Runnable> waiters = new ArrayList<>(0);
     private int pins;
     private boolean isBeingScrubbed;
     private boolean hasDataOperation;
     private long contendedUntilNanos = Long.MIN_VALUE;
-    private @Nullable ResourceAccount lastWriter;
+    private @Nullable CephxKeyUsage lastWriter;
     private boolean stored;
     private boolean isInPurgeQueue;
 
@@ -152,16 +152,16 @@ public final class Inode implements Journal.Saved {
      * Updates a replica of another rank's inode with newer attributes from that rank. Keeps the xattrs, which are not
      * sent.
      */
-    public void refreshCopy(InodeAttributes newer) {
-        Invariant.check(isCopy, "only a copy takes attributes from another rank", this);
+    public void refreshReplica(InodeAttributes newer) {
+        Invariant.check(isReplica, "only a copy takes attributes from another rank", this);
         newer.keepXattrsOf(attributes);
         newer.makeReadOnly();
         attributes = newer;
     }
 
     /** Updates the recursive statistics of a replica of another rank's inode. */
-    public void refreshCopy(TreeStats newer) {
-        Invariant.check(isCopy, "only a copy takes statistics from another rank", this);
+    public void refreshReplica(RecursiveStats newer) {
+        Invariant.check(isReplica, "only a copy takes statistics from another rank", this);
         attributes.replaceTree(newer);
     }
 
@@ -193,8 +193,8 @@ public final class Inode implements Journal.Saved {
     }
 
     /** Returns whether this is a replica of another rank's inode. A replica may be out of date, and is never stored. */
-    public boolean isCopy() {
-        return isCopy;
+    public boolean isReplica() {
+        return isReplica;
     }
 
     /** Returns the journal batch of the newest change, apart from recursive statistics. */
@@ -207,11 +207,11 @@ public final class Inode implements Journal.Saved {
         return savedIn;
     }
 
-    public List<Range> ranges() {
+    public List<ClientWriteRange> ranges() {
         return ranges;
     }
 
-    public void setRanges(List<Range> ranges) {
+    public void setRanges(List<ClientWriteRange> ranges) {
         checkDirty();
         this.ranges = List.copyOf(ranges);
     }
@@ -282,15 +282,15 @@ public final class Inode implements Journal.Saved {
     }
 
     /** Returns a read-only view of the cap restrictions that waiting requests have placed on this inode. */
-    public List<Hold> holds() {
+    public List<CapRestriction> holds() {
         return Collections.unmodifiableList(holds);
     }
 
-    public void addHold(Hold hold) {
+    public void addHold(CapRestriction hold) {
         holds.add(hold);
     }
 
-    public void removeHold(Hold hold) {
+    public void removeHold(CapRestriction hold) {
         Invariant.check(holds.remove(hold), "a hold ends once", this);
     }
 
@@ -362,11 +362,11 @@ public final class Inode implements Journal.Saved {
     }
 
     /** Returns the key that has last changed or written the inode, and that pays for its data operations. */
-    public @Nullable ResourceAccount lastWriter() {
+    public @Nullable CephxKeyUsage lastWriter() {
         return lastWriter;
     }
 
-    public void setLastWriter(ResourceAccount account) {
+    public void setLastWriter(CephxKeyUsage account) {
         lastWriter = account;
     }
 
@@ -497,7 +497,7 @@ public final class Inode implements Journal.Saved {
     }
 
     public long maxSizeOf(long client) {
-        for (Range range : ranges) {
+        for (ClientWriteRange range : ranges) {
             if (range.client == client) {
                 return range.maxSize;
             }
@@ -511,7 +511,7 @@ public final class Inode implements Journal.Saved {
      */
     public long extentBytes() {
         return ranges.stream()
-                .mapToLong(Range::maxSize)
+                .mapToLong(ClientWriteRange::maxSize)
                 .reduce(Math.max(attributes.size().bytes(), truncateFrom), Math::max);
     }
 
@@ -519,7 +519,7 @@ public final class Inode implements Journal.Saved {
      * Returns whether a max_size range belongs to a client that has lost its capability without reporting the file's
      * size.
      */
-    public boolean isAbandoned(Range range) {
+    public boolean isAbandoned(ClientWriteRange range) {
         for (Cap cap : caps) {
             if (cap.session.id == range.client) {
                 return false;
@@ -533,7 +533,7 @@ public final class Inode implements Journal.Saved {
             Set<Long> holders = caps.stream().map(cap -> cap.session.id).collect(Collectors.toSet());
             return ranges.stream().anyMatch(range -> !holders.contains(range.client));
         }
-        for (Range range : ranges) {
+        for (ClientWriteRange range : ranges) {
             if (isAbandoned(range)) {
                 return true;
             }
@@ -606,7 +606,7 @@ public final class Inode implements Journal.Saved {
             Inode inode = new Inode(ino, InodeAttributes.decode(in), SnapshotHistory.decode(in));
             inode.links = in.list(12, d -> new Link(d.u64(), d.name()));
             inode.formerPath = EscapedUtf8.decode(in.bytes());
-            inode.ranges = in.list(16, d -> new Range(d.u64(), d.u64()));
+            inode.ranges = in.list(16, d -> new ClientWriteRange(d.u64(), d.u64()));
             inode.truncateFrom = in.u64();
             inode.hasObjects = in.bool();
             inode.needsBacktrace = in.bool();

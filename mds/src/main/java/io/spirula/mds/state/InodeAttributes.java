@@ -7,9 +7,9 @@ import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FileSize;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.InlineData;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.Quota;
-import io.spirula.common.message.cephfs.TreeStats;
+import io.spirula.common.message.cephfs.RecursiveStats;
 import io.spirula.mds.Invariant;
 import java.time.Instant;
 import java.util.Collections;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 public final class InodeAttributes {
     public static final Bytes NO_XATTRS = Bytes.zeros(4);
 
-    private Ownership owner;
+    private ModeAndOwner owner;
     private FileTimes times;
     private FileSize size = FileSize.EMPTY;
     private FileLayout layout = FileLayout.NONE;
@@ -41,23 +41,23 @@ public final class InodeAttributes {
     // The other fields concern directories only.
     private long files;
     private long subdirectories;
-    private TreeStats tree = TreeStats.ZERO;
+    private RecursiveStats tree = RecursiveStats.ZERO;
     private Quota quota = Quota.NONE;
 
     private SortedMap<String, String> policies = Collections.emptySortedMap();
 
     private boolean isReadOnly;
 
-    public InodeAttributes(Ownership owner, FileTimes times) {
+    public InodeAttributes(ModeAndOwner owner, FileTimes times) {
         this.owner = owner;
         this.times = times;
     }
 
-    public Ownership owner() {
+    public ModeAndOwner owner() {
         return owner;
     }
 
-    public void setOwner(Ownership owner) {
+    public void setOwner(ModeAndOwner owner) {
         checkWritable();
         this.owner = owner;
     }
@@ -136,11 +136,11 @@ public final class InodeAttributes {
     }
 
     /** Returns the recursive statistics of a directory. Ceph: rstat. */
-    public TreeStats tree() {
+    public RecursiveStats tree() {
         return tree;
     }
 
-    public void setTree(TreeStats tree) {
+    public void setTree(RecursiveStats tree) {
         checkWritable();
         this.tree = tree;
     }
@@ -232,21 +232,21 @@ public final class InodeAttributes {
      * Replaces the recursive statistics outside {@link FsNamespace#update}, as is done for all ancestors of a changed
      * inode.
      */
-    void replaceTree(TreeStats sum) {
+    void replaceTree(RecursiveStats sum) {
         tree = sum;
     }
 
     public boolean isDirectory() {
-        return owner.type() == Ownership.DIRECTORY;
+        return owner.type() == ModeAndOwner.DIRECTORY;
     }
 
     public boolean isFile() {
-        return owner.type() == Ownership.FILE;
+        return owner.type() == ModeAndOwner.FILE;
     }
 
     /** Returns what this inode contributes to its ancestors' recursive statistics. */
-    public TreeStats share() {
-        return isDirectory() ? tree : new TreeStats(size.bytes(), 1, 0, 0, times.ctime());
+    public RecursiveStats share() {
+        return isDirectory() ? tree : new RecursiveStats(size.bytes(), 1, 0, 0, times.ctime());
     }
 
     /** Sets the ctime and increments the change attribute. */
@@ -305,7 +305,10 @@ public final class InodeAttributes {
                     .u64(xattrVersion);
             out.put(InlineData.CODEC, withBulk ? inline : new InlineData(inline.version(), Bytes.EMPTY));
             if (isDirectory()) {
-                out.u64(files).u64(subdirectories).put(TreeStats.CODEC, tree).put(Quota.CODEC, quota);
+                out.u64(files)
+                        .u64(subdirectories)
+                        .put(RecursiveStats.CODEC, tree)
+                        .put(Quota.CODEC, quota);
                 out.map(policies, (k, o) -> o.string(k), (v, o) -> o.string(v));
             }
         });
@@ -314,7 +317,7 @@ public final class InodeAttributes {
     public static InodeAttributes decode(Decoder whole) {
         return whole.struct(1, (in, version) -> {
             InodeAttributes a = new InodeAttributes(
-                    new Ownership(in.i32(), in.i32(), in.i32()),
+                    new ModeAndOwner(in.i32(), in.i32(), in.i32()),
                     new FileTimes(in.time(), in.time(), in.time(), in.time(), in.i32()));
             a.size = new FileSize(in.u64(), in.u64(), in.i32());
             a.layout = in.get(FileLayout.CODEC);
@@ -328,7 +331,7 @@ public final class InodeAttributes {
             if (a.isDirectory()) {
                 a.files = in.u64();
                 a.subdirectories = in.u64();
-                a.tree = in.get(TreeStats.CODEC);
+                a.tree = in.get(RecursiveStats.CODEC);
                 a.quota = in.get(Quota.CODEC);
                 a.setPolicies(new TreeMap<>(in.map(Decoder::string, Decoder::string)));
             }

@@ -40,7 +40,7 @@ public final class InodeCache {
     private final Journal journal;
     private final OmapTableReader tables;
     private final MetadataFetcher reads;
-    private final ResourceAccounts accounts;
+    private final CephxKeyUsageTable accounts;
     private final DamageTable damage;
     private final SubtreeMap subtrees;
 
@@ -92,7 +92,7 @@ public final class InodeCache {
             Reactor reactor,
             OmapTableReader tables,
             MetadataFetcher reads,
-            ResourceAccounts accounts,
+            CephxKeyUsageTable accounts,
             DamageTable damage,
             SubtreeMap subtrees) {
         this.subtrees = subtrees;
@@ -120,7 +120,7 @@ public final class InodeCache {
         if (inode != null) {
             return inode;
         }
-        checkPlace(ino);
+        checkAuthority(ino);
         Integer errno = failed.get(ino);
         if (errno != null) {
             throw new ErrnoException(errno);
@@ -134,10 +134,10 @@ public final class InodeCache {
      *
      * @throws WrongRankException if it is known to be another rank's
      */
-    public void checkPlace(long ino) {
-        WrongRankException place = subtrees.servesNothing() ? WrongRankException.rankZero() : elsewhere.get(ino);
-        if (place != null) {
-            throw place;
+    public void checkAuthority(long ino) {
+        WrongRankException redirect = subtrees.servesNothing() ? WrongRankException.rankZero() : elsewhere.get(ino);
+        if (redirect != null) {
+            throw redirect;
         }
     }
 
@@ -146,7 +146,7 @@ public final class InodeCache {
      * or is another rank's.
      */
     public void find(long ino, Consumer<@Nullable Inode> then) {
-        findWithCopies(ino, inode -> then.accept(inode == null || inode.isCopy() ? null : inode));
+        findWithReplicas(ino, inode -> then.accept(inode == null || inode.isReplica() ? null : inode));
     }
 
     /** Finds the inodes of some items as {@link #find} does, {@code width} at a time, and then runs a task. */
@@ -163,11 +163,11 @@ public final class InodeCache {
         AsyncForEach.run(width, items.iterator(), step, then);
     }
 
-    private void findWithCopies(long ino, Consumer<@Nullable Inode> then) {
+    private void findWithReplicas(long ino, Consumer<@Nullable Inode> then) {
         if (isKnown(ino)) {
             then.accept(inodes.get(ino));
         } else {
-            load(ino).add(() -> findWithCopies(ino, then));
+            load(ino).add(() -> findWithReplicas(ino, then));
         }
     }
 
@@ -231,7 +231,7 @@ public final class InodeCache {
         }
         if (record == null) {
             boolean removedHere = tables.isInJournal(Inode.tableOf(ino), OmapTable.key(ino));
-            refuse(ino, removedHere ? null : subtrees.placeOfMissing(ino), Errno.ESTALE);
+            refuse(ino, removedHere ? null : subtrees.redirectForMissing(ino), Errno.ESTALE);
             return;
         }
         Inode inode;
@@ -253,41 +253,41 @@ public final class InodeCache {
         long directory = inode.links().getFirst().directory();
         for (Long above = directory; above != null; above = awaitedParents.get(above)) {
             if (above == inode.ino) {
-                refuse(inode.ino, subtrees.placeOfOrphan(), Errno.EIO);
+                refuse(inode.ino, subtrees.redirectForOrphan(), Errno.EIO);
                 return;
             }
         }
         awaitedParents.put(inode.ino, directory);
-        findWithCopies(directory, parent -> {
+        findWithReplicas(directory, parent -> {
             awaitedParents.remove(inode.ino);
             if (begun != generation) {
                 readLater(inode.ino);
             } else if (parent != null) {
                 admit(inode, parent);
             } else {
-                refuse(inode.ino, elsewhere.getOrDefault(directory, subtrees.placeOfOrphan()), Errno.EIO);
+                refuse(inode.ino, elsewhere.getOrDefault(directory, subtrees.redirectForOrphan()), Errno.EIO);
             }
         });
     }
 
     private void admit(Inode inode, @Nullable Inode parent) {
-        WrongRankException place = subtrees.placeOf(inode, parent);
-        if (place == null) {
-            inode.isCopy = subtrees.keepsCopyOf(inode.ino);
+        WrongRankException redirect = subtrees.redirectFor(inode, parent);
+        if (redirect == null) {
+            inode.isReplica = subtrees.keepsReplicaOf(inode.ino);
             setParent(inode, parent);
             add(inode);
         } else {
-            elsewhere.put(inode.ino, place);
+            elsewhere.put(inode.ino, redirect);
         }
         loaded(inode.ino, 0);
     }
 
     /** Completes the read of an inode that cannot be cached: with the rank that has it, or else with an errno. */
-    private void refuse(long ino, @Nullable WrongRankException place, int errno) {
-        if (place != null) {
-            elsewhere.put(ino, place);
+    private void refuse(long ino, @Nullable WrongRankException redirect, int errno) {
+        if (redirect != null) {
+            elsewhere.put(ino, redirect);
         }
-        loaded(ino, place == null ? errno : 0);
+        loaded(ino, redirect == null ? errno : 0);
     }
 
     private void loaded(long ino, int errno) {
@@ -329,12 +329,12 @@ public final class InodeCache {
             inode.unpin();
             Directory directory = Directory.decode(
                     records, inode.attributes().files() + inode.attributes().subdirectories());
-            if (directory.isDamaged() && !inode.isCopy()) {
+            if (directory.isDamaged() && !inode.isReplica()) {
                 damage.report(
                         inode.ino, DamageTable.Kind.DIRECTORY, inode.path() + " is read-only until a scrub repairs it");
             }
             inode.directory = directory;
-            if (!inode.isCopy()) {
+            if (!inode.isReplica()) {
                 inode.entryBytes = directory.sizeBytes();
                 dropEntries(inode.entryBytes());
                 if (inodes.containsKey(inode.ino)) {
@@ -408,16 +408,16 @@ public final class InodeCache {
         inode.countedBytes += grown;
         extraBytes += grown;
         InodeMemoryCharge.grow(inode, grown);
-        long room = Math.max(room(), accounts.workingBytes() / MdsSettings.ITEM_BYTES);
-        if (size() > room && size() - room / 16 > trimmedTo) { // The next tick may be too late.
+        long capacity = Math.max(capacity(), accounts.workingBytes() / MdsSettings.ITEM_BYTES);
+        if (size() > capacity && size() - capacity / 16 > trimmedTo) { // The next tick may be too late.
             trimmedTo = Long.MAX_VALUE;
-            reactor.execute(() -> trim(room * 9 / 10));
+            reactor.execute(() -> trim(capacity * 9 / 10));
         }
         return grown;
     }
 
     /** Returns the cache size that fits into the heap, in the unit of {@link #size}. */
-    public long room() {
+    public long capacity() {
         return accounts.cacheBytes() / MdsSettings.ITEM_BYTES;
     }
 
@@ -451,7 +451,7 @@ public final class InodeCache {
             }
             inodes.remove(inode.ino);
             forget(inode);
-            inode.isCopy = true;
+            inode.isReplica = true;
             inode.wakeWaiters(reactor);
         }
     }

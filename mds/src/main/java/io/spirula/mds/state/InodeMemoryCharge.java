@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class InodeMemoryCharge {
     private static final int CAP_BYTES = 200;
 
-    private final ResourceAccount account;
+    private final CephxKeyUsage account;
     private @Nullable InodeMemoryCharge next;
 
     /**
@@ -20,7 +20,7 @@ public final class InodeMemoryCharge {
      */
     private int references;
 
-    private InodeMemoryCharge(ResourceAccount account, @Nullable InodeMemoryCharge next) {
+    private InodeMemoryCharge(CephxKeyUsage account, @Nullable InodeMemoryCharge next) {
         this.account = account;
         this.next = next;
     }
@@ -53,7 +53,7 @@ public final class InodeMemoryCharge {
         return inode.charges != null && inode.charges.next != null;
     }
 
-    public static void retain(ResourceAccount account, @Nullable Inode inode) {
+    public static void retain(CephxKeyUsage account, @Nullable Inode inode) {
         for (Inode at = inode; at != null; at = at.parent()) {
             InodeMemoryCharge charge = at.charges;
             while (charge != null && charge.account != account) {
@@ -70,7 +70,7 @@ public final class InodeMemoryCharge {
         }
     }
 
-    public static void release(ResourceAccount account, @Nullable Inode inode) {
+    public static void release(CephxKeyUsage account, @Nullable Inode inode) {
         for (Inode at = inode; at != null; at = at.parent()) {
             InodeMemoryCharge previous = null;
             InodeMemoryCharge charge = requireNonNull(at.charges);

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * A client's session. Its messages are sent in order, and each one only when the changes that it reveals cannot be lost
  * any more: they are durable, or this client itself would replay them.
  */
-public final class MdsSession implements Journal.Saved {
+public final class MdsSession implements Journal.Journalable {
     /** The key in the metadata for the name with which the client has authenticated. */
     public static final String ENTITY = "entity_name";
 
@@ -55,10 +55,10 @@ public final class MdsSession implements Journal.Saved {
         CLOSED
     }
 
-    private record Queued(long batch, Message message) {}
+    private record QueuedMessage(long batch, Message message) {}
 
     public final long id;
-    public final ResourceAccount account;
+    public final CephxKeyUsage account;
     public final EntityAddr address;
     final PreallocatedInodes numbers = new PreallocatedInodes();
 
@@ -77,8 +77,8 @@ public final class MdsSession implements Journal.Saved {
     private final AuditLog audit;
     private final FairScheduler scheduler;
     private final long metadataBytes;
-    private final Deque<Queued> outbox = new ArrayDeque<>();
-    private final Deque<Queued> acknowledgements = new ArrayDeque<>();
+    private final Deque<QueuedMessage> outbox = new ArrayDeque<>();
+    private final Deque<QueuedMessage> acknowledgements = new ArrayDeque<>();
     private State state = State.RECONNECTING;
     private long renewedAtNanos;
     private long features;
@@ -423,12 +423,12 @@ public final class MdsSession implements Journal.Saved {
         }
     }
 
-    private void enqueue(Deque<Queued> queue, long batch, Message message) {
-        queue.add(new Queued(batch, message));
+    private void enqueue(Deque<QueuedMessage> queue, long batch, Message message) {
+        queue.add(new QueuedMessage(batch, message));
         account.charge(MessageSizes.of(message));
     }
 
-    private Message dequeue(Deque<Queued> queue) {
+    private Message dequeue(Deque<QueuedMessage> queue) {
         Message message = queue.removeFirst().message;
         account.charge(-MessageSizes.of(message));
         return message;

@@ -32,11 +32,11 @@ public final class MetadataFetcher {
 
     private record Read(long bytes, Consumer<Runnable> start) {}
 
-    private static final class Lane {
+    private static final class ReadQueue {
         private final Deque<Read> waiting = new ArrayDeque<>();
         private long freeBytes;
 
-        Lane(long bytes) {
+        ReadQueue(long bytes) {
             freeBytes = bytes;
         }
 
@@ -61,9 +61,9 @@ public final class MetadataFetcher {
     private final FairScheduler scheduler;
     private final Map<Long, Long> bounds = new HashMap<>();
     private final Map<Long, LongConsumer> debtors = new HashMap<>();
-    private final Lane ordinary = new Lane(16 << 20);
-    private final Lane largeInodes = new Lane(4 << 20);
-    private final Lane largeDirectories = new Lane(4 << 20);
+    private final ReadQueue ordinary = new ReadQueue(16 << 20);
+    private final ReadQueue largeInodes = new ReadQueue(4 << 20);
+    private final ReadQueue largeDirectories = new ReadQueue(4 << 20);
 
     MetadataFetcher(OmapTableReader tables, FairScheduler scheduler) {
         this.tables = tables;
@@ -113,7 +113,7 @@ public final class MetadataFetcher {
     /** Reads inodes of one table. {@code each} gets a number and its record, or null if there is none. */
     void inodes(OmapTable table, List<Bytes> keys, BiConsumer<Long, @Nullable Bytes> each) {
         long bound = bounds.getOrDefault(table.id(), ORDINARY_RECORD_BYTES);
-        Lane lane = bound == ORDINARY_RECORD_BYTES ? ordinary : largeInodes;
+        ReadQueue lane = bound == ORDINARY_RECORD_BYTES ? ordinary : largeInodes;
         int width = (int) Math.max(1, BATCH_BYTES / bound);
         for (int from = 0; from < keys.size(); from += width) {
             List<Bytes> batch = keys.subList(from, Math.min(keys.size(), from + width));
@@ -137,7 +137,7 @@ public final class MetadataFetcher {
     void entries(Inode directory, Consumer<NavigableMap<Bytes, Bytes>> then) {
         long bytes = ORDINARY_RECORD_BYTES + directory.entryBytes();
         scheduler.spend(bytes / DISCOUNT);
-        Lane lane = bytes > BATCH_BYTES ? largeDirectories : ordinary;
+        ReadQueue lane = bytes > BATCH_BYTES ? largeDirectories : ordinary;
         lane.add(new Read(
                 bytes,
                 done -> tables.readAll(Directory.tableOf(directory.ino), records -> {

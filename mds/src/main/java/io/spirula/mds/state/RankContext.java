@@ -1,6 +1,6 @@
 package io.spirula.mds.state;
 
-import io.spirula.common.env.LogLimit;
+import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.maps.pool.PgPool;
@@ -8,7 +8,7 @@ import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.FileTimes;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.MetadataPool;
@@ -31,11 +31,11 @@ public record RankContext(
         InodeAllocator numbers,
         DamageTable damage,
         SubtreeMap subtrees,
-        ResourceAccounts accounts,
+        CephxKeyUsageTable accounts,
         FairScheduler scheduler,
         MetadataFetcher reads,
-        LogLimit logLimit) {
-    private static final int ROOT_MODE = Ownership.DIRECTORY | 0x1ed;
+        LogRateLimiter logLimit) {
+    private static final int ROOT_MODE = ModeAndOwner.DIRECTORY | 0x1ed;
 
     /** Returns whether the metadata pool is full. */
     public boolean isFull() {
@@ -48,7 +48,7 @@ public record RankContext(
         var tables = new OmapTableReader(pool, journal);
         var damage = new DamageTable(cluster.log());
         var subtrees = new SubtreeMap(reactor, journal);
-        var accounts = new ResourceAccounts(settings.limits());
+        var accounts = new CephxKeyUsageTable(settings.limits());
         var scheduler = new FairScheduler(reactor, settings.limits().poolBytes() / 2, journal::isBehind);
         var reads = new MetadataFetcher(tables, scheduler);
         var cache = new InodeCache(reactor, tables, reads, accounts, damage, subtrees);
@@ -70,7 +70,7 @@ public record RankContext(
                 accounts,
                 scheduler,
                 reads,
-                new LogLimit(reactor.clock()));
+                new LogRateLimiter(reactor.clock()));
     }
 
     public long nanoTime() {
@@ -105,7 +105,7 @@ public record RankContext(
 
     /** Creates an empty root directory. */
     public Inode createRoot() {
-        var root = new InodeAttributes(new Ownership(ROOT_MODE, 0, 0), FileTimes.at(now()));
+        var root = new InodeAttributes(new ModeAndOwner(ROOT_MODE, 0, 0), FileTimes.at(now()));
         root.setLayout(defaultLayout());
         return namespace.create(FilePath.ROOT_INO, root, null);
     }

@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.EscapedUtf8;
-import io.spirula.common.message.cephfs.TreeStats;
+import io.spirula.common.message.cephfs.RecursiveStats;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -16,7 +16,7 @@ public final class Subtree {
     public static final Codec<Subtree> CODEC = Codec.struct(1, 1, Subtree::encode, Subtree::decode);
 
     /** The migration state of a subtree, as its exporter or importer sees it. */
-    public enum Phase {
+    public enum MigrationState {
         HERE,
         /** Being exported: frozen until the clients have released their caps. */
         LEAVING,
@@ -35,9 +35,9 @@ public final class Subtree {
     public final int spread;
 
     private final List<Inode.Link> path;
-    private TreeStats counted = TreeStats.ZERO;
+    private RecursiveStats counted = RecursiveStats.ZERO;
     private boolean recalled;
-    Phase phase = Phase.AWAY;
+    MigrationState phase = MigrationState.AWAY;
 
     public Subtree(long id, long root, int rank, int spread, List<Inode.Link> path) {
         this.id = id;
@@ -53,11 +53,11 @@ public final class Subtree {
     }
 
     /** Returns the subtree's recursive statistics as they were last added to its ancestors. */
-    public TreeStats counted() {
+    public RecursiveStats counted() {
         return counted;
     }
 
-    public void setCounted(TreeStats counted) {
+    public void setCounted(RecursiveStats counted) {
         this.counted = counted;
     }
 
@@ -70,12 +70,12 @@ public final class Subtree {
         recalled = true;
     }
 
-    public Phase phase() {
+    public MigrationState phase() {
         return phase;
     }
 
     boolean isMoving() {
-        return phase == Phase.LEAVING || phase == Phase.ARRIVING;
+        return phase == MigrationState.LEAVING || phase == MigrationState.ARRIVING;
     }
 
     /** Returns the path of the root. */
@@ -93,13 +93,13 @@ public final class Subtree {
     private void encode(Encoder out) {
         out.u64(id).u64(root).u32(rank).u32(spread);
         out.list(path, (link, o) -> o.u64(link.directory()).bytes(link.name()));
-        out.put(TreeStats.CODEC, counted);
+        out.put(RecursiveStats.CODEC, counted);
     }
 
     private static Subtree decode(Decoder in) {
         var subtree = new Subtree(
                 in.u64(), in.u64(), in.i32(), in.i32(), in.list(12, d -> new Inode.Link(d.u64(), d.name())));
-        subtree.counted = in.get(TreeStats.CODEC);
+        subtree.counted = in.get(RecursiveStats.CODEC);
         return subtree;
     }
 }

@@ -68,7 +68,7 @@ public final class SubtreeMap {
                 .filter(record -> record.getKey().startsWith(SUBTREE))
                 .map(record -> Subtree.CODEC.fromBytes(record.getValue()))
                 .toList();
-        put(stored, self == 0 ? Subtree.Phase.AWAY : Subtree.Phase.HERE);
+        put(stored, self == 0 ? Subtree.MigrationState.AWAY : Subtree.MigrationState.HERE);
     }
 
     /**
@@ -95,7 +95,7 @@ public final class SubtreeMap {
     }
 
     /** Adds subtrees in memory, or changes their phase. */
-    public void put(List<Subtree> changed, Subtree.Phase phase) {
+    public void put(List<Subtree> changed, Subtree.MigrationState phase) {
         for (Subtree subtree : changed) {
             subtree.phase = phase;
             byId.put(subtree.id, subtree);
@@ -184,7 +184,7 @@ public final class SubtreeMap {
 
     /** Returns whether requests may use a cached inode: it is neither a replica nor frozen for a migration. */
     public boolean serves(Inode inode) {
-        return !inode.isCopy() && !isMoving(inode);
+        return !inode.isReplica() && !isMoving(inode);
     }
 
     public boolean isMoving(Inode inode) {
@@ -200,11 +200,11 @@ public final class SubtreeMap {
     public void check(Inode inode) {
         if (!serves(inode)) {
             Subtree subtree = of(inode);
-            throw subtree == null ? WrongRankException.rankZero() : placeOf(subtree);
+            throw subtree == null ? WrongRankException.rankZero() : redirectFor(subtree);
         }
     }
 
-    private WrongRankException placeOf(Subtree subtree) {
+    private WrongRankException redirectFor(Subtree subtree) {
         return new WrongRankException(subtree.isMoving() ? self : subtree.rank, subtree.id);
     }
 
@@ -235,9 +235,9 @@ public final class SubtreeMap {
      * Returns whether this rank may cache a replica of another rank's directory: the root of an exported subtree, or an
      * ancestor of an imported one.
      */
-    public boolean keepsCopyOf(long ino) {
+    public boolean keepsReplicaOf(long ino) {
         Subtree subtree = byRoot.get(ino);
-        return self == 0 ? subtree != null && subtree.phase == Subtree.Phase.AWAY : ancestors.contains(ino);
+        return self == 0 ? subtree != null && subtree.phase == Subtree.MigrationState.AWAY : ancestors.contains(ino);
     }
 
     /**
@@ -245,13 +245,13 @@ public final class SubtreeMap {
      * inode.
      */
     @Nullable
-    WrongRankException placeOf(Inode inode, @Nullable Inode parent) {
+    WrongRankException redirectFor(Inode inode, @Nullable Inode parent) {
         if (self != 0) {
-            boolean own = parent == null ? byId.containsKey(inode.deletedIn) : !parent.isCopy() || isRoot(inode.ino);
-            return own || keepsCopyOf(inode.ino) ? null : WrongRankException.rankZero();
+            boolean own = parent == null ? byId.containsKey(inode.deletedIn) : !parent.isReplica() || isRoot(inode.ino);
+            return own || keepsReplicaOf(inode.ino) ? null : WrongRankException.rankZero();
         }
         Subtree subtree = parent == null ? byId.get(inode.deletedIn) : byRoot.get(parent.ino);
-        return subtree != null && subtree.phase == Subtree.Phase.AWAY ? placeOf(subtree) : null;
+        return subtree != null && subtree.phase == Subtree.MigrationState.AWAY ? redirectFor(subtree) : null;
     }
 
     /**
@@ -259,14 +259,14 @@ public final class SubtreeMap {
      * it; null if the inode does not exist.
      */
     @Nullable
-    WrongRankException placeOfMissing(long ino) {
+    WrongRankException redirectForMissing(long ino) {
         int creator = InodeAllocator.rankOf(ino);
         if (creator == self) {
             return null;
         } else if (self != 0) {
             return WrongRankException.rankZero();
         }
-        boolean works = all().stream().anyMatch(s -> s.rank == creator && s.phase == Subtree.Phase.AWAY);
+        boolean works = all().stream().anyMatch(s -> s.rank == creator && s.phase == Subtree.MigrationState.AWAY);
         return works ? new WrongRankException(creator, 0) : null;
     }
 
@@ -275,7 +275,7 @@ public final class SubtreeMap {
      * if this is damage. Another rank's records can look like this during a checkpoint.
      */
     @Nullable
-    WrongRankException placeOfOrphan() {
+    WrongRankException redirectForOrphan() {
         return servesAll() ? null : new WrongRankException(self == 0 ? WrongRankException.UNKNOWN : 0, 0);
     }
 }

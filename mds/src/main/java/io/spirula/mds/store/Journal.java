@@ -29,7 +29,7 @@ public final class Journal {
     private static final int MAX_SEGMENTS = 16;
 
     /** An object in memory that is encoded once for each batch in which it has changed. */
-    public interface Saved {
+    public interface Journalable {
         /** Puts the object's current state into the journal. */
         void save(Journal journal);
     }
@@ -41,7 +41,7 @@ public final class Journal {
     /** The segments whose changes have not been checkpointed to the omap tables yet. The last one is being written. */
     final Deque<JournalSegment> segments = new ArrayDeque<>();
 
-    private final List<Saved> unsaved = new ArrayList<>();
+    private final List<Journalable> unsaved = new ArrayList<>();
     private final NavigableMap<Long, List<Runnable>> waiters = new TreeMap<>();
     private final NavigableMap<Long, List<Runnable>> checkpointWaiters = new TreeMap<>();
     private final JournalBatchAssembler split = new JournalBatchAssembler();
@@ -166,7 +166,7 @@ public final class Journal {
     /**
      * Encodes a dirty object into the open batch when that batch is submitted. Callers call this once for each batch.
      */
-    public void saveLater(Saved object) {
+    public void saveLater(Journalable object) {
         unsaved.add(object);
         use();
     }

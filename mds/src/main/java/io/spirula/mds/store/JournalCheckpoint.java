@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the changes of a complete journal segment to the omap tables, and trims the segment from the journal. */
 final class JournalCheckpoint {
-    private static final int WRITES_AT_ONCE = 8;
+    private static final int MAX_WRITES_IN_FLIGHT = 8;
 
     /**
      * The overhead in bytes that an OSD counts for each omap entry of a request. It refuses a request that is too large
@@ -28,14 +28,14 @@ final class JournalCheckpoint {
     static void run(MetadataPool pool, JournalSegment segment, long writeBytes, Runnable then) {
         Runnable delete = () -> pool.write(pool.segment(segment.number), List.of(ObjectOps.DELETE), then);
         AsyncForEach.run(
-                WRITES_AT_ONCE,
+                MAX_WRITES_IN_FLIGHT,
                 segment.tables.entrySet().iterator(),
                 (table, done) -> write(pool, table.getKey().objectName(), table.getValue(), writeBytes, done),
                 () -> pool.writeHead(segment.number + 1, delete));
     }
 
     private static void write(
-            MetadataPool pool, String object, JournalSegment.Changes changes, long writeBytes, Runnable then) {
+            MetadataPool pool, String object, JournalSegment.TableChanges changes, long writeBytes, Runnable then) {
         List<List<ObjectOp>> writes = new ArrayList<>();
         if (changes.dropped) {
             writes.add(List.of(ObjectOps.DELETE));

@@ -15,7 +15,7 @@ final class JournalSegment {
     static final int DROP = 3;
 
     /** The changes of one table. */
-    static final class Changes {
+    static final class TableChanges {
         /** Whether the omap table was dropped before the other changes in this segment. */
         boolean dropped;
 
@@ -35,8 +35,8 @@ final class JournalSegment {
             });
         }
 
-        Changes copy() {
-            Changes copy = new Changes();
+        TableChanges copy() {
+            TableChanges copy = new TableChanges();
             copy.dropped = dropped;
             copy.values.putAll(values);
             return copy;
@@ -44,7 +44,7 @@ final class JournalSegment {
     }
 
     final long number;
-    final Map<OmapTable, Changes> tables = new LinkedHashMap<>();
+    final Map<OmapTable, TableChanges> tables = new LinkedHashMap<>();
 
     /** The length in bytes of the segment's RADOS object, including the write that is in flight. */
     long lengthBytes;
@@ -54,7 +54,7 @@ final class JournalSegment {
     }
 
     void apply(int change, OmapTable table, Bytes key, Bytes value) {
-        Changes changes = tables.computeIfAbsent(table, t -> new Changes());
+        TableChanges changes = tables.computeIfAbsent(table, t -> new TableChanges());
         switch (change) {
             case PUT -> changes.values.put(key, value);
             case REMOVE -> changes.values.put(key, null);

@@ -20,9 +20,9 @@ import java.util.regex.Pattern;
  * Reads and writes the objects of the metadata pool for one rank. Any error but a missing object stops the rank, and
  * the call's callback never runs.
  */
-public record MetadataPool(RadosIo pools, long id, int rank, Failures failures) {
+public record MetadataPool(RadosIo pools, long id, int rank, FailureHandler failures) {
     /** Handles the failures after which a rank cannot continue. */
-    public interface Failures {
+    public interface FailureHandler {
         /** Called if an OSD refuses a call, for example because this daemon is blocklisted. */
         void refused(String why);
 
@@ -122,11 +122,11 @@ public record MetadataPool(RadosIo pools, long id, int rank, Failures failures) 
         });
     }
 
-    private RadosIo.Place place(String name) {
-        return new RadosIo.Place(id, Bytes.EMPTY, name);
+    private RadosIo.ObjectLocation place(String name) {
+        return new RadosIo.ObjectLocation(id, Bytes.EMPTY, name);
     }
 
-    private boolean succeeded(String name, RadosIo.Answer answer) {
+    private boolean succeeded(String name, RadosIo.OsdReply answer) {
         if (answer.hasFailed()) {
             failures.refused("cannot access the metadata object " + name + ": " + Errno.textOf(-answer.result()));
         }

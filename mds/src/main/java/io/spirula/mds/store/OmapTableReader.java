@@ -30,8 +30,8 @@ public record OmapTableReader(MetadataPool pool, Journal journal) {
 
     public void readAll(OmapTable table, Consumer<NavigableMap<Bytes, Bytes>> then) {
         // The changes are copied now, because a checkpoint may drop them after the object has been read.
-        List<JournalSegment.Changes> newer =
-                changes(table).map(JournalSegment.Changes::copy).toList();
+        List<JournalSegment.TableChanges> newer =
+                changes(table).map(JournalSegment.TableChanges::copy).toList();
         NavigableMap<Bytes, Bytes> entries = new TreeMap<>();
         readPages(table, entries, () -> {
             newer.forEach(changes -> changes.applyTo(entries));
@@ -83,7 +83,7 @@ public record OmapTableReader(MetadataPool pool, Journal journal) {
 
     /** Reads the values of some keys. Missing keys are left out. */
     public void read(OmapTable table, List<Bytes> keys, Consumer<Map<Bytes, Bytes>> then) {
-        JournalSegment.Changes newer = new JournalSegment.Changes();
+        JournalSegment.TableChanges newer = new JournalSegment.TableChanges();
         changes(table)
                 .forEach(changes -> keys.stream()
                         .filter(key -> changes.dropped || changes.values.containsKey(key))
@@ -101,7 +101,7 @@ public record OmapTableReader(MetadataPool pool, Journal journal) {
         return changes(table).anyMatch(changes -> changes.values.containsKey(key));
     }
 
-    private Stream<JournalSegment.Changes> changes(OmapTable table) {
+    private Stream<JournalSegment.TableChanges> changes(OmapTable table) {
         return journal.segments.stream()
                 .map(segment -> segment.tables.get(table))
                 .filter(Objects::nonNull);

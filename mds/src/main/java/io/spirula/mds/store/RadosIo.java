@@ -15,7 +15,7 @@ import java.util.function.IntConsumer;
  */
 public interface RadosIo {
     /** The location of an object. */
-    record Place(long pool, Bytes namespace, String name) {}
+    record ObjectLocation(long pool, Bytes namespace, String name) {}
 
     /**
      * The answer of an OSD.
@@ -23,7 +23,7 @@ public interface RadosIo {
      * @param result a negative errno, or 0
      * @param output the output of the last operation
      */
-    record Answer(int result, Bytes output) {
+    record OsdReply(int result, Bytes output) {
         public boolean isMissing() {
             return result == -Errno.ENOENT;
         }
@@ -34,9 +34,9 @@ public interface RadosIo {
         }
     }
 
-    void read(Place object, ObjectOp op, Consumer<Answer> then);
+    void read(ObjectLocation object, ObjectOp op, Consumer<OsdReply> then);
 
-    void write(Place object, List<ObjectOp> ops, SnapContext snaps, Consumer<Answer> then);
+    void write(ObjectLocation object, List<ObjectOp> ops, SnapContext snaps, Consumer<OsdReply> then);
 
     /**
      * Lists the objects of a pool in all namespaces.
@@ -44,5 +44,5 @@ public interface RadosIo {
      * @param page gets some objects, and a task that it runs to get the next ones
      * @param then gets a negative errno, or 0 at the end of the pool
      */
-    void list(long pool, BiConsumer<List<Place>, Runnable> page, IntConsumer then);
+    void list(long pool, BiConsumer<List<ObjectLocation>, Runnable> page, IntConsumer then);
 }

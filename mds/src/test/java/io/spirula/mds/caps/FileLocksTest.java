@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.mds.state.CephxKeyUsage;
+import io.spirula.mds.state.CephxKeyUsageTable;
 import io.spirula.mds.state.MemoryLimits;
-import io.spirula.mds.state.ResourceAccount;
-import io.spirula.mds.state.ResourceAccounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -17,7 +17,7 @@ class FileLocksTest {
     private static final int EDEADLK = 35;
     private static final int ENOLCK = 37;
 
-    private final ResourceAccount account = new ResourceAccounts(new MemoryLimits(1 << 30)).of("client.a");
+    private final CephxKeyUsage account = new CephxKeyUsageTable(new MemoryLimits(1 << 30)).of("client.a");
     private final FileLocks locks = new FileLocks(100_000, client -> account);
     private final List<Integer> answers = new ArrayList<>();
 

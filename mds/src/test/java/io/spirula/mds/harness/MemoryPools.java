@@ -7,14 +7,14 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.pool.SnapContext;
-import io.spirula.common.message.op.CopyChunk;
+import io.spirula.common.message.op.CopyGetChunk;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.store.RadosIo;
-import io.spirula.mds.store.RadosIo.Answer;
-import io.spirula.mds.store.RadosIo.Place;
+import io.spirula.mds.store.RadosIo.ObjectLocation;
+import io.spirula.mds.store.RadosIo.OsdReply;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,21 +46,21 @@ public final class MemoryPools {
         private int truncateSeq;
     }
 
-    private final Map<Place, StoredObject> objects = new LinkedHashMap<>();
-    private final Map<Place, SnapContext> deletedWith = new HashMap<>();
+    private final Map<ObjectLocation, StoredObject> objects = new LinkedHashMap<>();
+    private final Map<ObjectLocation, SnapContext> deletedWith = new HashMap<>();
     private final Map<Long, Integer> errnos = new HashMap<>();
     private final List<Runnable> stalled = new ArrayList<>();
-    private Predicate<Place> stalls = place -> false;
+    private Predicate<ObjectLocation> stalls = place -> false;
 
     /** Returns an object, and creates it if it does not exist. */
     public StoredObject object(long pool, String name) {
-        return objects.computeIfAbsent(new Place(pool, Bytes.EMPTY, name), place -> new StoredObject());
+        return objects.computeIfAbsent(new ObjectLocation(pool, Bytes.EMPTY, name), place -> new StoredObject());
     }
 
     public List<String> names(long pool) {
         return objects.keySet().stream()
                 .filter(place -> place.pool() == pool)
-                .map(Place::name)
+                .map(ObjectLocation::name)
                 .sorted()
                 .toList();
     }
@@ -72,7 +72,7 @@ public final class MemoryPools {
 
     /** Returns the snapshots for which an OSD would have kept a clone of an object that the MDS has deleted. */
     public List<Long> snapshotsOfDeleted(long pool, String name) {
-        return requireNonNull(deletedWith.get(new Place(pool, Bytes.EMPTY, name)))
+        return requireNonNull(deletedWith.get(new ObjectLocation(pool, Bytes.EMPTY, name)))
                 .snaps();
     }
 
@@ -82,7 +82,7 @@ public final class MemoryPools {
     }
 
     /** Holds back the calls on some objects until {@link #resume}. */
-    public void stall(Predicate<Place> which) {
+    public void stall(Predicate<ObjectLocation> which) {
         stalls = which;
     }
 
@@ -96,12 +96,12 @@ public final class MemoryPools {
     public RadosIo connect(Reactor reactor) {
         return new RadosIo() {
             @Override
-            public void read(Place object, ObjectOp op, Consumer<Answer> then) {
+            public void read(ObjectLocation object, ObjectOp op, Consumer<OsdReply> then) {
                 write(object, List.of(op), SnapContext.EMPTY, then);
             }
 
             @Override
-            public void write(Place object, List<ObjectOp> ops, SnapContext snaps, Consumer<Answer> then) {
+            public void write(ObjectLocation object, List<ObjectOp> ops, SnapContext snaps, Consumer<OsdReply> then) {
                 Runnable call = () -> reactor.schedule(
                         LATENCY,
                         () -> then.accept(
@@ -114,7 +114,7 @@ public final class MemoryPools {
             }
 
             @Override
-            public void list(long pool, BiConsumer<List<Place>, Runnable> page, IntConsumer then) {
+            public void list(long pool, BiConsumer<List<ObjectLocation>, Runnable> page, IntConsumer then) {
                 reactor.schedule(LATENCY, () -> {
                     int errno = errnos.getOrDefault(pool, 0);
                     if (errno != 0) {
@@ -131,25 +131,25 @@ public final class MemoryPools {
         };
     }
 
-    private Answer apply(Place place, List<ObjectOp> ops, SnapContext snaps, Instant now) {
-        Answer answer = new Answer(-errnos.getOrDefault(place.pool(), 0), Bytes.EMPTY);
+    private OsdReply apply(ObjectLocation place, List<ObjectOp> ops, SnapContext snaps, Instant now) {
+        OsdReply answer = new OsdReply(-errnos.getOrDefault(place.pool(), 0), Bytes.EMPTY);
         for (ObjectOp op : ops) {
             answer = answer.result() < 0 ? answer : apply(place, op, snaps, now);
         }
         return answer;
     }
 
-    private Answer apply(Place place, ObjectOp op, SnapContext snaps, Instant now) {
+    private OsdReply apply(ObjectLocation place, ObjectOp op, SnapContext snaps, Instant now) {
         OsdOpCode code = requireNonNull(op.op());
         if (code == OsdOpCode.WRITE || code == OsdOpCode.SETXATTR || code == OsdOpCode.OMAPSETVALS) {
             objects.computeIfAbsent(place, created -> new StoredObject()).mtime = now;
         }
         StoredObject object = objects.get(place);
         if (object == null) {
-            return new Answer(-Errno.ENOENT, Bytes.EMPTY);
+            return new OsdReply(-Errno.ENOENT, Bytes.EMPTY);
         }
         if (code == OsdOpCode.GETXATTR && !object.xattrs.containsKey(op.input())) {
-            return new Answer(-Errno.ENODATA, Bytes.EMPTY);
+            return new OsdReply(-Errno.ENODATA, Bytes.EMPTY);
         }
         Decoder in = new Decoder(op.input());
         switch (code) {
@@ -166,10 +166,10 @@ public final class MemoryPools {
             case OMAPSETVALS -> object.omap.putAll(in.map(Decoder::name, Decoder::name));
             case OMAPRMKEYS -> in.list(Decoder::name).forEach(object.omap::remove);
             default -> {
-                return new Answer(0, read(object, op));
+                return new OsdReply(0, read(object, op));
             }
         }
-        return new Answer(0, Bytes.EMPTY);
+        return new OsdReply(0, Bytes.EMPTY);
     }
 
     private static Bytes read(StoredObject object, ObjectOp op) {
@@ -197,13 +197,13 @@ public final class MemoryPools {
                         .toBytes();
             }
             case COPY_GET ->
-                CopyChunk.CODEC.toBytes(new CopyChunk(
+                CopyGetChunk.CODEC.toBytes(new CopyGetChunk(
                         object.data.size(),
                         object.mtime,
                         Map.of(),
                         Bytes.EMPTY,
                         Map.of(),
-                        CopyChunk.Cursor.END,
+                        CopyGetChunk.Cursor.END,
                         Bytes.EMPTY,
                         0,
                         0,

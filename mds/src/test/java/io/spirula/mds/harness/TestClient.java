@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.Message;
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientCapRelease;
 import io.spirula.common.message.cephfs.ClientCaps;
@@ -21,9 +21,9 @@ import io.spirula.common.message.cephfs.FileSize;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.InodeStat;
-import io.spirula.common.message.cephfs.Listing;
 import io.spirula.common.message.cephfs.MdsOp;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
+import io.spirula.common.message.cephfs.ReaddirPage;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.types.EntityAddr;
@@ -104,7 +104,7 @@ public final class TestClient {
         return start(ClientRequest.of(
                 ++lastTid,
                 op,
-                Caller.ROOT,
+                CallerCredentials.ROOT,
                 args,
                 TestFileSystem.path(path),
                 TestFileSystem.path(path2),
@@ -152,10 +152,10 @@ public final class TestClient {
 
     /** Flushes a file's size. */
     public void flushSize(long ino, long bytes) {
-        update(requireNonNull(caps.get(ino)), CapBits.FILE_WRITE, new Ownership(0, 0, 0), bytes);
+        update(requireNonNull(caps.get(ino)), CapBits.FILE_WRITE, new ModeAndOwner(0, 0, 0), bytes);
     }
 
-    public void flushOwner(long ino, Ownership owner) {
+    public void flushOwner(long ino, ModeAndOwner owner) {
         update(requireNonNull(caps.get(ino)), CapBits.AUTH_EXCL, owner, 0);
     }
 
@@ -178,9 +178,9 @@ public final class TestClient {
                 0));
     }
 
-    private void update(HeldCap cap, int dirty, Ownership owner, long bytes) {
-        var state = new ClientCaps.State(cap.ino, 0, cap.id, cap.seq, cap.replySeq, cap.bits, cap.wanted, dirty);
-        var attributes = new ClientCaps.Attributes(
+    private void update(HeldCap cap, int dirty, ModeAndOwner owner, long bytes) {
+        var state = new ClientCaps.CapState(cap.ino, 0, cap.id, cap.seq, cap.replySeq, cap.bits, cap.wanted, dirty);
+        var attributes = new ClientCaps.CapInodeAttributes(
                 owner,
                 1,
                 0,
@@ -193,7 +193,16 @@ public final class TestClient {
                 -1,
                 -1);
         send(new ClientCaps(
-                dirty == 0 ? 0 : ++lastFlushTid, ClientCaps.UPDATE, state, 0, attributes, 0, 0, 0, Caller.ROOT, 0));
+                dirty == 0 ? 0 : ++lastFlushTid,
+                ClientCaps.UPDATE,
+                state,
+                0,
+                attributes,
+                0,
+                0,
+                0,
+                CallerCredentials.ROOT,
+                0));
     }
 
     private void renew() {
@@ -212,11 +221,11 @@ public final class TestClient {
                 return;
             }
             calls.values().forEach(this::send);
-            List<ClientReconnect.Held> held = new ArrayList<>();
+            List<ClientReconnect.ReconnectedCap> held = new ArrayList<>();
             for (HeldCap cap : caps.values()) {
                 cap.seq = 0;
                 cap.replySeq = 0;
-                held.add(new ClientReconnect.Held(
+                held.add(new ClientReconnect.ReconnectedCap(
                         cap.ino, FilePath.NONE, cap.id, cap.wanted, cap.bits, 1, List.of(), List.of(), 0));
             }
             send(new ClientReconnect(held, false));
@@ -260,7 +269,7 @@ public final class TestClient {
         take(dentry == null ? null : dentry.directory());
         take(reply.target());
         if (reply.result() == 0 && reply.code() == MdsOp.READDIR.code()) {
-            Listing.CODEC.fromBytes(reply.extra()).entries().forEach(entry -> take(entry.inode()));
+            ReaddirPage.CODEC.fromBytes(reply.extra()).entries().forEach(entry -> take(entry.inode()));
         }
         call.reply.complete(reply);
     }
@@ -284,7 +293,7 @@ public final class TestClient {
             cap.seq = message.cap().seq();
             cap.bits = message.cap().caps();
             if (message.op() == ClientCaps.REVOKE) {
-                update(cap, 0, new Ownership(0, 0, 0), 0);
+                update(cap, 0, new ModeAndOwner(0, 0, 0), 0);
             }
         }
     }

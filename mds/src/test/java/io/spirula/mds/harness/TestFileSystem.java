@@ -17,7 +17,7 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.maps.fs.MdsState;
 import io.spirula.common.message.Message;
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.ClientRequest;
@@ -25,7 +25,7 @@ import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.monclient.AuditLog;
@@ -70,7 +70,7 @@ public final class TestFileSystem {
     public final TestClient admin;
 
     /** The user of the following calls. */
-    public Caller caller = Caller.ROOT;
+    public CallerCredentials caller = CallerCredentials.ROOT;
 
     private final MdsSettings settings;
     private final List<TestClient> clients = new ArrayList<>();
@@ -101,7 +101,7 @@ public final class TestFileSystem {
     }
 
     /** One process of an MDS, with the monitors' services for it. */
-    public final class Daemon implements ClusterServices, Rank.Beacon, MetadataPool.Failures {
+    public final class Daemon implements ClusterServices, Rank.Beacon, MetadataPool.FailureHandler {
         public final RankContext state;
         public final Rank rank;
         private final ManualReactor.Scope scope = reactor.newScope();
@@ -305,7 +305,7 @@ public final class TestFileSystem {
 
     /** @param mode in octal digits */
     public ClientReply make(TestClient by, MdsOp op, String path, String mode) {
-        return call(by, op, new RequestArgs.Make(Integer.parseInt(mode, 8), 0), path);
+        return call(by, op, new RequestArgs.MknodMkdir(Integer.parseInt(mode, 8), 0), path);
     }
 
     public ClientReply mkdir(TestClient by, String path) {
@@ -317,7 +317,7 @@ public final class TestFileSystem {
     }
 
     public ClientReply setattr(TestClient by, String path, int mask, String mode, long size) {
-        var owner = new Ownership(Integer.parseInt(mode, 8), 0, 0);
+        var owner = new ModeAndOwner(Integer.parseInt(mode, 8), 0, 0);
         Instant time = Instant.EPOCH;
         return call(by, MdsOp.SETATTR, new RequestArgs.Setattr(mask, owner, time, time, time, size, 0), path);
     }

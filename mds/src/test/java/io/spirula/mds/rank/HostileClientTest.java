@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.maps.fs.MdsState;
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.ClientCapRelease;
 import io.spirula.common.message.cephfs.ClientCaps;
 import io.spirula.common.message.cephfs.ClientRequest;
@@ -17,7 +17,7 @@ import io.spirula.common.message.cephfs.FileSize;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.MdsOp;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.mds.harness.TestClient;
 import io.spirula.mds.harness.TestFileSystem;
@@ -100,7 +100,7 @@ class HostileClientTest {
         MdsOp op = pick(random.nextInt(4) == 0 ? List.of(MdsOp.values()) : CHANGES);
         lastTid += random.nextInt(20) == 0 ? 0 : 1;
         long ino = random.nextBoolean() ? cap.ino : cap.ino + random.nextInt(64);
-        var release = new ClientRequest.Release(
+        var release = new ClientRequest.CapRelease(
                 cap.ino, cap.id, bits(), bits(), random.nextInt(9), random.nextInt(9), 0, Bytes.EMPTY);
         return new ClientRequest(
                 1_000_000 + lastTid,
@@ -110,7 +110,7 @@ class HostileClientTest {
                 0,
                 0,
                 op.code(),
-                Caller.ROOT,
+                CallerCredentials.ROOT,
                 ino,
                 arguments(op),
                 path(cap),
@@ -131,7 +131,7 @@ class HostileClientTest {
             case RequestArgs.Setattr _ ->
                 new RequestArgs.Setattr(
                         random.nextInt(1 << 11),
-                        new Ownership(0, 0, 0),
+                        new ModeAndOwner(0, 0, 0),
                         Instant.EPOCH,
                         Instant.EPOCH,
                         Instant.EPOCH,
@@ -148,10 +148,10 @@ class HostileClientTest {
     }
 
     private ClientCaps update(TestClient.HeldCap cap) {
-        var state =
-                new ClientCaps.State(cap.ino, 0, cap.id, random.nextInt(9), random.nextInt(9), bits(), bits(), bits());
-        var attributes = new ClientCaps.Attributes(
-                new Ownership(random.nextInt(), 0, 0),
+        var state = new ClientCaps.CapState(
+                cap.ino, 0, cap.id, random.nextInt(9), random.nextInt(9), bits(), bits(), bits());
+        var attributes = new ClientCaps.CapInodeAttributes(
+                new ModeAndOwner(random.nextInt(), 0, 0),
                 1,
                 0,
                 Bytes.EMPTY,
@@ -163,7 +163,16 @@ class HostileClientTest {
                 -1,
                 -1);
         return new ClientCaps(
-                random.nextInt(99), ClientCaps.UPDATE, state, 0, attributes, random.nextInt(), 0, 0, Caller.ROOT, 0);
+                random.nextInt(99),
+                ClientCaps.UPDATE,
+                state,
+                0,
+                attributes,
+                random.nextInt(),
+                0,
+                0,
+                CallerCredentials.ROOT,
+                0);
     }
 
     private FilePath path(TestClient.HeldCap cap) {

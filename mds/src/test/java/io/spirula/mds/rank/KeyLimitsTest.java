@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.FilePath;
-import io.spirula.common.message.cephfs.Listing;
 import io.spirula.common.message.cephfs.MdsOp;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
+import io.spirula.common.message.cephfs.ReaddirPage;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.harness.TestClient;
@@ -50,13 +50,13 @@ class KeyLimitsTest {
         fs.restart();
 
         List<String> names = new ArrayList<>(List.of(""));
-        Listing page;
+        ReaddirPage page;
         do {
             var args = new RequestArgs.Readdir(0, 0, 0, 0, 0);
-            page = Listing.CODEC.fromBytes(fs.await(tenant.call(MdsOp.READDIR, args, "", names.getLast(), ""))
+            page = ReaddirPage.CODEC.fromBytes(fs.await(tenant.call(MdsOp.READDIR, args, "", names.getLast(), ""))
                     .extra());
             page.entries().forEach(entry -> names.add(entry.name().utf8()));
-        } while ((page.flags() & Listing.END) == 0);
+        } while ((page.flags() & ReaddirPage.END) == 0);
 
         assertThat(names).hasSize(91).doesNotHaveDuplicates();
     }
@@ -125,7 +125,8 @@ class KeyLimitsTest {
         fs.make(fs.admin, MdsOp.MKNOD, "other", "666");
         resize(fs.admin, "other", 50 << 20);
         Instant time = Instant.EPOCH;
-        var empty = new RequestArgs.Setattr(RequestArgs.Setattr.LENGTH, new Ownership(0, 0, 0), time, time, time, 0, 0);
+        var empty =
+                new RequestArgs.Setattr(RequestArgs.Setattr.LENGTH, new ModeAndOwner(0, 0, 0), time, time, time, 0, 0);
         IntStream.range(0, 130).forEach(i -> {
             CompletableFuture<ClientReply> reply = tenant.call(MdsOp.SETATTR, empty, "f" + i, "", "");
             if (i % 43 == 0) {

@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
 import java.io.IOException;
@@ -69,7 +69,8 @@ class QuiesceDbTest {
 
     private void pass(long seconds) {
         nowNanos += seconds * 1_000_000_000;
-        QuiesceDb.Effects effects = db.advance(root -> pauses.getOrDefault(root, QUIESCING), Json.object(), nowNanos);
+        QuiesceDb.WritesAndReplies effects =
+                db.advance(root -> pauses.getOrDefault(root, QUIESCING), Json.object(), nowNanos);
         effects.records().forEach((id, record) -> stored.put(Bytes.of(id), record));
         stored.values().removeIf(Bytes::isEmpty);
         effects.answers().forEach(Runnable::run);
@@ -147,7 +148,8 @@ class QuiesceDbTest {
                 "inode:/1"
             })
     void argumentsThatDoNotFitAreRefused(String words) {
-        assertThatThrownBy(() -> parse(words)).matches(e -> e instanceof Refusal r && r.errno() == Errno.EINVAL);
+        assertThatThrownBy(() -> parse(words))
+                .matches(e -> e instanceof CommandException r && r.errno() == Errno.EINVAL);
     }
 
     @ParameterizedTest

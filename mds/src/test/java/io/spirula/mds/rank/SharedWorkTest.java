@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.Message;
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientCapRelease;
 import io.spirula.common.message.cephfs.ClientCaps;
@@ -20,7 +20,7 @@ import io.spirula.common.message.cephfs.FileSize;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.MdsOp;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.mds.harness.TestClient;
 import io.spirula.mds.harness.TestFileSystem;
@@ -71,7 +71,7 @@ class SharedWorkTest {
         long directory = FilePath.ROOT_INO;
         for (int i = 0; i < 300; i++) {
             FilePath name = FilePath.of(directory, "n".repeat(250));
-            directory = target(fs.call(tenant, MdsOp.MKDIR, new RequestArgs.Make(0, 0), name))
+            directory = target(fs.call(tenant, MdsOp.MKDIR, new RequestArgs.MknodMkdir(0, 0), name))
                     .ino();
         }
 
@@ -95,14 +95,15 @@ class SharedWorkTest {
 
     private static RequestArgs size(long bytes) {
         Instant time = Instant.EPOCH;
-        return new RequestArgs.Setattr(RequestArgs.Setattr.LENGTH, new Ownership(0, 0, 0), time, time, time, bytes, 0);
+        return new RequestArgs.Setattr(
+                RequestArgs.Setattr.LENGTH, new ModeAndOwner(0, 0, 0), time, time, time, bytes, 0);
     }
 
     private ClientCaps flush(Cap cap, long bytes) {
-        var state = new ClientCaps.State(
+        var state = new ClientCaps.CapState(
                 cap.inode.ino, 0, cap.id, cap.seq(), cap.replySeq(), CapBits.PIN, 0, CapBits.FILE_WRITE);
-        var attributes = new ClientCaps.Attributes(
-                new Ownership(0, 0, 0),
+        var attributes = new ClientCaps.CapInodeAttributes(
+                new ModeAndOwner(0, 0, 0),
                 1,
                 0,
                 Bytes.EMPTY,
@@ -113,12 +114,12 @@ class SharedWorkTest {
                 0,
                 -1,
                 -1);
-        return new ClientCaps(++lastTid, ClientCaps.UPDATE, state, 0, attributes, 0, 0, 0, Caller.ROOT, 0);
+        return new ClientCaps(++lastTid, ClientCaps.UPDATE, state, 0, attributes, 0, 0, 0, CallerCredentials.ROOT, 0);
     }
 
     private void deliver(MdsOp op, RequestArgs args, String name) {
         deliver(ClientRequest.of(
-                ++lastTid, op, Caller.ROOT, args, path(name), FilePath.NONE, Instant.EPOCH, Bytes.EMPTY));
+                ++lastTid, op, CallerCredentials.ROOT, args, path(name), FilePath.NONE, Instant.EPOCH, Bytes.EMPTY));
     }
 
     private void deliver(Message message) {

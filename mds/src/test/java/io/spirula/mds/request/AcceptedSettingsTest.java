@@ -7,7 +7,7 @@ import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.FilePath;
@@ -85,9 +85,9 @@ class AcceptedSettingsTest {
                     0,
                     0,
                     MdsOp.MKDIR.code(),
-                    Caller.ROOT,
+                    CallerCredentials.ROOT,
                     0,
-                    new RequestArgs.Make(0, 0),
+                    new RequestArgs.MknodMkdir(0, 0),
                     TestFileSystem.path("d"),
                     FilePath.NONE,
                     List.of(),

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.ClientRequest;
@@ -16,13 +16,13 @@ import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FileLock;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.MdsOp;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.harness.TestClient;
 import io.spirula.mds.harness.TestFileSystem;
-import io.spirula.mds.rank.ClientMessageRule;
+import io.spirula.mds.rank.ClientMessageAccess;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that each request and each clause of a capability is enforced by the metadata server. */
 class AuthorizationTest {
     private static final int DENIED = -Errno.EACCES;
-    private static final Caller USER = new Caller(1000, 100, List.of());
+    private static final CallerCredentials USER = new CallerCredentials(1000, 100, List.of());
     private static final String AS_USER = "allow rw uid=1000 gids=100";
 
     private final TestFileSystem fs = new TestFileSystem();
@@ -147,7 +147,7 @@ class AuthorizationTest {
                 .containsOnly(DENIED);
         assertThat(fs.call(user, MdsOp.UNLINK, RequestArgs.NONE, "tmp/mine").result())
                 .isZero();
-        fs.caller = new Caller(1000, 7, List.of(100L));
+        fs.caller = new CallerCredentials(1000, 7, List.of(100L));
         assertThat(fs.make(user, MdsOp.MKNOD, "tmp/g", "2666").result()).isEqualTo(DENIED);
     }
 
@@ -168,7 +168,7 @@ class AuthorizationTest {
         long ino = target(fs.make(tenant, MdsOp.MKNOD, "own/f", "600")).ino();
         target(fs.await(fs.admin.call(MdsOp.RENAME, RequestArgs.NONE, "f", "own/f", "")));
 
-        tenant.flushOwner(ino, new Ownership(Ownership.FILE, 7, 7));
+        tenant.flushOwner(ino, new ModeAndOwner(ModeAndOwner.FILE, 7, 7));
         fs.pass(1);
 
         assertThat(fs.stat("f").owner().uid()).isZero();
@@ -272,7 +272,7 @@ class AuthorizationTest {
             if (type.toString().startsWith("MClient")) {
                 String name = type.toString().replaceAll("^MClient|\\W.*", "");
                 Class<?> message = Class.forName(ClientRequest.class.getPackageName() + ".Client" + name);
-                assertThat(ClientMessageRule.existsFor(message)).as(name).isNotEqualTo(ofServers.contains(name));
+                assertThat(ClientMessageAccess.existsFor(message)).as(name).isNotEqualTo(ofServers.contains(name));
             }
         }
     }

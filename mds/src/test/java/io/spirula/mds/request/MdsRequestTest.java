@@ -3,7 +3,7 @@ package io.spirula.mds.request;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.MdsOp;
@@ -75,7 +75,7 @@ class MdsRequestTest {
         var message = ClientRequest.of(
                 1,
                 MdsOp.SETATTR,
-                Caller.ROOT,
+                CallerCredentials.ROOT,
                 RequestArgs.NONE,
                 TestFileSystem.path(""),
                 FilePath.NONE,

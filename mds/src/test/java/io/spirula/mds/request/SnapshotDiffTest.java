@@ -8,8 +8,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.FilePath;
-import io.spirula.common.message.cephfs.Listing;
 import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.message.cephfs.ReaddirPage;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
 import io.spirula.mds.harness.TestClient;
@@ -126,7 +126,7 @@ class SnapshotDiffTest {
         while (true) {
             ClientReply reply = page(fs.admin, directory, other, last, pageEntries);
             assertThat(target(reply).snap()).isEqualTo(other);
-            Listing page = Listing.CODEC.fromBytes(reply.extra());
+            ReaddirPage page = ReaddirPage.CODEC.fromBytes(reply.extra());
             page.entries()
                     .forEach(entry ->
                             all.add(entry.name().utf8() + " " + entry.inode().snap()));

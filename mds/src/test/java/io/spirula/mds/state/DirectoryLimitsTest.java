@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that the entries of directories fit into a tiny heap. */
 class DirectoryLimitsTest {
-    private static final RequestArgs MAKE = new RequestArgs.Make(0, 0);
+    private static final RequestArgs MAKE = new RequestArgs.MknodMkdir(0, 0);
 
     @Test
     void replacedNamesCountForTheirDirectoryUntilTheirSnapshotsAreRemoved() {

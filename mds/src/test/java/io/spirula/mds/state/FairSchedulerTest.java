@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class FairSchedulerTest {
     private final ManualReactor reactor = new ManualReactor();
     private final FairScheduler scheduler = new FairScheduler(reactor, 100, () -> false);
-    private final ResourceAccounts accounts = new ResourceAccounts(new MemoryLimits(1 << 30));
+    private final CephxKeyUsageTable accounts = new CephxKeyUsageTable(new MemoryLimits(1 << 30));
     private final List<String> done = new ArrayList<>();
 
     @Test

@@ -8,7 +8,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.FileTimes;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.monclient.ClusterLog;
 import io.spirula.mds.store.Journal;
 import io.spirula.mds.store.MetadataPool;
@@ -33,18 +33,18 @@ class FsNamespaceTest {
     FsNamespaceTest() {
         Reactor idle = proxy(Reactor.class, (self, method, args) -> null);
         var pool = new MetadataPool(
-                emptyJournal(), 1, 0, proxy(MetadataPool.Failures.class, (self, method, args) -> null));
+                emptyJournal(), 1, 0, proxy(MetadataPool.FailureHandler.class, (self, method, args) -> null));
         var journal = new Journal(idle, pool, 4 << 20);
         journal.catchUp(() -> journal.takeOver(() -> {}));
         var tables = new OmapTableReader(pool, journal);
         var scheduler = new FairScheduler(idle, 0, () -> false);
         var subtrees = new SubtreeMap(idle, journal);
-        var accounts = new ResourceAccounts(new MemoryLimits(Long.MAX_VALUE));
+        var accounts = new CephxKeyUsageTable(new MemoryLimits(Long.MAX_VALUE));
         var damage = new DamageTable(proxy(ClusterLog.class, (self, method, args) -> null));
         var cache = new InodeCache(idle, tables, new MetadataFetcher(tables, scheduler), accounts, damage, subtrees);
         snapshots = new SnapshotTable(journal, scheduler);
         namespace = new FsNamespace(journal, cache, snapshots, subtrees, scheduler);
-        path.add(namespace.create(FilePath.ROOT_INO, attributes(Ownership.DIRECTORY), null));
+        path.add(namespace.create(FilePath.ROOT_INO, attributes(ModeAndOwner.DIRECTORY), null));
     }
 
     @Test
@@ -91,7 +91,7 @@ class FsNamespaceTest {
     @Test
     void theVersionsOfStatisticsCountForTheDirectoriesAbove() {
         descend(50);
-        Inode file = add("f", Ownership.FILE);
+        Inode file = add("f", ModeAndOwner.FILE);
 
         snapshot();
         namespace.update(file, null, now -> now.setSize(now.size().withBytes(1)));
@@ -104,14 +104,14 @@ class FsNamespaceTest {
     private long addFilesBetweenSnapshots(int count) {
         for (int i = 0; i < count; i++) {
             snapshot();
-            add(Integer.toString(i), Ownership.FILE);
+            add(Integer.toString(i), ModeAndOwner.FILE);
         }
         return snapshots.seq();
     }
 
     private void descend(int levels) {
         for (int i = 0; i < levels; i++) {
-            path.add(add("d", Ownership.DIRECTORY));
+            path.add(add("d", ModeAndOwner.DIRECTORY));
         }
     }
 
@@ -134,15 +134,15 @@ class FsNamespaceTest {
     }
 
     private static InodeAttributes attributes(int type) {
-        return new InodeAttributes(new Ownership(type, 0, 0), FileTimes.at(Instant.EPOCH));
+        return new InodeAttributes(new ModeAndOwner(type, 0, 0), FileTimes.at(Instant.EPOCH));
     }
 
     @SuppressWarnings("unchecked")
     private static RadosIo emptyJournal() {
         Bytes head = new Encoder().struct(1, 1, out -> out.u64(1)).toBytes();
         return proxy(RadosIo.class, (self, method, args) -> {
-            Bytes output = ((RadosIo.Place) args[0]).name().endsWith("head") ? head : Bytes.EMPTY;
-            ((Consumer<RadosIo.Answer>) args[args.length - 1]).accept(new RadosIo.Answer(0, output));
+            Bytes output = ((RadosIo.ObjectLocation) args[0]).name().endsWith("head") ? head : Bytes.EMPTY;
+            ((Consumer<RadosIo.OsdReply>) args[args.length - 1]).accept(new RadosIo.OsdReply(0, output));
             return null;
         });
     }

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.ClientSession;
 import io.spirula.common.message.cephfs.FilePath;
@@ -55,7 +55,8 @@ class InodeCacheTest {
     }
 
     private void deliver(String key, MdsOp op, RequestArgs args, FilePath path, FilePath path2) {
-        var request = ClientRequest.of(++lastTid, op, Caller.ROOT, args, path, path2, Instant.EPOCH, Bytes.EMPTY);
+        var request =
+                ClientRequest.of(++lastTid, op, CallerCredentials.ROOT, args, path, path2, Instant.EPOCH, Bytes.EMPTY);
         fs.rank().dispatch(requireNonNull(fs.session(key).connection()), request);
     }
 }

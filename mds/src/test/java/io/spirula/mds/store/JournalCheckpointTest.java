@@ -14,7 +14,7 @@ import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the writes of a checkpoint fit a small OSD. A refused one would stop each daemon that takes the rank. */
-class JournalCheckpointTest implements RadosIo, MetadataPool.Failures {
+class JournalCheckpointTest implements RadosIo, MetadataPool.FailureHandler {
     private static final int WRITE_BYTES = 4 << 20;
     private static final OmapTable TABLE = new OmapTable(OmapTable.Kind.DIRECTORY, 1);
 
@@ -51,20 +51,20 @@ class JournalCheckpointTest implements RadosIo, MetadataPool.Failures {
     }
 
     @Override
-    public void write(Place object, List<ObjectOp> ops, SnapContext snaps, Consumer<Answer> then) {
+    public void write(ObjectLocation object, List<ObjectOp> ops, SnapContext snaps, Consumer<OsdReply> then) {
         if (object.name().equals(TABLE.objectName())) {
             inputs.add(ops.getFirst().input());
         }
-        then.accept(new Answer(0, Bytes.EMPTY));
+        then.accept(new OsdReply(0, Bytes.EMPTY));
     }
 
     @Override
-    public void read(Place object, ObjectOp op, Consumer<Answer> then) {
+    public void read(ObjectLocation object, ObjectOp op, Consumer<OsdReply> then) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public void list(long pool, BiConsumer<List<Place>, Runnable> page, IntConsumer then) {
+    public void list(long pool, BiConsumer<List<ObjectLocation>, Runnable> page, IntConsumer then) {
         throw new UnsupportedOperationException();
     }
 

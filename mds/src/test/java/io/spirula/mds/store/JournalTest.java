@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the journal loses no durable batch and shows no part of another, wherever its writer crashes. */
-class JournalTest implements MetadataPool.Failures {
+class JournalTest implements MetadataPool.FailureHandler {
     private static final long POOL = 1;
     private static final int SEGMENT_BYTES = 256;
     private static final OmapTable FIRST = new OmapTable(OmapTable.Kind.DIRECTORY, 1);

@@ -1,7 +1,7 @@
 package io.spirula.mgr.balancer;
 
-import io.spirula.common.control.OsdShares;
-import io.spirula.common.control.Pools;
+import io.spirula.common.control.OsdWeightShares;
+import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ObjectStats;
@@ -37,7 +37,7 @@ public final class BalanceScore {
         int roots = 0;
         for (int root : map.crushMap().takes()) {
             List<Long> ofRoot = pools.stream()
-                    .filter(id -> takes(map, id, root) && hasGroups(pgMap, id))
+                    .filter(id -> takes(map, id, root) && hasPgs(pgMap, id))
                     .toList();
             if (ofRoot.isEmpty()) {
                 continue;
@@ -56,15 +56,15 @@ public final class BalanceScore {
 
     private static boolean takes(OsdMap map, long id, int root) {
         PgPool pool = map.pool(id);
-        return pool != null && Pools.roots(map, pool).contains(root);
+        return pool != null && PoolLookup.roots(map, pool).contains(root);
     }
 
-    private static boolean hasGroups(PgMap pgMap, long pool) {
+    private static boolean hasPgs(PgMap pgMap, long pool) {
         return pgMap.pgs().containsKey(new PgId(pool, 0));
     }
 
     private static Map<Integer, Double> targets(OsdMap map, int root) {
-        TreeMap<Integer, Double> weights = OsdShares.weights(map.crushMap(), root);
+        TreeMap<Integer, Double> weights = OsdWeightShares.weights(map.crushMap(), root);
         weights.replaceAll((osd, weight) -> weight * map.osd(osd).weight());
         weights.values().removeIf(weight -> weight <= 0);
         double sum = weights.values().stream().mapToDouble(w -> w).sum();

@@ -11,16 +11,16 @@ import static io.spirula.common.config.MgrConf.MGR_BALANCER_SLEEP_INTERVAL;
 import static io.spirula.common.config.MgrConf.MGR_BALANCER_UPMAP_MAX_DEVIATION;
 import static io.spirula.common.config.MgrConf.MGR_BALANCER_UPMAP_MAX_OPTIMIZATIONS;
 import static io.spirula.common.config.MgrConf.TARGET_MAX_MISPLACED_RATIO;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.Periodic;
-import io.spirula.common.control.Pools;
+import io.spirula.common.control.PeriodicTrigger;
+import io.spirula.common.control.PoolLookup;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
-import io.spirula.common.format.Times;
+import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.UpmapItem;
@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * balancer.
  */
 public final class Balancer {
-    private static final int MOST_PLANS = 100;
+    private static final int PLANS_MAX = 100;
     private static final String DONE = "Optimization plan created successfully";
     private static final String NOTHING = "Unable to find further optimization, or pool(s) pg_num is decreasing, or"
             + " distribution is already perfect";
@@ -66,9 +66,9 @@ public final class Balancer {
     private final Reactor reactor;
     private final ZoneId zone;
     private final Map<String, Plan> plans = new LinkedHashMap<>();
-    private final Periodic beat;
-    private int evenEpoch;
-    private @Nullable Work work;
+    private final PeriodicTrigger interval;
+    private int balancedEpoch;
+    private @Nullable Optimization work;
     private String lastStarted = "";
     private String lastDuration = "";
     private String result = "";
@@ -78,7 +78,7 @@ public final class Balancer {
     record Plan(OsdMap map, List<Long> pools, NavigableMap<PgId, List<UpmapItem>> changes) {}
 
     /** An upmap optimization in progress. Each step optimizes one pool. */
-    private final class Work {
+    private final class Optimization {
         private final OsdMap map = cluster.osdMap();
         private final List<Long> pools;
         private final ArrayDeque<Long> remaining;
@@ -86,7 +86,7 @@ public final class Balancer {
         private final TreeMap<PgId, List<UpmapItem>> changes = new TreeMap<>();
         private long left = config.get(MGR_BALANCER_UPMAP_MAX_OPTIMIZATIONS);
 
-        Work(Collection<Long> pools) {
+        Optimization(Collection<Long> pools) {
             this.pools = List.copyOf(pools);
             List<Long> order = new ArrayList<>(pools.isEmpty() ? map.pools().keySet() : pools);
             if (!order.isEmpty()) {
@@ -94,7 +94,7 @@ public final class Balancer {
                 Collections.rotate(order, map.epoch() % order.size());
             }
             remaining = new ArrayDeque<>(order);
-            lastStarted = Times.calendar(clock().now(), zone);
+            lastStarted = TimeFormats.calendar(clock().now(), zone);
             result = "in progress";
         }
 
@@ -108,7 +108,7 @@ public final class Balancer {
             if (pool == null || pool.pgNum() > pool.pgNumTarget()) {
                 return;
             }
-            long clean = pgMap.groups(id).stream()
+            long clean = pgMap.pgsOfPool(id).stream()
                     .filter(stats -> stats.state() == (PgState.ACTIVE | PgState.CLEAN))
                     .count();
             int deviation = config.get(MGR_BALANCER_UPMAP_MAX_DEVIATION).intValue();
@@ -140,7 +140,7 @@ public final class Balancer {
         this.config = config;
         this.reactor = reactor;
         this.zone = zone;
-        beat = new Periodic(reactor.clock());
+        interval = new PeriodicTrigger(reactor.clock());
     }
 
     private Clock clock() {
@@ -178,10 +178,10 @@ public final class Balancer {
      * Starts an automatic upmap optimization if the balancer is on, its sleep interval has passed and PGs may be moved.
      */
     public void tick() {
-        if (work != null || !beat.isDue(config.get(MGR_BALANCER_SLEEP_INTERVAL))) {
+        if (work != null || !interval.isDue(config.get(MGR_BALANCER_SLEEP_INTERVAL))) {
             return;
         }
-        if (!isActive() || !mayRunNow() || cluster.osdMap().epoch() == evenEpoch) {
+        if (!isActive() || !mayRunNow() || cluster.osdMap().epoch() == balancedEpoch) {
             return;
         }
         Outcome obstacle = obstacle();
@@ -189,13 +189,13 @@ public final class Balancer {
             result = obstacle.text();
             return;
         }
-        Work begun = new Work(poolIds());
+        Optimization begun = new Optimization(poolIds());
         work = begun;
         reactor.execute(() -> proceed(begun));
     }
 
     /** Optimizes one pool in each turn of the reactor, so that the manager can handle other work in between. */
-    private void proceed(Work now) {
+    private void proceed(Optimization now) {
         if (work != now) {
             return;
         }
@@ -209,7 +209,7 @@ public final class Balancer {
         if (!plan.changes().isEmpty() && isActive()) {
             execute(plan);
         } else {
-            evenEpoch = now.map.epoch();
+            balancedEpoch = now.map.epoch();
         }
     }
 
@@ -245,28 +245,28 @@ public final class Balancer {
      * optimize}.
      */
     Outcome optimize(String name, List<Long> pools) {
-        monitor.throwIfClosed();
+        monitor.throwIfReadOnly();
         Outcome obstacle = obstacle();
         if (obstacle != null) {
             result = obstacle.text();
             return obstacle;
         }
-        Work now = new Work(pools);
+        Optimization now = new Optimization(pools);
         while (!now.isDone()) {
             now.step();
         }
         Plan plan = now.finish();
         refuseIf(plan.changes().isEmpty(), Errno.EALREADY, NOTHING);
-        refuseIf(plans.size() >= MOST_PLANS, Errno.ENOSPC, "there are too many plans: remove some");
+        refuseIf(plans.size() >= PLANS_MAX, Errno.ENOSPC, "there are too many plans: remove some");
         plans.put(name, plan);
         return Outcome.text("");
     }
 
     /** Returns the reason why no placement groups may be moved now, or null if they may. */
     private @Nullable Outcome obstacle() {
-        int groups = Math.max(1, pgMap.pgs().size());
-        double unknown = (double) pgMap.count(state -> state == 0) / groups;
-        double inactive = (double) pgMap.count(state -> (state & PgState.ACTIVE) == 0) / groups;
+        int pgCount = Math.max(1, pgMap.pgs().size());
+        double unknown = (double) pgMap.count(state -> state == 0) / pgCount;
+        double inactive = (double) pgMap.count(state -> (state & PgState.ACTIVE) == 0) / pgCount;
         ObjectStats total = pgMap.total();
         double copies = Math.max(1, total.get(ObjectStats.Counter.OBJECT_COPIES));
         double degraded = total.get(ObjectStats.Counter.OBJECTS_DEGRADED) / copies;
@@ -299,7 +299,7 @@ public final class Balancer {
             return;
         }
         plan.changes().forEach((pg, items) -> {
-            boolean exists = Pools.contain(map, pg);
+            boolean exists = PoolLookup.containsPg(map, pg);
             if (exists && items.isEmpty()) {
                 monitor.stageCommand("osd rm-pg-upmap-items", Map.of("pgid", pg.toString()));
             } else if (exists && items.stream().allMatch(i -> map.exists(i.from()) && map.exists(i.to()))) {
@@ -317,7 +317,7 @@ public final class Balancer {
     }
 
     void remove(String plan) {
-        monitor.throwIfClosed();
+        monitor.throwIfReadOnly();
         plans.remove(plan);
     }
 

@@ -2,16 +2,16 @@ package io.spirula.mgr.balancer;
 
 import static io.spirula.common.config.MgrConf.MGR_BALANCER_CRUSH_COMPAT_METRICS;
 import static io.spirula.common.config.MgrConf.MGR_BALANCER_POOL_IDS;
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.orMissing;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.Answers;
 import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.UpmapItem;
@@ -53,7 +53,7 @@ public record BalancerCommands(
             return Outcome.text("");
         });
         commands.on("balancer execute", this::execute);
-        commands.on("balancer status", c -> Answers.indented(balancer.status()));
+        commands.on("balancer status", c -> CommandOutputs.indented(balancer.status()));
         commands.on("balancer pool ls", c -> listPools());
         commands.on("balancer eval", this::evaluate);
         // Ceph prints the details of the score in Python's notation. This prints only the score.
@@ -63,7 +63,7 @@ public record BalancerCommands(
             return Outcome.output("upmap plan"); // Upstream Ceph prints no more for a single plan.
         });
         commands.on("balancer dump", this::dump);
-        commands.on("balancer ls", c -> Answers.indented(balancer.plans().keySet()));
+        commands.on("balancer ls", c -> CommandOutputs.indented(balancer.plans().keySet()));
     }
 
     private Outcome setOption(String name, String value) {
@@ -96,7 +96,7 @@ public record BalancerCommands(
         }
         Map<Long, String> names = new TreeMap<>(cluster.osdMap().poolNames());
         names.keySet().removeIf(id -> !poolIds().contains(id.toString()));
-        return Answers.indented(new TreeSet<>(names.values()));
+        return CommandOutputs.indented(new TreeSet<>(names.values()));
     }
 
     private List<Long> ids(Collection<String> names, String refusal) {
@@ -183,7 +183,7 @@ public record BalancerCommands(
                 added.add(entry(pg, items));
             }
         });
-        return Answers.indented(Json.object()
+        return CommandOutputs.indented(Json.object()
                 .put("epoch", plan.map().epoch() + 1)
                 .put("new_pg_upmap_items", added)
                 .put("old_pg_upmap_items", removed));

@@ -4,7 +4,7 @@ import io.spirula.common.config.Config;
 import io.spirula.common.env.Reactor;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.cluster.MonitorClient;
-import io.spirula.mgr.module.ManagerCommands;
+import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
 import io.spirula.mgr.stats.PgMap;
 import java.time.ZoneId;
@@ -22,7 +22,7 @@ public final class BalancerModule implements ManagerModule {
     }
 
     @Override
-    public void register(ManagerCommands commands) {
+    public void register(ManagerCommandDispatcher commands) {
         handlers.register(commands.catalog());
     }
 

@@ -1,6 +1,6 @@
 package io.spirula.mgr.balancer;
 
-import io.spirula.common.control.OsdShares;
+import io.spirula.common.control.OsdWeightShares;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.UpmapItem;
@@ -34,7 +34,7 @@ public final class UpmapOptimizer {
     private final @Nullable RuleConstraints rule;
     private final NavigableMap<Integer, Double> targets = new TreeMap<>();
     private final Map<PgId, List<Integer>> up = new HashMap<>();
-    private final Map<Integer, TreeSet<PgId>> groups = new HashMap<>();
+    private final Map<Integer, TreeSet<PgId>> pgsByOsd = new HashMap<>();
     private final TreeMap<PgId, List<UpmapItem>> items = new TreeMap<>();
     private final TreeMap<PgId, List<UpmapItem>> changes = new TreeMap<>();
 
@@ -65,7 +65,7 @@ public final class UpmapOptimizer {
     }
 
     private void load() {
-        NavigableMap<Integer, Double> shares = OsdShares.of(map, pool);
+        NavigableMap<Integer, Double> shares = OsdWeightShares.of(map, pool);
         double sum = shares.values().stream().mapToDouble(s -> s).sum();
         List<UpActing> mapping = map.poolToUpActing(poolId);
         for (int seed = 0; seed < mapping.size(); seed++) {
@@ -73,7 +73,7 @@ public final class UpmapOptimizer {
             List<Integer> members = mapping.get(seed).up();
             up.put(pg, members);
             members.forEach(
-                    osd -> groups.computeIfAbsent(osd, o -> new TreeSet<>()).add(pg));
+                    osd -> pgsByOsd.computeIfAbsent(osd, o -> new TreeSet<>()).add(pg));
         }
         double copies = (double) pool.size() * pool.pgNum();
         shares.forEach((osd, share) -> targets.put(osd, copies * share / sum));
@@ -86,7 +86,7 @@ public final class UpmapOptimizer {
 
     private double deviation(int osd) {
         Double target = targets.get(osd);
-        SortedSet<PgId> has = groups.get(osd);
+        SortedSet<PgId> has = pgsByOsd.get(osd);
         return (has == null ? 0 : has.size()) - (target == null ? 0 : target);
     }
 
@@ -97,24 +97,24 @@ public final class UpmapOptimizer {
         order.forEach(osd -> deviations.put(osd, deviation(osd)));
         order.sort(Comparator.comparingDouble((Integer osd) -> deviations.getOrDefault(osd, 0.0))
                 .thenComparingInt(osd -> osd));
-        List<Integer> lacking = order.stream()
+        List<Integer> underfull = order.stream()
                 .filter(osd -> deviations.getOrDefault(osd, 0.0) < 0 && map.isUp(osd))
                 .toList();
-        List<Integer> over = order.reversed().stream()
+        List<Integer> overfull = order.reversed().stream()
                 .filter(osd -> deviations.getOrDefault(osd, 0.0) > maxDeviation)
                 .toList();
-        boolean someoneLacks = lacking.stream().anyMatch(osd -> deviations.getOrDefault(osd, 0.0) < -maxDeviation);
-        if (over.isEmpty() && someoneLacks) {
-            over = order.reversed().stream()
+        boolean anyUnderfull = underfull.stream().anyMatch(osd -> deviations.getOrDefault(osd, 0.0) < -maxDeviation);
+        if (overfull.isEmpty() && anyUnderfull) {
+            overfull = order.reversed().stream()
                     .filter(osd -> deviations.getOrDefault(osd, 0.0) > 0)
                     .toList();
         }
-        for (int from : over) {
-            if (takeBackTo(from) || move(from, lacking)) {
+        for (int from : overfull) {
+            if (removeUpmapTo(from) || move(from, underfull)) {
                 return true;
             }
         }
-        return someoneLacks && takeBackFrom(lacking);
+        return anyUnderfull && removeUpmapFrom(underfull);
     }
 
     private static boolean helps(double from, double to) {
@@ -122,8 +122,8 @@ public final class UpmapOptimizer {
     }
 
     /** Removes one upmap item that moved a PG to the given overfull OSD. Returns false if no removal helps. */
-    private boolean takeBackTo(int osd) {
-        for (PgId pg : List.copyOf(groups.getOrDefault(osd, new TreeSet<>()))) {
+    private boolean removeUpmapTo(int osd) {
+        for (PgId pg : List.copyOf(pgsByOsd.getOrDefault(osd, new TreeSet<>()))) {
             UpmapItem item = find(pg, i -> i.to() == osd);
             if (item != null && mayReturn(pg, item) && helps(deviation(osd), deviation(item.from()))) {
                 change(pg, without(pg, item), osd, item.from());
@@ -134,8 +134,8 @@ public final class UpmapOptimizer {
     }
 
     /** Removes one upmap item that moved a PG away from an underfull OSD. Returns false if no removal helps. */
-    private boolean takeBackFrom(List<Integer> lacking) {
-        for (int osd : lacking) {
+    private boolean removeUpmapFrom(List<Integer> underfull) {
+        for (int osd : underfull) {
             if (deviation(osd) >= -maxDeviation) {
                 return false;
             }
@@ -171,8 +171,8 @@ public final class UpmapOptimizer {
         return rule.violation(changed) == null;
     }
 
-    private boolean move(int from, List<Integer> lacking) {
-        for (PgId pg : List.copyOf(groups.getOrDefault(from, new TreeSet<>()))) {
+    private boolean move(int from, List<Integer> underfull) {
+        for (PgId pg : List.copyOf(pgsByOsd.getOrDefault(from, new TreeSet<>()))) {
             List<UpmapItem> known = items.getOrDefault(pg, List.of());
             List<Integer> members = up.getOrDefault(pg, List.of());
             // Placement groups with a pg_upmap of the operator, and degraded ones, are not changed.
@@ -182,7 +182,7 @@ public final class UpmapOptimizer {
                     || find(pg, i -> i.from() == from || i.to() == from) != null) {
                 continue;
             }
-            for (int to : lacking) {
+            for (int to : underfull) {
                 if (!helps(deviation(from), deviation(to))) {
                     break; // The following OSDs have smaller deficits.
                 }
@@ -222,7 +222,7 @@ public final class UpmapOptimizer {
         List<Integer> members = new ArrayList<>(up.getOrDefault(pg, List.of()));
         Collections.replaceAll(members, from, to);
         up.put(pg, members);
-        groups.computeIfAbsent(from, o -> new TreeSet<>()).remove(pg);
-        groups.computeIfAbsent(to, o -> new TreeSet<>()).add(pg);
+        pgsByOsd.computeIfAbsent(from, o -> new TreeSet<>()).remove(pg);
+        pgsByOsd.computeIfAbsent(to, o -> new TreeSet<>()).add(pg);
     }
 }

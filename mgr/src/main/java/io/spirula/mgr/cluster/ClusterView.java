@@ -44,7 +44,7 @@ public final class ClusterView {
         return state.mgrMap();
     }
 
-    public MonitorState.Metadata metadata() {
+    public MonitorState.ReportedDaemonMetadata metadata() {
         return state.metadata();
     }
 }

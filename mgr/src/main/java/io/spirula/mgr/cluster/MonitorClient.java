@@ -1,15 +1,15 @@
 package io.spirula.mgr.cluster;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
-import io.spirula.common.control.Permit;
+import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.mon.LogEntry;
-import io.spirula.common.metrics.PerfReading;
+import io.spirula.common.metrics.PerfCounterSample;
 import io.spirula.common.mgrlink.MonitorChange;
 import io.spirula.common.mgrlink.MonitorLink;
 import io.spirula.common.types.EntityAddrs;
@@ -60,7 +60,7 @@ public final class MonitorClient {
     /**
      * The error that an attempt to stage a change throws, or null if changes are allowed. See {@link #withoutChanges}.
      */
-    private @Nullable Refusal closed;
+    private @Nullable CommandException readOnlyError;
 
     /** @param name the manager's name, which the audit log shows for its commands */
     public MonitorClient(MonitorLink link, Reactor reactor, ClusterView cluster, EntityName name) {
@@ -71,9 +71,9 @@ public final class MonitorClient {
                 name, new EntityId(EntityType.MGR, MonitorLink.MANAGER_GLOBAL_ID), EntityAddrs.NONE);
     }
 
-    /** @throws Refusal if changes are not allowed now */
+    /** @throws CommandException if changes are not allowed now */
     public void stage(MonitorChange change) {
-        throwIfClosed();
+        throwIfReadOnly();
         staged.add(change);
     }
 
@@ -169,7 +169,7 @@ public final class MonitorClient {
         CompletableFuture<Outcome> done = new CompletableFuture<>();
         commit(outcome -> {
             if (outcome.result() < 0) {
-                done.completeExceptionally(new Refusal(-outcome.result(), outcome.text()));
+                done.completeExceptionally(new CommandException(-outcome.result(), outcome.text()));
             } else {
                 done.complete(outcome);
             }
@@ -210,19 +210,19 @@ public final class MonitorClient {
     }
 
     /** Runs {@code work} in read-only mode: an attempt to stage a change throws {@code refusal}. */
-    public Outcome withoutChanges(Refusal refusal, Supplier<Outcome> work) {
-        closed = refusal;
+    public Outcome withoutChanges(CommandException refusal, Supplier<Outcome> work) {
+        readOnlyError = refusal;
         try {
             return work.get();
         } finally {
-            closed = null;
+            readOnlyError = null;
         }
     }
 
-    /** @throws Refusal if changes are not allowed now */
-    public void throwIfClosed() {
-        if (closed != null) {
-            throw closed;
+    /** @throws CommandException if changes are not allowed now */
+    public void throwIfReadOnly() {
+        if (readOnlyError != null) {
+            throw readOnlyError;
         }
     }
 
@@ -230,7 +230,7 @@ public final class MonitorClient {
      * Forwards a command that a client sent to the manager to the monitor, which checks the caps, audits it and runs
      * it.
      */
-    public void clientCommand(MonitorLink.Client client, Message command, Consumer<Outcome> reply) {
+    public void clientCommand(MonitorLink.CommandSender client, Message command, Consumer<Outcome> reply) {
         request(answer -> link.clientCommand(client, command, answer), reply);
     }
 
@@ -238,7 +238,7 @@ public final class MonitorClient {
      * Forwards a command of a management API user to the monitor, which checks it against {@code permit}, audits it and
      * runs it.
      */
-    public void run(CommandCall call, Permit permit, Consumer<Outcome> reply) {
+    public void run(CommandCall call, CommandAuthorizer permit, Consumer<Outcome> reply) {
         request(answer -> link.run(call, permit, answer), reply);
     }
 
@@ -273,7 +273,7 @@ public final class MonitorClient {
      * Runs {@code work} and charges its run time to the cephx entity that sent the command, for fair scheduling of
      * requests.
      */
-    public void runFor(EntityName key, Runnable work) {
+    public void runChargedTo(EntityName key, Runnable work) {
         if (measuring) {
             work.run();
             return;
@@ -317,7 +317,7 @@ public final class MonitorClient {
     }
 
     /** Reads the monitor's performance counters. */
-    public void readCounters(Consumer<List<PerfReading>> reply) {
+    public void readCounters(Consumer<List<PerfCounterSample>> reply) {
         link.readCounters(onReactor(reply));
     }
 }

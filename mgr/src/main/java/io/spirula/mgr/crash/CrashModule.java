@@ -12,18 +12,18 @@ import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.Answers;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.Periodic;
-import io.spirula.common.control.Warnings;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.HealthWarnings;
+import io.spirula.common.control.PeriodicTrigger;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.types.Errno;
-import io.spirula.mgr.cluster.ModuleStore;
-import io.spirula.mgr.module.ManagerCommands;
+import io.spirula.mgr.cluster.ModuleConfigKeyStore;
+import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -58,20 +58,20 @@ public final class CrashModule implements ManagerModule {
 
     private static final Duration BETWEEN_PRUNINGS = Duration.ofMinutes(10);
 
-    private final ModuleStore keys;
+    private final ModuleConfigKeyStore keys;
     private final Config config;
     private final Clock clock;
-    private final Periodic prunings;
+    private final PeriodicTrigger prunings;
 
-    public CrashModule(ModuleStore keys, Config config, Clock clock) {
+    public CrashModule(ModuleConfigKeyStore keys, Config config, Clock clock) {
         this.keys = keys;
         this.config = config;
         this.clock = clock;
-        prunings = new Periodic(clock);
+        prunings = new PeriodicTrigger(clock);
     }
 
     @Override
-    public void register(ManagerCommands manager) {
+    public void register(ManagerCommandDispatcher manager) {
         CommandCatalog commands = manager.catalog();
         commands.on("crash ls", c -> list(c, crash -> true));
         commands.on("crash ls-new", c -> list(c, CrashModule::isNew));
@@ -124,7 +124,7 @@ public final class CrashModule implements ManagerModule {
     private Outcome list(CommandCall call, Predicate<ObjectNode> wanted) {
         List<ObjectNode> crashes = all().values().stream().filter(wanted).toList();
         if (!call.format().equals("plain")) {
-            return Answers.indented(Json.list(crashes, CrashModule::json));
+            return CommandOutputs.indented(Json.list(crashes, CrashModule::json));
         }
         TextTable table = new TextTable("ID", "ENTITY", "NEW");
         crashes.forEach(c -> table.row(text(c, ID), text(c, "entity_name"), isNew(c) ? " * " : ""));
@@ -144,7 +144,7 @@ public final class CrashModule implements ManagerModule {
         ObjectNode crash = all().get(id(call));
         return crash == null
                 ? failed(Errno.EINVAL, "crash info: " + id(call) + " not found")
-                : Answers.indented(json(crash));
+                : CommandOutputs.indented(json(crash));
     }
 
     private Outcome post(CommandCall call) {
@@ -285,7 +285,7 @@ public final class CrashModule implements ManagerModule {
         all().values().stream()
                 .filter(c -> age(c).compareTo(Duration.ofHours(hours)) <= 0)
                 .forEach(c -> counts.merge(text(c, "process_name"), 1, Integer::sum));
-        return Outcome.text(Json.render(Answers.object(counts), "json").utf8());
+        return Outcome.text(Json.render(CommandOutputs.object(counts), "json").utf8());
     }
 
     /** Adds a health check for recent crashes that nobody has archived. */
@@ -297,7 +297,7 @@ public final class CrashModule implements ManagerModule {
                 .filter(c -> isNew(c) && age(c).compareTo(recent) <= 0)
                 .forEach(c -> detail.add(text(c, "entity_name") + " crashed on host " + text(c, "utsname_hostname")
                         + " at " + text(c, "timestamp")));
-        Warnings.ifAny(add, "RECENT_CRASH", detail.size() + " daemons have recently crashed", detail);
+        HealthWarnings.ifAny(add, "RECENT_CRASH", detail.size() + " daemons have recently crashed", detail);
     }
 
     /** Removes crash reports that are older than the retention time, every ten minutes. */

@@ -17,10 +17,10 @@ import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.Alarm;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.control.ManagerModules;
-import io.spirula.common.control.Periodic;
+import io.spirula.common.control.PeriodicTrigger;
+import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.mgr.MgrMap;
@@ -32,35 +32,35 @@ import io.spirula.common.mgrlink.MonitorState;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.MessengerOptions;
-import io.spirula.common.msgr.Traffic;
+import io.spirula.common.msgr.TrafficCounters;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
-import io.spirula.mgr.autoscaler.AutoscaleModule;
-import io.spirula.mgr.autoscaler.PgNumSteps;
+import io.spirula.mgr.autoscaler.PgAutoscalerModule;
+import io.spirula.mgr.autoscaler.PgNumAdjuster;
 import io.spirula.mgr.balancer.BalancerModule;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.ModuleStore;
+import io.spirula.mgr.cluster.ModuleConfigKeyStore;
 import io.spirula.mgr.cluster.MonitorClient;
 import io.spirula.mgr.crash.CrashModule;
 import io.spirula.mgr.dashboard.DashboardModule;
 import io.spirula.mgr.health.PgHealthModule;
-import io.spirula.mgr.module.ManagerCommands;
+import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
-import io.spirula.mgr.module.Modules;
+import io.spirula.mgr.module.ModuleRegistry;
 import io.spirula.mgr.osd.OsdSafetyCommands;
 import io.spirula.mgr.osd.OsdStatusCommand;
 import io.spirula.mgr.osd.OsdUsageCommands;
 import io.spirula.mgr.osd.ReweightCommands;
 import io.spirula.mgr.pg.PgDumpCommands;
 import io.spirula.mgr.pg.PgListCommands;
-import io.spirula.mgr.pg.PgOrderCommands;
-import io.spirula.mgr.progress.Progress;
+import io.spirula.mgr.pg.PgScrubAndRecoveryCommands;
 import io.spirula.mgr.progress.ProgressModule;
+import io.spirula.mgr.progress.ProgressTracker;
 import io.spirula.mgr.prometheus.PrometheusModule;
 import io.spirula.mgr.rbd.ImageMetrics;
-import io.spirula.mgr.rbd.Images;
+import io.spirula.mgr.rbd.RbdBackend;
 import io.spirula.mgr.rbd.RbdSupportModule;
 import io.spirula.mgr.session.DaemonServer;
 import io.spirula.mgr.stats.DaemonReports;
@@ -102,20 +102,20 @@ public final class MgrDaemon implements ManagerLink {
     private final Env env;
     private final Context context;
     private final MonitorLink link;
-    private final ManagerInbox inbox;
+    private final ManagerTaskQueue inbox;
     private final ClusterView cluster;
     private final MonitorClient monitor;
     private final DaemonReports reports;
-    private final Progress progress;
-    private final Modules modules;
-    private final ReportSender sender;
+    private final ProgressTracker progress;
+    private final ModuleRegistry modules;
+    private final MonitorReportSender sender;
     private final DaemonServer server;
     private final PrometheusModule prometheus;
-    private final ManagerCommands commands;
+    private final ManagerCommandDispatcher commands;
     private final CommandTable processCommands = new CommandTable();
     private final RotatingKeyRing serviceKeys;
     private final Messenger messenger;
-    private final Alarm timer;
+    private final SingleTaskTimer timer;
 
     /** Creates a manager without starting it. May be called on the monitor's reactor. */
     public MgrDaemon(Env env, MonitorLink link, Context context) {
@@ -124,28 +124,28 @@ public final class MgrDaemon implements ManagerLink {
         this.link = link;
         Config config = context.config();
         Clock clock = env.reactor().clock();
-        inbox = new ManagerInbox(env.reactor(), this::apply);
-        timer = new Alarm(inbox);
+        inbox = new ManagerTaskQueue(env.reactor(), this::apply);
+        timer = new SingleTaskTimer(inbox);
         cluster = new ClusterView(context.state());
         monitor = new MonitorClient(link, inbox, cluster, config.name());
         reports = new DaemonReports(clock);
-        progress = new Progress(clock, env.random(), () -> config.get(MGR_PROGRESS_ENABLED));
-        modules = new Modules(inbox, monitor);
+        progress = new ProgressTracker(clock, env.random(), () -> config.get(MGR_PROGRESS_ENABLED));
+        modules = new ModuleRegistry(inbox, monitor);
         ProgressModule bars =
                 modules.add("progress", r -> new ProgressModule(progress, cluster, reports.pgMap(), monitor, clock));
-        sender = new ReportSender(link, cluster, reports, modules, bars, inbox);
+        sender = new MonitorReportSender(link, cluster, reports, modules, bars, inbox);
         AuthSettings settings = context.authSettings();
         server = new DaemonServer(cluster, monitor, reports, sender, settings, inbox, config);
         addPgModules(config, clock);
         prometheus = addServiceModules(config, clock);
-        commands = new ManagerCommands(ownCommands(config, clock), modules, monitor, clock);
+        commands = new ManagerCommandDispatcher(ownCommands(config, clock), modules, monitor, clock);
 
         serviceKeys = new RotatingKeyRing(EntityType.MGR, clock);
         EntityId self = new EntityId(EntityType.MGR, MonitorLink.MANAGER_GLOBAL_ID);
         messenger = env.messengers()
                 .make(self, MESSENGER, NO_CONNECTIONS, new ServiceAuthServer(settings, serviceKeys, env.random()));
         messenger.setDispatcher(server);
-        Traffic traffic = new Traffic();
+        TrafficCounters traffic = new TrafficCounters();
         messenger.countIn(traffic);
         registerProcessCommands(config, traffic);
     }
@@ -167,8 +167,10 @@ public final class MgrDaemon implements ManagerLink {
     private void addPgModules(Config config, Clock clock) {
         PgMap pgMap = reports.pgMap();
         modules.add("pg_health", r -> new PgHealthModule(cluster, pgMap, reports.health(), config, clock));
-        modules.add("pg_autoscaler", r -> new AutoscaleModule(cluster, pgMap, monitor, config, new Periodic(clock)));
-        modules.add("pg_num_steps", r -> new PgNumSteps(cluster, pgMap, monitor, config, clock));
+        modules.add(
+                "pg_autoscaler",
+                r -> new PgAutoscalerModule(cluster, pgMap, monitor, config, new PeriodicTrigger(clock)));
+        modules.add("pg_num_steps", r -> new PgNumAdjuster(cluster, pgMap, monitor, config, clock));
         modules.add("balancer", r -> new BalancerModule(cluster, pgMap, monitor, config, r, ZoneId.systemDefault()));
     }
 
@@ -181,8 +183,8 @@ public final class MgrDaemon implements ManagerLink {
                 "volumes",
                 r -> new VolumesModule(
                         env.clients().subvolumes(), cluster, monitor, reports.pgMap(), context.monitorConfig(), r));
-        Images.Connector images = env.clients().images();
-        Supplier<List<ImageMetrics.Sample>> samples = images == null
+        RbdBackend.Connector images = env.clients().images();
+        Supplier<List<ImageMetrics.ImageIoSample>> samples = images == null
                 ? List::of
                 : modules.add(
                                 "rbd_support",
@@ -208,7 +210,7 @@ public final class MgrDaemon implements ManagerLink {
         PgMap pgMap = reports.pgMap();
         new PgDumpCommands(cluster, pgMap).register(catalog);
         new PgListCommands(cluster, pgMap, config, clock).register(catalog);
-        new PgOrderCommands(cluster, monitor, pgMap, server::send).register(catalog);
+        new PgScrubAndRecoveryCommands(cluster, monitor, pgMap, server::send).register(catalog);
         new OsdUsageCommands(cluster, pgMap).register(catalog);
         new ReweightCommands(cluster, monitor, pgMap, config).register(catalog);
         new OsdSafetyCommands(cluster, monitor, pgMap).register(catalog);
@@ -221,9 +223,9 @@ public final class MgrDaemon implements ManagerLink {
     }
 
     /** Adds the commands of {@code ceph tell mgr}. Source: mgr/ClusterState.cc and mgr/MgrStandby.cc. */
-    private void registerProcessCommands(Config config, Traffic traffic) {
+    private void registerProcessCommands(Config config, TrafficCounters traffic) {
         PerfRegistry counters = new PerfRegistry();
-        counters.add(traffic.group());
+        counters.add(traffic.perfCounters());
         new AdminCommands(config, counters).register(processCommands);
         processCommands.add("mgr_status", "Dump mgr status", "mgr", "r", call -> {
             Json status = Json.object().put("mgrmap_epoch", cluster.mgrMap().epoch());
@@ -353,11 +355,11 @@ public final class MgrDaemon implements ManagerLink {
         return reports;
     }
 
-    public ModuleStore store() {
-        return new ModuleStore(cluster, monitor);
+    public ModuleConfigKeyStore store() {
+        return new ModuleConfigKeyStore(cluster, monitor);
     }
 
-    public Progress progress() {
+    public ProgressTracker progress() {
         return progress;
     }
 

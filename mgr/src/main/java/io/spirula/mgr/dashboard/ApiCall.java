@@ -8,7 +8,7 @@ import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
-import io.spirula.mgr.dashboard.account.Account;
+import io.spirula.mgr.dashboard.account.DashboardUser;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param token the user's token, or an empty text
  * @param client the client's IP address
  */
-record ApiCall(Map<String, JsonNode> arguments, @Nullable Account account, String token, String client) {
+record ApiCall(Map<String, JsonNode> arguments, @Nullable DashboardUser account, String token, String client) {
     JsonNode get(String name) {
         return arguments.getOrDefault(name, MissingNode.getInstance());
     }
@@ -47,7 +47,7 @@ record ApiCall(Map<String, JsonNode> arguments, @Nullable Account account, Strin
         return get(name).asBoolean(false);
     }
 
-    Account user() {
+    DashboardUser user() {
         if (account == null) {
             throw new ApiError(401, "unauthorized", "You are not authorized to access that resource");
         }

@@ -1,6 +1,6 @@
 package io.spirula.mgr.dashboard;
 
-import io.spirula.common.admin.http.PageResponse;
+import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.command.Json;
 import io.spirula.common.types.Errno;
 import java.util.Locale;
@@ -41,7 +41,7 @@ final class ApiError extends RuntimeException {
         return new ApiError(404, "not_found", detail);
     }
 
-    PageResponse response() {
+    HttpServerResponse response() {
         String detail = getMessage();
         Json json = Json.object().put("status", status).put("code", code).put("detail", detail == null ? "" : detail);
         return ManagementApi.json(status, json);

@@ -3,14 +3,14 @@ package io.spirula.mgr.dashboard;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.spirula.common.admin.http.PageResponse;
+import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.types.Errno;
-import io.spirula.mgr.dashboard.account.Account;
+import io.spirula.mgr.dashboard.account.DashboardUser;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -18,15 +18,15 @@ import java.util.Map;
 /**
  * The route that runs any command of the monitors and the manager, and returns its output as {@code ceph} prints it.
  */
-record CommandRoute(ManagerAccess manager) {
+record CommandRoute(ManagerRequestBridge manager) {
     private static final String INPUT = "inbuf";
 
-    void register(Routes routes) {
+    void register(RouteTable routes) {
         routes.forUsers()
                 .post("/api/command", "Runs a command, and returns what `ceph -f json` prints for it", this::run)
-                .required("prefix", Parameter.Type.STRING, "the command's words, such as osd df")
-                .optional(INPUT, Parameter.Type.STRING, "the contents of the file for `ceph -i`")
-                .optional(Parameter.OTHERS, Parameter.Type.STRING, "the command's arguments");
+                .required("prefix", RouteParameter.Type.STRING, "the command's words, such as osd df")
+                .optional(INPUT, RouteParameter.Type.STRING, "the contents of the file for `ceph -i`")
+                .optional(RouteParameter.OTHERS, RouteParameter.Type.STRING, "the command's arguments");
     }
 
     private Object run(ApiCall call) {
@@ -35,7 +35,7 @@ record CommandRoute(ManagerAccess manager) {
         if (!command.has("format")) {
             command.put("format", "json");
         }
-        Account account = call.user();
+        DashboardUser account = call.user();
         CommandCall parsed = CommandCall.parse(List.of(command.toString()), Bytes.of(call.text(INPUT)), call.caller());
         Outcome outcome = manager.run(
                 parsed,
@@ -47,7 +47,7 @@ record CommandRoute(ManagerAccess manager) {
             return ManagementApi.json(200, Json.object().put("status", outcome.text()));
         }
         String type = isJson(output) ? "application/json" : "application/octet-stream";
-        return new PageResponse(200, Map.of("Content-Type", type), output);
+        return new HttpServerResponse(200, Map.of("Content-Type", type), output);
     }
 
     private static boolean isJson(byte[] output) {

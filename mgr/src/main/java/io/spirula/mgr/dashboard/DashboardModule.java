@@ -10,13 +10,13 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.ModuleStore;
+import io.spirula.mgr.cluster.ModuleConfigKeyStore;
 import io.spirula.mgr.cluster.MonitorClient;
-import io.spirula.mgr.dashboard.account.AccountCommands;
-import io.spirula.mgr.dashboard.account.Accounts;
-import io.spirula.mgr.module.ManagerCommands;
+import io.spirula.mgr.dashboard.account.DashboardUserCommands;
+import io.spirula.mgr.dashboard.account.DashboardUserStore;
+import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
-import io.spirula.mgr.progress.Progress;
+import io.spirula.mgr.progress.ProgressTracker;
 import io.spirula.mgr.stats.DaemonReports;
 import io.spirula.mgr.stats.PgMap;
 import io.spirula.mgr.status.FsStatusCommand;
@@ -36,18 +36,18 @@ public final class DashboardModule implements ManagerModule {
 
     private final ClusterView cluster;
     private final MonitorClient monitor;
-    private final ModuleStore store;
+    private final ModuleConfigKeyStore store;
     private final DaemonReports reports;
-    private final Progress progress;
+    private final ProgressTracker progress;
     private final Config config;
     private final Reactor reactor;
-    private final ManagerAccess access;
-    private final Accounts accounts;
-    private final CertificateCommands certificates;
-    private final Hosts hosts;
-    private final History history = new History();
+    private final ManagerRequestBridge access;
+    private final DashboardUserStore accounts;
+    private final TlsCertificateCommands certificates;
+    private final HostInventory hosts;
+    private final MetricsHistory history = new MetricsHistory();
     private @Nullable HttpServer server;
-    private @Nullable ServerSettings applied;
+    private @Nullable DashboardServerSettings applied;
     /**
      * The last logged error from starting the HTTP server, or an empty string. The same error is not logged twice in a
      * row.
@@ -61,7 +61,7 @@ public final class DashboardModule implements ManagerModule {
             ClusterView cluster,
             MonitorClient monitor,
             DaemonReports reports,
-            Progress progress,
+            ProgressTracker progress,
             Config config,
             Reactor reactor,
             RandomGenerator random) {
@@ -71,17 +71,17 @@ public final class DashboardModule implements ManagerModule {
         this.progress = progress;
         this.config = config;
         this.reactor = reactor;
-        store = new ModuleStore(cluster, monitor);
-        access = new ManagerAccess(reactor, cluster, monitor);
-        accounts = new Accounts(store, reactor.clock(), random);
-        hosts = new Hosts(cluster);
-        certificates = new CertificateCommands(store, hosts::ofManagers, reactor.clock(), random);
+        store = new ModuleConfigKeyStore(cluster, monitor);
+        access = new ManagerRequestBridge(reactor, cluster, monitor);
+        accounts = new DashboardUserStore(store, reactor.clock(), random);
+        hosts = new HostInventory(cluster);
+        certificates = new TlsCertificateCommands(store, hosts::ofManagers, reactor.clock(), random);
     }
 
     @Override
-    public void register(ManagerCommands manager) {
+    public void register(ManagerCommandDispatcher manager) {
         CommandCatalog commands = manager.catalog();
-        new AccountCommands(accounts, reactor.clock()).register(commands);
+        new DashboardUserCommands(accounts, reactor.clock()).register(commands);
         certificates.register(commands);
     }
 
@@ -97,10 +97,10 @@ public final class DashboardModule implements ManagerModule {
         if (!accounts.hasSecret()) {
             accounts.createSecret();
         }
-        ServerSettings settings = ServerSettings.of(config, store);
+        DashboardServerSettings settings = DashboardServerSettings.of(config, store);
         if (settings.tls() && settings.certificate() == null) {
             certificates.create();
-            settings = ServerSettings.of(config, store);
+            settings = DashboardServerSettings.of(config, store);
         }
         if (!settings.equals(applied)) {
             deactivate();
@@ -110,7 +110,7 @@ public final class DashboardModule implements ManagerModule {
     }
 
     /** Starts the HTTP server. If that fails, the next tick retries, because the port may become free. */
-    private void start(ServerSettings settings) {
+    private void start(DashboardServerSettings settings) {
         String failure = "";
         try {
             InetSocketAddress address = settings.socketAddress();
@@ -130,7 +130,7 @@ public final class DashboardModule implements ManagerModule {
         reported = failure;
     }
 
-    private static @Nullable SSLContext context(ServerSettings settings) throws IOException {
+    private static @Nullable SSLContext context(DashboardServerSettings settings) throws IOException {
         Bytes certificate = settings.certificate();
         Bytes key = settings.key();
         return settings.tls() && certificate != null
@@ -138,10 +138,10 @@ public final class DashboardModule implements ManagerModule {
                 : null;
     }
 
-    private ManagementApi api(ServerSettings settings) {
-        Routes routes = new Routes();
+    private ManagementApi api(DashboardServerSettings settings) {
+        RouteTable routes = new RouteTable();
         PgMap pgMap = reports.pgMap();
-        new SessionRoutes(access, accounts, settings, reactor.clock()).register(routes);
+        new LoginRoutes(access, accounts, settings, reactor.clock()).register(routes);
         new UserRoutes(access, accounts).register(routes);
         new CommandRoute(access).register(routes);
         ReadBalance balance = new ReadBalance();
@@ -149,10 +149,10 @@ public final class DashboardModule implements ManagerModule {
         new OsdRoutes(access, pgMap).register(routes);
         new PoolRoutes(access, pgMap, balance).register(routes);
         new FsRoutes(access, new FsStatusCommand(cluster, pgMap, reports.mdsCounters())).register(routes);
-        new GatewayRoutes(access, reports.services()).register(routes);
-        new ClusterRoutes(access, hosts).register(routes);
-        new FrontEndRoutes(access).register(routes);
-        OpenApi.register(routes);
+        new RgwRoutes(access, reports.services()).register(routes);
+        new HostAndConfigRoutes(access, hosts).register(routes);
+        new UpstreamUiRoutes(access).register(routes);
+        OpenApiDocument.register(routes);
         return new ManagementApi(routes.all(), accounts, access);
     }
 
@@ -160,12 +160,12 @@ public final class DashboardModule implements ManagerModule {
      * Returns the dashboard's URL. If the server is bound to the wildcard address, the URL has the manager's IP
      * address.
      */
-    private String uri(ServerSettings settings, InetSocketAddress bound) {
+    private String uri(DashboardServerSettings settings, InetSocketAddress bound) {
         InetAddress ip = bound.getAddress();
         String host =
                 ip.isAnyLocalAddress() ? cluster.mgrMap().activeAddrs().front().host() : ip.getHostAddress();
-        String place = EntityAddr.msgr2(host, bound.getPort(), 0).hostPort();
-        return (settings.tls() ? "https://" : "http://") + place + "/";
+        String hostPort = EntityAddr.msgr2(host, bound.getPort(), 0).hostPort();
+        return (settings.tls() ? "https://" : "http://") + hostPort + "/";
     }
 
     /** Stops the HTTP server, because another manager is active, the module is disabled, or the process ends. */

@@ -3,14 +3,14 @@ package io.spirula.mgr.dashboard;
 import io.spirula.common.command.Json;
 import io.spirula.common.control.FsMapJson;
 import io.spirula.common.maps.fs.FsMap;
-import io.spirula.mgr.dashboard.account.Role.Scope;
+import io.spirula.mgr.dashboard.account.Role.SecurityScope;
 import io.spirula.mgr.status.FsStatusCommand;
 import java.util.List;
 
 /** The REST endpoints for file systems. Source: dashboard/controllers/cephfs.py. */
-record FsRoutes(ManagerAccess manager, FsStatusCommand statusCommand) {
-    void register(Routes routes) {
-        Routes cephfs = routes.in(Scope.CEPHFS);
+record FsRoutes(ManagerRequestBridge manager, FsStatusCommand statusCommand) {
+    void register(RouteTable routes) {
+        RouteTable cephfs = routes.in(SecurityScope.CEPHFS);
         cephfs.get("/api/cephfs", "Lists the file systems with their maps", c -> list());
         cephfs.get(
                 "/api/cephfs/status",

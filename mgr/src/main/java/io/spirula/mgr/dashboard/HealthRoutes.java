@@ -1,18 +1,18 @@
 package io.spirula.mgr.dashboard;
 
-import static io.spirula.mgr.dashboard.Parameter.Type.INTEGER;
+import static io.spirula.mgr.dashboard.RouteParameter.Type.INTEGER;
 
 import io.spirula.common.admin.CephRelease;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.Answers;
 import io.spirula.common.control.ClusterHealth;
+import io.spirula.common.control.ClusterMapJson;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.DfReport;
 import io.spirula.common.control.FsMapJson;
-import io.spirula.common.control.MapPrinting;
 import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.PgStatsDelta;
 import io.spirula.common.control.ReadBalance;
-import io.spirula.common.control.SpaceReport;
-import io.spirula.common.control.Stamps;
-import io.spirula.common.control.StatsDelta;
+import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapFlag;
@@ -26,8 +26,8 @@ import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.crush.CrushDump;
-import io.spirula.mgr.dashboard.account.Role.Scope;
-import io.spirula.mgr.progress.Progress;
+import io.spirula.mgr.dashboard.account.Role.SecurityScope;
+import io.spirula.mgr.progress.ProgressTracker;
 import io.spirula.mgr.stats.PgMap;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,19 +41,19 @@ import java.util.stream.IntStream;
  * Sources: dashboard/controllers/health.py, summary.py, task.py, logs.py, monitor.py.
  */
 record HealthRoutes(
-        ManagerAccess manager,
+        ManagerRequestBridge manager,
         PgMap pgMap,
-        Progress progress,
+        ProgressTracker progress,
         ReadBalance balance,
-        Hosts hosts,
-        History history,
+        HostInventory hosts,
+        MetricsHistory history,
         Clock clock) {
     private static final int LOG_LINES = 30;
     private static final int MAX_POINTS = 1000;
 
-    void register(Routes routes) {
-        Routes forUsers = routes.forUsers();
-        Routes cluster = routes.in(Scope.MONITOR);
+    void register(RouteTable routes) {
+        RouteTable forUsers = routes.forUsers();
+        RouteTable cluster = routes.in(SecurityScope.MONITOR);
         forUsers.get(
                 "/api/summary",
                 "Returns the health, the version and the running tasks",
@@ -64,8 +64,8 @@ record HealthRoutes(
                 c -> manager.read(this::minimal));
         cluster.get("/api/health/full", "Returns the health with all maps", c -> full());
         forUsers.get("/api/task", "Lists running and finished tasks, such as recovery", c -> manager.read(this::tasks))
-                .optional("name", Parameter.Type.STRING, "ignored");
-        routes.in(Scope.LOG)
+                .optional("name", RouteParameter.Type.STRING, "ignored");
+        routes.in(SecurityScope.LOG)
                 .get("/api/logs/all", "Returns the last lines of the cluster log and the audit log", c -> logs());
         cluster.get("/api/monitor", "Returns the monitors and their quorum", c -> monitors());
         cluster.get(
@@ -90,8 +90,8 @@ record HealthRoutes(
     private Json tasks() {
         List<Object> running = Json.list(progress.events(), e -> task(e).put("progress", (int) (100 * e.done())));
         List<Object> finished = new ArrayList<>();
-        for (Progress.Event e : progress.completed()) {
-            finished.add(task(e).put("end_time", Stamps.utc(e.finishedAt()))
+        for (ProgressTracker.Event e : progress.completed()) {
+            finished.add(task(e).put("end_time", TimestampFormat.utc(e.finishedAt()))
                     .put(
                             "duration",
                             Duration.between(e.startedAt(), e.finishedAt()).toMillis() / 1000.0)
@@ -103,12 +103,12 @@ record HealthRoutes(
         return Json.object().put("executing_tasks", running.reversed()).put("finished_tasks", finished.reversed());
     }
 
-    private static Json task(Progress.Event e) {
+    private static Json task(ProgressTracker.Event e) {
         Json origin = e.osd() == null ? Json.object() : Json.object().put("osd", e.osd());
         return Json.object()
                 .put("name", "progress/" + e.message())
                 .put("metadata", origin)
-                .put("begin_time", Stamps.utc(e.startedAt()));
+                .put("begin_time", TimestampFormat.utc(e.startedAt()));
     }
 
     /**
@@ -155,19 +155,21 @@ record HealthRoutes(
         Json monStatus = manager.await(manager.monitor()::readMonStatus);
         return manager.read(() -> {
             OsdMap map = manager.state().osdMap();
-            Map<String, Object> osdMap = DumpBuilder.members(f -> MapPrinting.osdMap(map, balance, f));
+            Map<String, Object> osdMap = JsonTreeFormatter.members(f -> ClusterMapJson.osdMap(map, balance, f));
             osdMap.remove("pg_temp");
-            osdMap.put("tree", MapPrinting.dumped(new OsdTree(map, null, null)::dump));
-            osdMap.put("crush", MapPrinting.crushMap(map.crushMap(), CrushDump::all));
-            SpaceReport space = new SpaceReport(map, pgMap.digest());
+            osdMap.put("tree", ClusterMapJson.dumped(new OsdTree(map, null, null)::dump));
+            osdMap.put("crush", ClusterMapJson.crushMap(map.crushMap(), CrushDump::all));
+            DfReport space = new DfReport(map, pgMap.digest());
             return Json.object()
                     .put("health", health())
                     .put("mon_status", monStatus)
-                    .put("osd_map", Answers.object(osdMap))
-                    .put("mgr_map", MapPrinting.dumped(manager.state().mgrMap()::dump))
+                    .put("osd_map", CommandOutputs.object(osdMap))
+                    .put("mgr_map", ClusterMapJson.dumped(manager.state().mgrMap()::dump))
                     .put(
                             "pools",
-                            Json.list(map.pools().keySet(), id -> Answers.object(PoolRoutes.dump(map, id, balance))))
+                            Json.list(
+                                    map.pools().keySet(),
+                                    id -> CommandOutputs.object(PoolRoutes.dump(map, id, balance))))
                     .put("df", Json.object().put("stats", space.totals()).put("pools", space.pools(true)))
                     .putAll(shared());
         });
@@ -197,7 +199,7 @@ record HealthRoutes(
         return Json.object()
                 .put("fs_map", fsMap())
                 .put("scrub_status", scrubs())
-                .put("pg_info", groups())
+                .put("pg_info", pgInfo())
                 .put("client_perf", rates())
                 .put("hosts", hosts.daemons().size())
                 .put("rgw", 0)
@@ -212,7 +214,7 @@ record HealthRoutes(
         return pgMap.count(s -> (s & PgState.SCRUBBING) != 0) > 0 ? "Active" : "Inactive";
     }
 
-    private Json groups() {
+    private Json pgInfo() {
         Json objects = Json.object();
         for (Counter counter : List.of(
                 Counter.OBJECTS,
@@ -228,12 +230,12 @@ record HealthRoutes(
                 .orElse(0);
         return Json.object()
                 .put("object_stats", objects)
-                .put("statuses", Answers.object(pgMap.states()))
+                .put("statuses", CommandOutputs.object(pgMap.states()))
                 .put("pgs_per_osd", perOsd);
     }
 
     private Json rates() {
-        StatsDelta delta = pgMap.delta(null);
+        PgStatsDelta delta = pgMap.delta(null);
         return Json.object()
                 .put("read_bytes_sec", delta.rate(Counter.READ_KIB))
                 .put("read_op_per_sec", delta.rate(Counter.READS))
@@ -248,7 +250,7 @@ record HealthRoutes(
 
     private Object log(String channel) {
         List<LogEntry> entries = manager.await(done -> manager.monitor().readLog(channel, LOG_LINES, done));
-        return Json.list(entries, MapPrinting::logEntry).reversed();
+        return Json.list(entries, ClusterMapJson::logEntry).reversed();
     }
 
     private Json monitors() {
@@ -259,13 +261,13 @@ record HealthRoutes(
         List<Json> in = new ArrayList<>();
         List<Json> out = new ArrayList<>();
         IntStream.range(0, map.size()).forEach(rank -> {
-            Json one = Answers.object(DumpBuilder.members(f -> map.dumpMonitor(rank, f)))
+            Json one = CommandOutputs.object(JsonTreeFormatter.members(f -> map.dumpMonitor(rank, f)))
                     .put("stats", Json.object().put("num_sessions", List.of()));
             all.add(one);
             (state.quorum().contains(rank) ? in : out).add(one);
         });
-        Json monmap =
-                Answers.object(DumpBuilder.members(map::dumpWithNewerMembers)).put("mons", all);
+        Json monmap = CommandOutputs.object(JsonTreeFormatter.members(map::dumpWithNewerMembers))
+                .put("mons", all);
         return Json.object()
                 .put("mon_status", status.put("monmap", monmap))
                 .put("in_quorum", in)
@@ -273,11 +275,12 @@ record HealthRoutes(
     }
 
     private Object history(ApiCall call) {
-        long seconds = call.integer("seconds", History.KEPT.toSeconds());
+        long seconds = call.integer("seconds", MetricsHistory.KEPT.toSeconds());
         long points = call.integer("points", 300);
         if (seconds < 1 || points < 1 || points > MAX_POINTS) {
             throw ApiError.badRequest("'seconds' must be positive, and 'points' from 1 to " + MAX_POINTS);
         }
-        return manager.read(() -> history.json(clock.now(), Math.min(seconds, History.KEPT.toSeconds()), (int) points));
+        return manager.read(
+                () -> history.json(clock.now(), Math.min(seconds, MetricsHistory.KEPT.toSeconds()), (int) points));
     }
 }

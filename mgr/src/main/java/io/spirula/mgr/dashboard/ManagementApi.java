@@ -7,13 +7,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.spirula.common.admin.http.HttpServer;
-import io.spirula.common.admin.http.PageRequest;
-import io.spirula.common.admin.http.PageResponse;
+import io.spirula.common.admin.http.HttpServerRequest;
+import io.spirula.common.admin.http.HttpServerResponse;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.json.Jackson;
-import io.spirula.mgr.dashboard.account.Account;
-import io.spirula.mgr.dashboard.account.Accounts;
+import io.spirula.mgr.dashboard.account.DashboardUser;
+import io.spirula.mgr.dashboard.account.DashboardUserStore;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * The HTTP handler of the management API. Validates each request (method, token, permission, arguments) and dispatches
  * it to its route. Errors are JSON objects with the reason. Paths outside the API serve the dashboard's static files.
  */
-record ManagementApi(List<Route> routes, Accounts accounts, ManagerAccess manager) implements HttpServer.Handler {
+record ManagementApi(List<ApiRoute> routes, DashboardUserStore accounts, ManagerRequestBridge manager)
+        implements HttpServer.Handler {
     private static final Pattern VERSIONED = Pattern.compile("application/vnd\\.ceph\\.api\\.v\\d+\\.\\d+\\+json");
     private static final Pattern COOKIE = Pattern.compile("(?:^|;\\s*)token=([^;]*)");
 
@@ -53,26 +54,26 @@ record ManagementApi(List<Route> routes, Accounts accounts, ManagerAccess manage
                     .build());
 
     @Override
-    public PageResponse handle(PageRequest request) {
+    public HttpServerResponse handle(HttpServerRequest request) {
         if (!request.path().startsWith("/api/") && !request.path().startsWith("/ui-api/")) {
-            return SiteFiles.answer(request);
+            return StaticFileHandler.answer(request);
         }
         try {
             return answer(request);
         } catch (ApiError e) {
             return e.response().with("Cache-Control", "no-store");
-        } catch (Refusal e) {
+        } catch (CommandException e) {
             return ApiError.ofCommand(e.errno(), e.text()).response().with("Cache-Control", "no-store");
         }
     }
 
-    private PageResponse answer(PageRequest request) {
+    private HttpServerResponse answer(HttpServerRequest request) {
         String method = request.method().equals("HEAD") ? "GET" : request.method();
         String requested = request.path().endsWith("/")
                 ? request.path().substring(0, request.path().length() - 1)
                 : request.path();
         Set<String> allowed = new TreeSet<>();
-        for (Route route : routes) {
+        for (ApiRoute route : routes) {
             Map<String, String> path = route.match(requested);
             if (path != null && route.method().equals(method)) {
                 return answer(request, route, path);
@@ -93,7 +94,7 @@ record ManagementApi(List<Route> routes, Accounts accounts, ManagerAccess manage
      * Returns whether a request is cross-origin, for CSRF protection. The browser adds a user's cookie to such requests
      * if the page comes from another port of this host, for example from a bucket.
      */
-    static boolean isForeign(PageRequest request) {
+    static boolean isCrossOrigin(HttpServerRequest request) {
         String site = request.header("Sec-Fetch-Site");
         String origin = request.header("Origin");
         return site == null
@@ -101,12 +102,12 @@ record ManagementApi(List<Route> routes, Accounts accounts, ManagerAccess manage
                 : !site.equals("same-origin") && !site.equals("none");
     }
 
-    private PageResponse answer(PageRequest request, Route route, Map<String, String> path) {
-        if (route.isChange() && isForeign(request)) {
+    private HttpServerResponse answer(HttpServerRequest request, ApiRoute route, Map<String, String> path) {
+        if (route.isChange() && isCrossOrigin(request)) {
             throw new ApiError(403, "forbidden", "pages of other sites may not change anything");
         }
         String token = token(request);
-        Account account =
+        DashboardUser account =
                 route.access().login() && !token.isEmpty() ? manager.read(() -> accounts.byToken(token)) : null;
         if (route.access().login() && account == null) {
             throw new ApiError(401, "unauthorized", "log in first: POST /api/auth with username and password");
@@ -120,16 +121,16 @@ record ManagementApi(List<Route> routes, Accounts accounts, ManagerAccess manage
         }
         Map<String, JsonNode> arguments = route.arguments(path, query(request.query()), body(request, route));
         Object value = route.answer().to(new ApiCall(arguments, account, token, request.client()));
-        if (value instanceof PageResponse response) {
+        if (value instanceof HttpServerResponse response) {
             return response.with("Cache-Control", "no-store");
         }
         int status = route.status();
         String text = status == 204 ? "" : text(value);
-        return PageResponse.of(status, contentType(request), text).with("Cache-Control", "no-store");
+        return HttpServerResponse.of(status, contentType(request), text).with("Cache-Control", "no-store");
     }
 
-    static PageResponse json(int status, Json body) {
-        return PageResponse.of(status, "application/json", text(body));
+    static HttpServerResponse json(int status, Json body) {
+        return HttpServerResponse.of(status, "application/json", text(body));
     }
 
     private static String text(@Nullable Object value) {
@@ -145,14 +146,14 @@ record ManagementApi(List<Route> routes, Accounts accounts, ManagerAccess manage
      * Returns the response's Content-Type: the versioned Ceph API media type from the {@code Accept} header, or else
      * plain JSON.
      */
-    private static String contentType(PageRequest request) {
+    private static String contentType(HttpServerRequest request) {
         String accept = request.header("Accept");
         Matcher versioned = VERSIONED.matcher(accept == null ? "" : accept);
         return versioned.find() ? versioned.group() : "application/json";
     }
 
     /** Returns the token from the header {@code Authorization} or from the cookie, or an empty text. */
-    private static String token(PageRequest request) {
+    private static String token(HttpServerRequest request) {
         String header = request.header("Authorization");
         if (header != null && header.regionMatches(true, 0, "Bearer ", 0, 7)) {
             return header.substring(7).strip();
@@ -180,7 +181,7 @@ record ManagementApi(List<Route> routes, Accounts accounts, ManagerAccess manage
         return URLDecoder.decode(text, StandardCharsets.UTF_8);
     }
 
-    static ObjectNode body(PageRequest request, Route route) {
+    static ObjectNode body(HttpServerRequest request, ApiRoute route) {
         if (!route.isChange() || request.body().length == 0) {
             return Jackson.mapper().createObjectNode();
         }

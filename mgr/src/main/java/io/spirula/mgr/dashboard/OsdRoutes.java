@@ -1,16 +1,16 @@
 package io.spirula.mgr.dashboard;
 
-import static io.spirula.mgr.dashboard.Parameter.Type.ARRAY;
-import static io.spirula.mgr.dashboard.Parameter.Type.BOOLEAN;
-import static io.spirula.mgr.dashboard.Parameter.Type.INTEGER;
-import static io.spirula.mgr.dashboard.Parameter.Type.NUMBER;
-import static io.spirula.mgr.dashboard.Parameter.Type.STRING;
+import static io.spirula.mgr.dashboard.RouteParameter.Type.ARRAY;
+import static io.spirula.mgr.dashboard.RouteParameter.Type.BOOLEAN;
+import static io.spirula.mgr.dashboard.RouteParameter.Type.INTEGER;
+import static io.spirula.mgr.dashboard.RouteParameter.Type.NUMBER;
+import static io.spirula.mgr.dashboard.RouteParameter.Type.STRING;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Refusal;
-import io.spirula.common.control.Answers;
-import io.spirula.common.control.MapPrinting;
+import io.spirula.common.control.ClusterMapJson;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.control.OsdIds;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapFlag;
@@ -24,7 +24,7 @@ import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.PgId;
 import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushTree;
-import io.spirula.mgr.dashboard.account.Role.Scope;
+import io.spirula.mgr.dashboard.account.Role.SecurityScope;
 import io.spirula.mgr.osd.OsdDf;
 import io.spirula.mgr.osd.OsdSafetyCommands;
 import io.spirula.mgr.stats.PgMap;
@@ -37,14 +37,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The REST endpoints for OSDs and placement groups. Source: dashboard/controllers/osd.py. */
-record OsdRoutes(ManagerAccess manager, PgMap pgMap) {
+record OsdRoutes(ManagerRequestBridge manager, PgMap pgMap) {
     private static final Set<String> MARKS = Set.of("out", "in", "down", "lost");
-    private static final int MAX_GROUPS = 1000;
-    private static final Parameter ID = Parameter.required("svc_id", INTEGER, "the number of an OSD");
+    private static final int MAX_PGS = 1000;
+    private static final RouteParameter ID = RouteParameter.required("svc_id", INTEGER, "the number of an OSD");
 
-    void register(Routes routes) {
+    void register(RouteTable routes) {
         String one = "/api/osd/{svc_id}";
-        Routes osd = routes.in(Scope.OSD);
+        RouteTable osd = routes.in(SecurityScope.OSD);
         osd.get("/api/osd", "Lists the OSDs with their CRUSH location and utilization", c -> manager.read(this::list));
         osd.get("/api/osd/tree", "Returns the CRUSH tree with the use of each OSD", c -> manager.read(this::tree));
         osd.get("/api/osd/settings", "Returns the limits for full OSDs", c -> limits());
@@ -64,7 +64,7 @@ record OsdRoutes(ManagerAccess manager, PgMap pgMap) {
                 .required("weight", NUMBER, "from 0 to 1");
         osd.get(one + "/devices", "Lists the devices of an OSD", c -> List.of(), ID);
         osd.get(one + "/smart", "Returns an OSD's SMART data, which Spirula does not read", c -> Json.object(), ID);
-        osd.get("/api/pg", "Lists placement groups", this::groups)
+        osd.get("/api/pg", "Lists placement groups", this::listPgs)
                 .optional("state", STRING, "only PGs whose state contains this word; !clean for those without it")
                 .optional("offset", INTEGER, "the number of PGs to skip")
                 .optional("limit", INTEGER, "the highest number of PGs; 100 by default");
@@ -74,13 +74,13 @@ record OsdRoutes(ManagerAccess manager, PgMap pgMap) {
         OsdMap map = manager.state().osdMap();
         OsdDf usage = new OsdDf(map, pgMap, "", false);
         OsdTree tree = new OsdTree(map, null, null);
-        Map<Integer, Json> places = new HashMap<>();
+        Map<Integer, Json> crushNodes = new HashMap<>();
         Map<Integer, Json> hosts = new HashMap<>();
         for (CrushTree.Node node : tree.nodes()) {
-            Json dumped = DumpBuilder.single(f -> tree.dump(node, f));
+            Json dumped = JsonTreeFormatter.single(f -> tree.dump(node, f));
             Bucket bucket = node.isBucket() ? map.crushMap().bucket(node.id()) : null;
             if (bucket == null) {
-                places.put(node.id(), dumped);
+                crushNodes.put(node.id(), dumped);
             } else if ("host".equals(map.crushMap().typeName(bucket.type()))) {
                 node.children().forEach(child -> hosts.put(child, dumped));
             }
@@ -97,7 +97,7 @@ record OsdRoutes(ManagerAccess manager, PgMap pgMap) {
                     .put("stat_bytes", space.total())
                     .put("stat_bytes_used", space.usedRaw());
             return dump(map, osd)
-                    .put("tree", places.getOrDefault(osd, Json.object()))
+                    .put("tree", crushNodes.getOrDefault(osd, Json.object()))
                     .put("host", hosts.getOrDefault(osd, Json.object()))
                     .put("stats", stats)
                     .put("stats_history", history)
@@ -106,13 +106,13 @@ record OsdRoutes(ManagerAccess manager, PgMap pgMap) {
     }
 
     private static Json dump(OsdMap map, int osd) {
-        return DumpBuilder.single(f -> map.dumpOsd(osd, f)).put("id", osd);
+        return JsonTreeFormatter.single(f -> map.dumpOsd(osd, f)).put("id", osd);
     }
 
     /** Returns {@code osd df tree} with the latency of each OSD. */
     private Object tree() {
         OsdDf usage = new OsdDf(manager.state().osdMap(), pgMap, "", false);
-        return MapPrinting.dumped(f -> usage.dump(true, f, id -> {
+        return ClusterMapJson.dumped(f -> usage.dump(true, f, id -> {
             OsdStat stat = pgMap.osds().get(id);
             if (stat != null) {
                 f.put("commit_latency_ms", stat.commitLatencyMs());
@@ -164,9 +164,9 @@ record OsdRoutes(ManagerAccess manager, PgMap pgMap) {
                 List.of(call.text("ids").replaceAll("[\\[\\]\" ]", "").split(","));
         try {
             OsdSafetyCommands safety = new OsdSafetyCommands(manager.cluster(), manager.monitor(), pgMap);
-            OsdSafetyCommands.Verdict verdict = manager.read(() -> safety.verdict(ids));
+            OsdSafetyCommands.SafeToDestroyReport verdict = manager.read(() -> safety.verdict(ids));
             return verdict.json().put("is_safe_to_destroy", verdict.safe().size() == ids.size());
-        } catch (Refusal e) {
+        } catch (CommandException e) {
             return Json.object().put("message", e.text()).put("is_safe_to_destroy", false);
         }
     }
@@ -184,7 +184,7 @@ record OsdRoutes(ManagerAccess manager, PgMap pgMap) {
                         "osd_metadata",
                         Json.object()
                                 .put("id", osd)
-                                .putAll(Answers.object(state.metadata().ofOsd(osd))))
+                                .putAll(CommandOutputs.object(state.metadata().ofOsd(osd))))
                 .put("operational_status", "unmanaged");
     }
 
@@ -215,7 +215,7 @@ record OsdRoutes(ManagerAccess manager, PgMap pgMap) {
         return manager.change(call, "osd reweight", "id", call.integer("svc_id", -1), "weight", weight);
     }
 
-    private Object groups(ApiCall call) {
+    private Object listPgs(ApiCall call) {
         String state = call.text("state");
         boolean without = state.startsWith("!");
         long mask = state.isEmpty() ? 0 : PgState.of(without ? state.substring(1) : state);
@@ -224,8 +224,8 @@ record OsdRoutes(ManagerAccess manager, PgMap pgMap) {
         }
         long offset = call.integer("offset", 0);
         long limit = call.integer("limit", 100);
-        if (offset < 0 || limit < 1 || limit > MAX_GROUPS) {
-            throw ApiError.badRequest("'offset' must not be negative, and 'limit' from 1 to " + MAX_GROUPS);
+        if (offset < 0 || limit < 1 || limit > MAX_PGS) {
+            throw ApiError.badRequest("'offset' must not be negative, and 'limit' from 1 to " + MAX_PGS);
         }
         return manager.read(() -> {
             List<Object> page = new ArrayList<>();
@@ -233,7 +233,7 @@ record OsdRoutes(ManagerAccess manager, PgMap pgMap) {
             for (Map.Entry<PgId, PgStats> e : pgMap.pgs().entrySet()) {
                 if (mask == 0 || (e.getValue().state() & mask) != 0 != without) {
                     if (found >= offset && page.size() < limit) {
-                        page.add(group(e.getKey(), e.getValue()));
+                        page.add(pgJson(e.getKey(), e.getValue()));
                     }
                     found++;
                 }
@@ -242,7 +242,7 @@ record OsdRoutes(ManagerAccess manager, PgMap pgMap) {
         });
     }
 
-    private static Json group(PgId pg, PgStats stats) {
+    private static Json pgJson(PgId pg, PgStats stats) {
         return Json.object()
                 .put("pgid", pg.toString())
                 .put("state", PgState.names(stats.state()))

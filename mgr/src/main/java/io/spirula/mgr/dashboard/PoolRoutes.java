@@ -1,18 +1,18 @@
 package io.spirula.mgr.dashboard;
 
-import static io.spirula.common.control.Refusals.refuseIf;
-import static io.spirula.mgr.dashboard.Parameter.Type.BOOLEAN;
-import static io.spirula.mgr.dashboard.Parameter.Type.INTEGER;
-import static io.spirula.mgr.dashboard.Parameter.Type.STRING;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.mgr.dashboard.RouteParameter.Type.BOOLEAN;
+import static io.spirula.mgr.dashboard.RouteParameter.Type.INTEGER;
+import static io.spirula.mgr.dashboard.RouteParameter.Type.STRING;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.Answers;
-import io.spirula.common.control.MapPrinting;
-import io.spirula.common.control.PoolSpace;
+import io.spirula.common.control.ClusterMapJson;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.PgStatsDelta;
+import io.spirula.common.control.PoolSpaceUsage;
 import io.spirula.common.control.ReadBalance;
-import io.spirula.common.control.StatsDelta;
-import io.spirula.common.maps.FormatterSink;
+import io.spirula.common.maps.CrushDumpSink;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ObjectStats;
@@ -21,7 +21,7 @@ import io.spirula.common.pg.PgState;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushDump;
 import io.spirula.crush.CrushMap;
-import io.spirula.mgr.dashboard.account.Role.Scope;
+import io.spirula.mgr.dashboard.account.Role.SecurityScope;
 import io.spirula.mgr.stats.PgMap;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,12 +36,12 @@ import org.jspecify.annotations.Nullable;
  * The REST endpoints for pools, CRUSH rules and erasure code profiles. Sources: dashboard/controllers/pool.py,
  * crush_rule.py, erasure_code_profile.py.
  */
-record PoolRoutes(ManagerAccess manager, PgMap pgMap, ReadBalance balance) {
-    private static final Parameter NAME = Parameter.required("name", STRING, "a name");
-    private static final Parameter POOL = Parameter.required("pool_name", STRING, "the name of a pool");
-    private static final Parameter ATTRS =
-            Parameter.optional("attrs", STRING, "the members to return, separated by commas");
-    private static final Parameter STATS = Parameter.optional("stats", BOOLEAN, "whether to add statistics");
+record PoolRoutes(ManagerRequestBridge manager, PgMap pgMap, ReadBalance balance) {
+    private static final RouteParameter NAME = RouteParameter.required("name", STRING, "a name");
+    private static final RouteParameter POOL = RouteParameter.required("pool_name", STRING, "the name of a pool");
+    private static final RouteParameter ATTRS =
+            RouteParameter.optional("attrs", STRING, "the members to return, separated by commas");
+    private static final RouteParameter STATS = RouteParameter.optional("stats", BOOLEAN, "whether to add statistics");
     /** The fields of a pool request that are not passed on as variables of {@code osd pool set}. */
     private static final Set<String> NO_SETTINGS = Set.of(
             "pool",
@@ -56,8 +56,8 @@ record PoolRoutes(ManagerAccess manager, PgMap pgMap, ReadBalance balance) {
             "quota_max_bytes",
             "quota_max_objects");
 
-    void register(Routes routes) {
-        Routes pool = routes.in(Scope.POOL);
+    void register(RouteTable routes) {
+        RouteTable pool = routes.in(SecurityScope.POOL);
         pool.get("/api/pool", "Lists the pools", this::list, ATTRS, STATS);
         pool.post("/api/pool", "Creates a pool", this::create)
                 .required("pool", STRING, "the name of the new pool")
@@ -65,12 +65,12 @@ record PoolRoutes(ManagerAccess manager, PgMap pgMap, ReadBalance balance) {
                 .required("pool_type", STRING, "replicated or erasure")
                 .optional("erasure_code_profile", STRING, "the profile of an erasure-coded pool")
                 .optional("rule_name", STRING, "the CRUSH rule")
-                .optional("application_metadata", Parameter.Type.ARRAY, "applications, such as rbd")
-                .optional(Parameter.OTHERS, STRING, "settings as for `ceph osd pool set`");
+                .optional("application_metadata", RouteParameter.Type.ARRAY, "applications, such as rbd")
+                .optional(RouteParameter.OTHERS, STRING, "settings as for `ceph osd pool set`");
         pool.get("/api/pool/{pool_name}", "Returns one pool", c -> find(c.text("pool_name"), c), POOL, ATTRS, STATS);
         pool.put("/api/pool/{pool_name}", "Changes settings of a pool, or its name", this::edit, POOL)
                 .optional("pool", STRING, "the new name")
-                .optional(Parameter.OTHERS, STRING, "settings as for `ceph osd pool set`");
+                .optional(RouteParameter.OTHERS, STRING, "settings as for `ceph osd pool set`");
         pool.delete("/api/pool/{pool_name}", "Deletes a pool with its data", this::delete, POOL);
         pool.get(
                 "/api/pool/{pool_name}/configuration",
@@ -81,8 +81,8 @@ record PoolRoutes(ManagerAccess manager, PgMap pgMap, ReadBalance balance) {
         profileRoutes(routes);
     }
 
-    private void rules(Routes routes) {
-        Routes pool = routes.in(Scope.POOL);
+    private void rules(RouteTable routes) {
+        RouteTable pool = routes.in(SecurityScope.POOL);
         pool.get("/api/crush_rule", "Lists the CRUSH rules", c -> allRules());
         pool.get("/api/crush_rule/{name}", "Returns one CRUSH rule", this::rule, NAME);
         pool.post("/api/crush_rule", "Creates a CRUSH rule for replicated pools", this::createRule, NAME)
@@ -96,12 +96,12 @@ record PoolRoutes(ManagerAccess manager, PgMap pgMap, ReadBalance balance) {
                 NAME);
     }
 
-    private void profileRoutes(Routes routes) {
-        Routes pool = routes.in(Scope.POOL);
+    private void profileRoutes(RouteTable routes) {
+        RouteTable pool = routes.in(SecurityScope.POOL);
         pool.get("/api/erasure_code_profile", "Lists the erasure code profiles", c -> profiles(map()));
         pool.get("/api/erasure_code_profile/{name}", "Returns one erasure code profile", this::profile, NAME);
         pool.post("/api/erasure_code_profile", "Creates an erasure code profile", this::createProfile, NAME)
-                .optional(Parameter.OTHERS, STRING, "the profile's settings, such as k and m");
+                .optional(RouteParameter.OTHERS, STRING, "the profile's settings, such as k and m");
         pool.delete(
                 "/api/erasure_code_profile/{name}",
                 "Deletes an erasure code profile",
@@ -116,10 +116,10 @@ record PoolRoutes(ManagerAccess manager, PgMap pgMap, ReadBalance balance) {
     /** Returns the JSON fields that {@code osd dump} has for a pool. Called on the reactor. */
     static Map<String, Object> dump(OsdMap map, long id, ReadBalance balance) {
         PgPool pool = Objects.requireNonNull(map.pool(id));
-        return DumpBuilder.members(f -> {
+        return JsonTreeFormatter.members(f -> {
             f.put("pool", id).put("pool_name", String.valueOf(map.poolName(id)));
             pool.dump(f);
-            MapPrinting.newerPoolMembers(pool, f);
+            ClusterMapJson.newerPoolMembers(pool, f);
             balance.dump(map, id, f);
         });
     }
@@ -145,7 +145,7 @@ record PoolRoutes(ManagerAccess manager, PgMap pgMap, ReadBalance balance) {
         if (!call.text("attrs").isEmpty()) {
             members.keySet().retainAll(List.of((call.text("attrs") + ",pool_name").split(",")));
         }
-        return Answers.object(members);
+        return CommandOutputs.object(members);
     }
 
     static String ruleName(OsdMap map, PgPool pool) {
@@ -153,9 +153,9 @@ record PoolRoutes(ManagerAccess manager, PgMap pgMap, ReadBalance balance) {
     }
 
     private Json statistics(OsdMap map, long id) {
-        PoolSpace space = PoolSpace.of(map, pgMap.digest(), id);
+        PoolSpaceUsage space = PoolSpaceUsage.of(map, pgMap.digest(), id);
         ObjectStats stats = pgMap.pool(id);
-        StatsDelta delta = pgMap.delta(id);
+        PgStatsDelta delta = pgMap.delta(id);
         return Json.object()
                 .put("stored", statistic(space.stored(), 0))
                 .put("objects", statistic(stats.get(Counter.OBJECTS), 0))
@@ -189,7 +189,7 @@ record PoolRoutes(ManagerAccess manager, PgMap pgMap, ReadBalance balance) {
 
     /** Returns a rule as {@code osd crush rule dump} prints it. */
     static Object rule(CrushMap crush, int number) {
-        return MapPrinting.written(f -> new CrushDump(crush, new FormatterSink(f)).rule(number));
+        return ClusterMapJson.written(f -> new CrushDump(crush, new CrushDumpSink(f)).rule(number));
     }
 
     private Object rule(ApiCall call) {
@@ -284,7 +284,7 @@ record PoolRoutes(ManagerAccess manager, PgMap pgMap, ReadBalance balance) {
     }
 
     private static Json profile(String name, Map<String, String> settings) {
-        Json profile = Answers.object(settings).put("name", name);
+        Json profile = CommandOutputs.object(settings).put("name", name);
         for (String number : List.of("k", "m")) {
             String value = settings.get(number);
             if (value != null) {

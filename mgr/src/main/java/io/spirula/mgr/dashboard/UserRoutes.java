@@ -1,18 +1,18 @@
 package io.spirula.mgr.dashboard;
 
-import static io.spirula.common.control.Refusals.orMissing;
-import static io.spirula.mgr.dashboard.Parameter.Type.ARRAY;
-import static io.spirula.mgr.dashboard.Parameter.Type.BOOLEAN;
-import static io.spirula.mgr.dashboard.Parameter.Type.INTEGER;
-import static io.spirula.mgr.dashboard.Parameter.Type.STRING;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.mgr.dashboard.RouteParameter.Type.ARRAY;
+import static io.spirula.mgr.dashboard.RouteParameter.Type.BOOLEAN;
+import static io.spirula.mgr.dashboard.RouteParameter.Type.INTEGER;
+import static io.spirula.mgr.dashboard.RouteParameter.Type.STRING;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
-import io.spirula.mgr.dashboard.account.Account;
-import io.spirula.mgr.dashboard.account.Accounts;
+import io.spirula.mgr.dashboard.account.DashboardUser;
+import io.spirula.mgr.dashboard.account.DashboardUserStore;
 import io.spirula.mgr.dashboard.account.Role;
-import io.spirula.mgr.dashboard.account.Role.Scope;
+import io.spirula.mgr.dashboard.account.Role.SecurityScope;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,20 +21,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The REST endpoints for users and roles. Source: dashboard/controllers/user.py and role.py. */
-record UserRoutes(ManagerAccess manager, Accounts accounts) {
-    private static final Parameter USER = Parameter.required("username", STRING, "the user's name");
-    private static final Parameter ROLES = Parameter.optional("roles", ARRAY, "the names of at least one role");
-    private static final Parameter NAME = Parameter.optional("name", STRING, "the person's name");
-    private static final Parameter EMAIL = Parameter.optional("email", STRING, "the person's address");
-    private static final Parameter ENABLED = Parameter.optional("enabled", BOOLEAN, "whether the user may log in");
+record UserRoutes(ManagerRequestBridge manager, DashboardUserStore accounts) {
+    private static final RouteParameter USER = RouteParameter.required("username", STRING, "the user's name");
+    private static final RouteParameter ROLES =
+            RouteParameter.optional("roles", ARRAY, "the names of at least one role");
+    private static final RouteParameter NAME = RouteParameter.optional("name", STRING, "the person's name");
+    private static final RouteParameter EMAIL = RouteParameter.optional("email", STRING, "the person's address");
+    private static final RouteParameter ENABLED =
+            RouteParameter.optional("enabled", BOOLEAN, "whether the user may log in");
 
-    void register(Routes routes) {
+    void register(RouteTable routes) {
         String one = "/api/user/{username}";
-        Routes users = routes.in(Scope.USER);
+        RouteTable users = routes.in(SecurityScope.USER);
         users.get(
                 "/api/user",
                 "Lists the users",
-                c -> Json.list(manager.read(accounts::all).values(), Account::withoutHash));
+                c -> Json.list(manager.read(accounts::all).values(), DashboardUser::withoutHash));
         users.get(one, "Returns one user", c -> user(c.text("username")).withoutHash(), USER);
         users.post("/api/user", "Creates a user", this::create, USER)
                 .required("password", STRING, "the user's password")
@@ -54,7 +56,7 @@ record UserRoutes(ManagerAccess manager, Accounts accounts) {
         return array.valueStream().map(JsonNode::asText).toList();
     }
 
-    private Account user(String name) {
+    private DashboardUser user(String name) {
         return orMissing(
                 manager.read(accounts::all).get(name), "User '" + CommandCall.shown(name) + "' does not exist");
     }
@@ -119,7 +121,7 @@ record UserRoutes(ManagerAccess manager, Accounts accounts) {
 
     private Json change(ApiCall call) {
         String name = call.text("username");
-        Account before = user(name);
+        DashboardUser before = user(name);
         List<String> roles = roles(call);
         if (call.has("roles") && roles.isEmpty()) {
             throw ApiError.badRequest("'roles' is empty: to lock the user out, set 'enabled' to false");

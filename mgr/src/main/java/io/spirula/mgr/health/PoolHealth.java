@@ -9,8 +9,8 @@ import static io.spirula.common.config.MonConf.MON_WARN_ON_POOL_NO_APP;
 import static io.spirula.common.config.MonConf.MON_WARN_ON_TOO_FEW_OSDS;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_SIZE;
 
-import io.spirula.common.control.Warnings;
-import io.spirula.common.format.Numbers;
+import io.spirula.common.control.HealthWarnings;
+import io.spirula.common.format.NumberFormats;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ObjectStats;
@@ -23,16 +23,16 @@ import java.util.function.Consumer;
  * Checks for pools near their quotas, without an application, or with too few or too many placement groups; for unfound
  * objects; and for too few OSDs.
  */
-public record PoolHealth(HealthInput input, Consumer<HealthCheck> checks) {
+public record PoolHealth(HealthCheckInput input, Consumer<HealthCheck> checks) {
     private static final String NAME_IT =
             "use 'ceph osd pool application enable <pool-name> <app-name>', where <app-name> is 'cephfs',"
                     + " 'rbd', 'rgw', or freeform for custom applications.";
 
-    public static void check(HealthInput input, Consumer<HealthCheck> checks) {
+    public static void check(HealthCheckInput input, Consumer<HealthCheck> checks) {
         PoolHealth health = new PoolHealth(input, checks);
         health.osds();
-        health.groupsPerOsd();
-        health.placementNumbers();
+        health.pgsPerOsd();
+        health.pgpNum();
         health.quotas();
         health.objects();
         health.applications();
@@ -51,12 +51,12 @@ public record PoolHealth(HealthInput input, Consumer<HealthCheck> checks) {
         }
     }
 
-    private void groupsPerOsd() {
+    private void pgsPerOsd() {
         int in = input.map().numInOsds();
         if (in == 0) {
             return;
         }
-        long copies = Math.max(input.pgs().upCopies(), input.pgs().pgs().size());
+        long copies = Math.max(input.pgs().upReplicas(), input.pgs().pgs().size());
         long per = copies / in;
         long least = input.config().get(MON_PG_WARN_MIN_PER_OSD);
         if (least > 0 && !input.map().pools().isEmpty() && per > 0 && per < least) {
@@ -68,7 +68,7 @@ public record PoolHealth(HealthInput input, Consumer<HealthCheck> checks) {
         }
     }
 
-    private void placementNumbers() {
+    private void pgpNum() {
         List<String> details = new ArrayList<>();
         input.map().pools().forEach((id, pool) -> {
             if (pool.pgNumTarget() > pool.pgpNumTarget()) {
@@ -76,7 +76,7 @@ public record PoolHealth(HealthInput input, Consumer<HealthCheck> checks) {
                         + pool.pgpNumTarget());
             }
         });
-        Warnings.ifAny(checks, "SMALLER_PGP_NUM", details.size() + " pools have pg_num > pgp_num", details);
+        HealthWarnings.ifAny(checks, "SMALLER_PGP_NUM", details.size() + " pools have pg_num > pgp_num", details);
     }
 
     /**
@@ -102,7 +102,7 @@ public record PoolHealth(HealthInput input, Consumer<HealthCheck> checks) {
             String text = has + objects + " objects (max " + pool.quotaMaxObjects() + ")";
             grade(objects, pool.quotaMaxObjects(), warnAt, critAt, text, near, full);
             long bytes = input.pgs().quotaBytes(e.getKey());
-            text = has + Numbers.bytes(bytes) + " (max " + Numbers.bytes(pool.quotaMaxBytes()) + ")";
+            text = has + NumberFormats.bytes(bytes) + " (max " + NumberFormats.bytes(pool.quotaMaxBytes()) + ")";
             grade(bytes, pool.quotaMaxBytes(), warnAt, critAt, text, near, full);
             fullPools += full.size() > fullBefore ? 1 : 0;
             nearPools += near.size() > nearBefore ? 1 : 0;
@@ -139,7 +139,7 @@ public record PoolHealth(HealthInput input, Consumer<HealthCheck> checks) {
         long unfound = total.get(ObjectStats.Counter.OBJECTS_UNFOUND);
         if (unfound > 0 && objects > 0) {
             String text = unfound + "/" + objects + " objects unfound (" + percent(unfound, objects) + "%)";
-            warn("OBJECT_UNFOUND", text, unfound, unfoundByGroup());
+            warn("OBJECT_UNFOUND", text, unfound, unfoundByPg());
         }
         long errors = total.get(ObjectStats.Counter.SCRUB_ERRORS);
         if (errors > 0) {
@@ -148,14 +148,14 @@ public record PoolHealth(HealthInput input, Consumer<HealthCheck> checks) {
         }
     }
 
-    private List<String> unfoundByGroup() {
+    private List<String> unfoundByPg() {
         List<String> details = new ArrayList<>();
         for (var e : input.pgs().pgs().entrySet()) {
             long unfound = e.getValue().stats().get(ObjectStats.Counter.OBJECTS_UNFOUND);
             if (unfound > 0) {
                 details.add("pg " + e.getKey() + " has " + unfound + " unfound objects");
             }
-            if (details.size() > input.mostDetails()) {
+            if (details.size() > input.maxDetails()) {
                 details.add("(additional pgs left out for brevity)");
                 break;
             }
@@ -164,7 +164,7 @@ public record PoolHealth(HealthInput input, Consumer<HealthCheck> checks) {
     }
 
     private static String percent(long part, long whole) {
-        return Numbers.fixed((double) part / whole * 100.0, 3);
+        return NumberFormats.fixed((double) part / whole * 100.0, 3);
     }
 
     private void applications() {

@@ -6,8 +6,8 @@ import static io.spirula.common.config.MonConf.MON_WARN_PG_NOT_SCRUBBED_RATIO;
 import static io.spirula.common.config.ScrubConf.OSD_DEEP_SCRUB_INTERVAL;
 import static io.spirula.common.config.ScrubConf.OSD_SCRUB_MAX_INTERVAL;
 
-import io.spirula.common.control.Warnings;
-import io.spirula.common.format.Times;
+import io.spirula.common.control.HealthWarnings;
+import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.ScrubHistory;
@@ -22,9 +22,9 @@ import java.util.function.Function;
  * Checks for placement groups with overdue scrubs, and for OSDs with many repaired objects. Source:
  * PGMap::get_health_checks.
  */
-public record ScrubHealth(HealthInput input, Consumer<HealthCheck> checks) {
+public record ScrubHealth(HealthCheckInput input, Consumer<HealthCheck> checks) {
 
-    public static void check(HealthInput input, Consumer<HealthCheck> checks) {
+    public static void check(HealthCheckInput input, Consumer<HealthCheck> checks) {
         ScrubHealth health = new ScrubHealth(input, checks);
         health.repairs();
         double ratio = input.config().get(MON_WARN_PG_NOT_SCRUBBED_RATIO);
@@ -50,7 +50,7 @@ public record ScrubHealth(HealthInput input, Consumer<HealthCheck> checks) {
                 details.add("osd." + osd + " had " + stat.shardsRepaired() + " reads repaired");
             }
         });
-        Warnings.ifAny(
+        HealthWarnings.ifAny(
                 checks, "OSD_TOO_MANY_REPAIRS", "Too many repaired reads on " + details.size() + " OSDs", details);
     }
 
@@ -78,8 +78,8 @@ public record ScrubHealth(HealthInput input, Consumer<HealthCheck> checks) {
                 continue;
             }
             count++;
-            if (details.size() < input.mostDetails()) {
-                details.add("pg " + e.getKey() + " not " + what + " since " + Times.local(stamp));
+            if (details.size() < input.maxDetails()) {
+                details.add("pg " + e.getKey() + " not " + what + " since " + TimeFormats.local(stamp));
             }
         }
         if (count > details.size()) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class SnapTrimHealth {
     private SnapTrimHealth() {}
 
-    static void check(HealthInput input, Consumer<HealthCheck> checks) {
+    static void check(HealthCheckInput input, Consumer<HealthCheck> checks) {
         long threshold = input.config().get(MON_OSD_SNAP_TRIM_QUEUE_WARN_ON);
         if (threshold <= 0) {
             return;
@@ -32,9 +32,9 @@ final class SnapTrimHealth {
                 longest = queued;
                 slowest = e.getKey();
             }
-            if (count < input.mostDetails()) {
+            if (count < input.maxDetails()) {
                 details.add("snap trim queue for pg " + e.getKey() + " at " + queued);
-            } else if (count == input.mostDetails()) {
+            } else if (count == input.maxDetails()) {
                 details.add("...more pgs affected");
             }
         }

@@ -6,11 +6,12 @@ import java.util.function.Consumer;
 
 /**
  * A part of the manager with work of its own, such as the balancer. All methods run on the manager's reactor. Changes
- * that they stage are committed when they return. If one throws, {@link Modules} stops the module. Ceph: MgrModule.
+ * that they stage are committed when they return. If one throws, {@link ModuleRegistry} stops the module. Ceph:
+ * MgrModule.
  */
 public interface ManagerModule {
     /** Registers the module's commands. Called once, before {@link #start}. */
-    default void register(ManagerCommands commands) {}
+    default void register(ManagerCommandDispatcher commands) {}
 
     /**
      * Starts the work that also runs in a standby manager. Called when the manager starts, and when the module is

@@ -1,10 +1,10 @@
 package io.spirula.mgr.osd;
 
-import io.spirula.common.command.Refusal;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.Numbers;
+import io.spirula.common.format.NumberFormats;
 import io.spirula.common.format.TextTable;
-import io.spirula.common.maps.CrushTable;
+import io.spirula.common.maps.CrushTreeTable;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdTree;
 import io.spirula.common.maps.pool.PgPool;
@@ -75,7 +75,7 @@ public final class OsdDf {
         } else if (!byClass && pool != null) {
             crush.takes(pool.crushRule()).forEach(take -> osds.addAll(crush.leaves(take)));
         } else {
-            throw new Refusal(Errno.EINVAL, "'" + filter + "' not a pool, crush node or device class name");
+            throw new CommandException(Errno.EINVAL, "'" + filter + "' not a pool, crush node or device class name");
         }
         return osds::contains;
     }
@@ -217,22 +217,22 @@ public final class OsdDf {
         }
         StoreStatfs s = space(id);
         List<String> cells =
-                new ArrayList<>(List.of(Integer.toString(id), deviceClass, CrushTable.weight(node.weight())));
-        cells.add(id < 0 ? "-" : CrushTable.weight(map.osd(id).weight() / 65536.0));
+                new ArrayList<>(List.of(Integer.toString(id), deviceClass, CrushTreeTable.weight(node.weight())));
+        cells.add(id < 0 ? "-" : CrushTreeTable.weight(map.osd(id).weight() / 65536.0));
         cells.addAll(sizes(s));
         cells.add(two(utilization(s)));
         cells.add(two(var(id)));
         cells.add(id < 0 ? "-" : Integer.toString(pgs.getOrDefault(id, 0)));
         cells.add(id < 0 ? "" : map.isUp(id) ? "up" : "down");
         if (tree) {
-            cells.add(CrushTable.label(crush, node));
+            cells.add(CrushTreeTable.label(crush, node));
         }
         return cells;
     }
 
     private static List<String> sizes(StoreStatfs s) {
         return Stream.of(s.total(), s.usedRaw(), s.allocated(), s.omapAllocated(), s.internalMetadata(), s.available())
-                .map(Numbers::bytes)
+                .map(NumberFormats::bytes)
                 .toList();
     }
 

@@ -1,13 +1,13 @@
 package io.spirula.mgr.osd;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.control.Answers;
 import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.control.OsdIds;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
@@ -26,8 +26,8 @@ import java.util.TreeSet;
  */
 public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap) {
     public void register(CommandCatalog commands) {
-        commands.on("osd destroy", c -> takeAway(c, false));
-        commands.on("osd purge", c -> takeAway(c, true));
+        commands.on("osd destroy", c -> destroyOrPurge(c, false));
+        commands.on("osd purge", c -> destroyOrPurge(c, true));
         commands.on("osd safe-to-destroy", this::safeToDestroy);
         commands.on("osd ok-to-stop", this::okToStop);
     }
@@ -46,7 +46,7 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
         TreeSet<Integer> osds = osds(call.strings("ids"));
         int most = (int) call.integer("max", osds.size());
         OsdMap map = cluster.osdMap();
-        OfflineReport offline = OfflineReport.without(osds, map, pgMap);
+        OkToStopReport offline = OkToStopReport.without(osds, map, pgMap);
         if (offline.isOk()) {
             offline = offline.grown(most, map, pgMap);
         }
@@ -56,8 +56,8 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
         if (offline.isOk()) {
             return Outcome.output(output);
         }
-        int unknown = offline.count(OfflineReport.Finding.UNKNOWN_PGS);
-        int notOk = offline.count(OfflineReport.Finding.NOT_OK);
+        int unknown = offline.count(OkToStopReport.PgImpact.UNKNOWN_PGS);
+        int notOk = offline.count(OkToStopReport.PgImpact.NOT_OK);
         String text = unknown == 0
                 ? "unsafe to stop osd(s) at this time (" + notOk + " PGs are or would become offline)"
                 : unknown + " pgs have unknown state; cannot draw any conclusions";
@@ -69,12 +69,12 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
      * The result of {@code osd safe-to-destroy}: the OSDs, grouped by the reason why they are safe or unsafe to
      * destroy.
      */
-    public record Verdict(
-            List<Integer> safe, List<Integer> active, List<Integer> missing, List<Integer> stored, int groups) {
+    public record SafeToDestroyReport(
+            List<Integer> safe, List<Integer> active, List<Integer> missing, List<Integer> stored, int mappedPgs) {
         /** Returns the reasons why some OSDs are not safe, or an empty text if all are. */
         String trouble() {
             String unclean = ", and not all PGs are active+clean; we cannot ";
-            return about(active, "have " + groups + " pgs currently mapped to them. ")
+            return about(active, "have " + mappedPgs + " pgs currently mapped to them. ")
                     + about(missing, "have no reported stats" + unclean + "draw any conclusions. ")
                     + about(
                             stored,
@@ -83,7 +83,7 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
         }
 
         private static String about(List<Integer> osds, String reason) {
-            return osds.isEmpty() ? "" : "OSD(s) " + Answers.joined(osds) + " " + reason;
+            return osds.isEmpty() ? "" : "OSD(s) " + CommandOutputs.joined(osds) + " " + reason;
         }
 
         /** Returns the answer to {@code osd safe-to-destroy}. */
@@ -105,14 +105,15 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
      *
      * @throws Refusal if a string is not an OSD id
      */
-    public Verdict verdict(List<String> ids) {
+    public SafeToDestroyReport verdict(List<String> ids) {
         return sorted(osds(ids));
     }
 
-    private Verdict sorted(TreeSet<Integer> osds) {
+    private SafeToDestroyReport sorted(TreeSet<Integer> osds) {
         OsdMap map = cluster.osdMap();
-        Verdict sorted = new Verdict(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), 0);
-        int groups = 0;
+        SafeToDestroyReport sorted =
+                new SafeToDestroyReport(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), 0);
+        int mappedPgs = 0;
         boolean allClean = pgMap.states().keySet().stream().allMatch("active+clean"::equals);
         for (int osd : osds) {
             if (!map.exists(osd)) {
@@ -124,7 +125,7 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
                     .count();
             var stat = pgMap.osds().get(osd);
             if (mapped > 0) {
-                groups += mapped;
+                mappedPgs += mapped;
                 sorted.active.add(osd);
             } else if (!allClean && (stat == null || !map.isUp(osd))) {
                 sorted.missing.add(osd);
@@ -134,27 +135,27 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
                 sorted.safe.add(osd);
             }
         }
-        return new Verdict(sorted.safe, sorted.active, sorted.missing, sorted.stored, groups);
+        return new SafeToDestroyReport(sorted.safe, sorted.active, sorted.missing, sorted.stored, mappedPgs);
     }
 
     /** Throws a Refusal unless the OSDs are safe to destroy. {@code advice} is appended to the error message. */
-    private void requireSafe(Verdict sorted, String advice) {
+    private void requireSafe(SafeToDestroyReport sorted, String advice) {
         long unknown = pgMap.count(state -> state == 0);
         refuseIf(unknown > 0, Errno.EAGAIN, unknown + " pgs have unknown state; cannot draw any conclusions" + advice);
         refuseIf(!sorted.trouble().isEmpty(), sorted.errno(), sorted.trouble() + advice);
     }
 
     private Outcome safeToDestroy(CommandCall call) {
-        Verdict sorted = sorted(osds(call.strings("ids")));
+        SafeToDestroyReport sorted = sorted(osds(call.strings("ids")));
         if (!call.format().equals("plain")) {
             return Json.answer(call, sorted.json());
         }
         requireSafe(sorted, "");
-        return Outcome.text(
-                "OSD(s) " + Answers.joined(sorted.safe) + " are safe to destroy without reducing data durability.");
+        return Outcome.text("OSD(s) " + CommandOutputs.joined(sorted.safe)
+                + " are safe to destroy without reducing data durability.");
     }
 
-    private Outcome takeAway(CommandCall call, boolean purge) {
+    private Outcome destroyOrPurge(CommandCall call, boolean purge) {
         call.require("id");
         int osd = OsdIds.of(call);
         OsdMap map = cluster.osdMap();

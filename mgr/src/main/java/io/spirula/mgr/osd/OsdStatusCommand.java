@@ -4,7 +4,7 @@ import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.control.OsdIds;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.format.Numbers;
+import io.spirula.common.format.NumberFormats;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
@@ -39,8 +39,8 @@ public record OsdStatusCommand(ClusterView cluster, PgMap pgMap) {
             table.row(
                     Integer.toString(osd),
                     cluster.metadata().ofOsd(osd).getOrDefault("hostname", ""),
-                    Numbers.inWidth(space.usedRaw(), 5),
-                    Numbers.inWidth(space.available(), 5),
+                    NumberFormats.inWidth(space.usedRaw(), 5),
+                    NumberFormats.inWidth(space.available(), 5),
                     // Clients' operations are counted by placement group, not by OSD.
                     "0",
                     "0",

@@ -3,12 +3,12 @@ package io.spirula.mgr.osd;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.control.Answers;
-import io.spirula.common.control.ClusterUsage;
+import io.spirula.common.control.ClusterMapJson;
+import io.spirula.common.control.ClusterUsageSummary;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.MapPrinting;
-import io.spirula.common.control.Pools;
-import io.spirula.common.control.StatsDelta;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.PgStatsDelta;
+import io.spirula.common.control.PoolLookup;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.pg.ObjectStats;
@@ -44,7 +44,7 @@ public record OsdUsageCommands(ClusterView cluster, PgMap pgMap) {
             t.row(osd, s.commitLatencyMs(), s.applyLatencyMs());
             infos.add(Json.object().put("id", osd).put("perf_stats", PgJson.latencies(s)));
         });
-        return Answers.of(call, t::toString, () -> ready("osdstats", "osd_perf_infos", infos));
+        return CommandOutputs.of(call, t::toString, () -> ready("osdstats", "osd_perf_infos", infos));
     }
 
     private static Json ready(String name, String listName, List<Object> list) {
@@ -56,14 +56,14 @@ public record OsdUsageCommands(ClusterView cluster, PgMap pgMap) {
         map().pgs().values().forEach(s -> s.blockedBy().forEach(o -> counts.merge(o, 1, Integer::sum)));
         TextTable t = new TextTable("osd", "num_blocked").right(0, 1);
         counts.forEach((osd, n) -> t.row(osd, n));
-        List<Object> infos = Answers.pairs(counts, "id", "num_blocked");
-        return Answers.of(call, t::toString, () -> ready("osd_blocked_by", "osd_blocked_by_infos", infos));
+        List<Object> infos = CommandOutputs.pairs(counts, "id", "num_blocked");
+        return CommandOutputs.of(call, t::toString, () -> ready("osd_blocked_by", "osd_blocked_by_infos", infos));
     }
 
     private Outcome poolStats(CommandCall call) {
         OsdMap osdmap = cluster.osdMap();
         Set<Long> ids = call.has("pool_name")
-                ? Set.of(Pools.named(osdmap, call.string("pool_name")).id())
+                ? Set.of(PoolLookup.named(osdmap, call.string("pool_name")).id())
                 : osdmap.pools().keySet();
         if (!call.format().equals("plain")) {
             return Json.answer(call, Json.list(ids, id -> poolStatsJson(osdmap, id)));
@@ -73,10 +73,10 @@ public record OsdUsageCommands(ClusterView cluster, PgMap pgMap) {
         }
         StringBuilder out = new StringBuilder();
         for (long id : ids) {
-            StatsDelta d = map().delta(id);
-            List<String> lines = new ArrayList<>(ClusterUsage.problems(map().pool(id)));
-            String recovery = ClusterUsage.recoveryLine(d);
-            String client = ClusterUsage.clientLine(d);
+            PgStatsDelta d = map().delta(id);
+            List<String> lines = new ArrayList<>(ClusterUsageSummary.problems(map().pool(id)));
+            String recovery = ClusterUsageSummary.recoveryLine(d);
+            String client = ClusterUsageSummary.clientLine(d);
             if (!recovery.isEmpty()) {
                 lines.add("recovery io " + recovery);
             }
@@ -92,17 +92,17 @@ public record OsdUsageCommands(ClusterView cluster, PgMap pgMap) {
     }
 
     private Json poolStatsJson(OsdMap osdmap, long id) {
-        StatsDelta d = map().delta(id);
+        PgStatsDelta d = map().delta(id);
         ObjectStats s = map().pool(id);
         Json recovery = Json.object();
-        ClusterUsage.problem(recovery, s, Counter.OBJECTS_DEGRADED, "degraded");
-        ClusterUsage.problem(recovery, s, Counter.OBJECTS_MISPLACED, "misplaced");
+        ClusterUsageSummary.problem(recovery, s, Counter.OBJECTS_DEGRADED, "degraded");
+        ClusterUsageSummary.problem(recovery, s, Counter.OBJECTS_MISPLACED, "misplaced");
         Json rate = Json.object();
         if (d.stats().get(Counter.OBJECTS_RECOVERED) > 0) {
-            ClusterUsage.recoveryRates(rate, d);
+            ClusterUsageSummary.recoveryRates(rate, d);
         }
         Json client = Json.object();
-        ClusterUsage.clientRates(client, d);
+        ClusterUsageSummary.clientRates(client, d);
         return Json.object()
                 .put("pool_name", osdmap.poolName(id))
                 .put("pool_id", id)
@@ -116,6 +116,6 @@ public record OsdUsageCommands(ClusterView cluster, PgMap pgMap) {
         boolean byClass = call.string("filter_by", "").equals("class");
         OsdDf table = new OsdDf(cluster.osdMap(), map(), filter, byClass);
         boolean tree = call.string("output_method", "plain").equals("tree");
-        return Answers.of(call, () -> table.text(tree), () -> MapPrinting.dumped(f -> table.dump(tree, f)));
+        return CommandOutputs.of(call, () -> table.text(tree), () -> ClusterMapJson.dumped(f -> table.dump(tree, f)));
     }
 }

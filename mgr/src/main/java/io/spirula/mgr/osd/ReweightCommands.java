@@ -4,18 +4,18 @@ import static io.spirula.common.config.MonConf.MON_REWEIGHT_MAX_CHANGE;
 import static io.spirula.common.config.MonConf.MON_REWEIGHT_MAX_OSDS;
 import static io.spirula.common.config.MonConf.MON_REWEIGHT_MIN_BYTES_PER_OSD;
 import static io.spirula.common.config.MonConf.MON_REWEIGHT_MIN_PGS_PER_OSD;
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.Answers;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.MappingSpread;
-import io.spirula.common.maps.Osd;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.PgDistributionStats;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.Errno;
@@ -51,11 +51,11 @@ public record ReweightCommands(ClusterView cluster, MonitorClient monitor, PgMap
      *
      * @param load the load by OSD: the share of used space, or the number of placement groups relative to the weight
      */
-    private record Loads(Map<Integer, Double> load, double average) {}
+    private record OsdUtilization(Map<Integer, Double> load, double average) {}
 
-    private record Change(int osd, int weight, int newWeight) {}
+    private record WeightChange(int osd, int weight, int newWeight) {}
 
-    private Outcome reweight(CommandCall call, boolean byGroups, boolean dry) {
+    private Outcome reweight(CommandCall call, boolean byPgs, boolean dry) {
         OsdMap map = cluster.osdMap();
         List<Long> pools = new ArrayList<>();
         for (String name : new LinkedHashSet<>(call.strings("pools"))) {
@@ -74,16 +74,16 @@ public record ReweightCommands(ClusterView cluster, MonitorClient monitor, PgMap
                         + " <average-utilization> times <input-percentage>. For example, an argument of 200 would"
                         + " reweight OSDs which are twice as utilized as the average OSD." + FAILED);
         Collection<Long> counted = pools.isEmpty() ? map.pools().keySet() : pools;
-        Loads loads = byGroups ? byGroups(map, counted) : bySpace();
+        OsdUtilization loads = byPgs ? byPgs(map, counted) : bySpace();
         double threshold = loads.average * overload / 100.0;
-        List<Change> changes = changes(map, loads, threshold, maxChange, maxOsds, increasing);
+        List<WeightChange> changes = changes(map, loads, threshold, maxChange, maxOsds, increasing);
         OsdMap next = map;
         if (!changes.isEmpty()) {
             OsdMapIncremental.Builder inc = OsdMapIncremental.after(map);
             changes.forEach(c -> inc.putWeight(c.osd, c.newWeight));
             next = map.apply(inc.build());
         }
-        MappingSpread spread = new MappingSpread(map, next, counted);
+        PgDistributionStats spread = new PgDistributionStats(map, next, counted);
         Json json = Json.object()
                 .put("overload_min", overload)
                 .put("max_change", maxChange)
@@ -92,7 +92,7 @@ public record ReweightCommands(ClusterView cluster, MonitorClient monitor, PgMap
                 .put("overload_utilization", threshold)
                 .put("reweights", Json.list(changes, ReweightCommands::json))
                 .put("utilization", spread.json(true));
-        Outcome shown = Answers.of(
+        Outcome shown = CommandOutputs.of(
                 call,
                 () -> spread.text(true) + "\n" + text(overload, maxChange, maxOsds, loads, threshold, changes),
                 () -> json);
@@ -106,7 +106,7 @@ public record ReweightCommands(ClusterView cluster, MonitorClient monitor, PgMap
         return Outcome.committed("SUCCESSFUL reweight-by-pg", shown.output());
     }
 
-    private static Json json(Change c) {
+    private static Json json(WeightChange c) {
         return Json.object()
                 .put("osd", c.osd)
                 .put("weight", c.weight / 65536.0)
@@ -114,20 +114,25 @@ public record ReweightCommands(ClusterView cluster, MonitorClient monitor, PgMap
     }
 
     private static String text(
-            long overload, double maxChange, long maxOsds, Loads loads, double threshold, List<Change> changes) {
+            long overload,
+            double maxChange,
+            long maxOsds,
+            OsdUtilization loads,
+            double threshold,
+            List<WeightChange> changes) {
         StringBuilder out = new StringBuilder();
         out.append("oload ").append(overload).append("\nmax_change ").append(Json.number(maxChange, 6));
         out.append("\nmax_change_osds ").append(maxOsds);
         out.append(String.format(Locale.ROOT, "\naverage_utilization %.4f", loads.average));
         out.append(String.format(Locale.ROOT, "\noverload_utilization %.4f\n", threshold));
-        for (Change c : changes) {
+        for (WeightChange c : changes) {
             out.append(String.format(
                     Locale.ROOT, "osd.%d weight %.4f -> %.4f\n", c.osd, c.weight / 65536f, c.newWeight / 65536f));
         }
         return out.toString();
     }
 
-    private Loads bySpace() {
+    private OsdUtilization bySpace() {
         Map<Integer, Double> load = new TreeMap<>();
         StoreStatfs sum = StoreStatfs.ZERO;
         for (var e : pgMap.osds().entrySet()) {
@@ -145,19 +150,19 @@ public record ReweightCommands(ClusterView cluster, MonitorClient monitor, PgMap
                     "Refusing to reweight: we only have " + (bytes >> 10) + " kb " + (used ? "used " : "")
                             + "across all osds!" + FAILED);
         }
-        return new Loads(load, (double) sum.usedRaw() / sum.total());
+        return new OsdUtilization(load, (double) sum.usedRaw() / sum.total());
     }
 
-    private Loads byGroups(OsdMap map, Collection<Long> pools) {
+    private OsdUtilization byPgs(OsdMap map, Collection<Long> pools) {
         CrushMap crush = map.crushMap();
-        Map<Integer, Integer> groups = new TreeMap<>();
+        Map<Integer, Integer> pgsByOsd = new TreeMap<>();
         for (long pool : pools) {
-            map.poolToUpActing(pool).forEach(w -> w.up().forEach(osd -> groups.merge(osd, 1, Integer::sum)));
+            map.poolToUpActing(pool).forEach(w -> w.up().forEach(osd -> pgsByOsd.merge(osd, 1, Integer::sum)));
         }
         double weights = 0;
         int copies = 0;
         Map<Integer, Double> load = new TreeMap<>();
-        for (Map.Entry<Integer, Integer> e : groups.entrySet()) {
+        for (Map.Entry<Integer, Integer> e : pgsByOsd.entrySet()) {
             Integer fixed = crush.itemWeight(e.getKey());
             if (fixed != null && fixed > 0) {
                 weights += fixed / 65536.0;
@@ -169,33 +174,33 @@ public record ReweightCommands(ClusterView cluster, MonitorClient monitor, PgMap
                 load.isEmpty() || copies / load.size() < config.get(MON_REWEIGHT_MIN_PGS_PER_OSD),
                 Errno.EDOM,
                 "Refusing to reweight: we only have " + copies + " PGs across " + load.size() + " osds!" + FAILED);
-        return new Loads(load, copies / weights);
+        return new OsdUtilization(load, copies / weights);
     }
 
     /**
      * Returns the changes of weights, for the OSDs with the greatest deviation first. Decreases the weight of OSDs
      * above the threshold, and increases it for OSDs below the average.
      */
-    private static List<Change> changes(
-            OsdMap map, Loads loads, double threshold, double maxChange, long maxOsds, boolean increasing) {
+    private static List<WeightChange> changes(
+            OsdMap map, OsdUtilization loads, double threshold, double maxChange, long maxOsds, boolean increasing) {
         List<Map.Entry<Integer, Double>> byDistance = new ArrayList<>(loads.load.entrySet());
         byDistance.sort((a, b) ->
                 Double.compare(Math.abs(b.getValue() - loads.average), Math.abs(a.getValue() - loads.average)));
-        int step = (int) (maxChange * Osd.IN);
-        List<Change> changes = new ArrayList<>();
+        int step = (int) (maxChange * OsdMapEntry.IN);
+        List<WeightChange> changes = new ArrayList<>();
         for (Map.Entry<Integer, Double> e : byDistance) {
             int weight = map.exists(e.getKey()) ? map.osd(e.getKey()).weight() : 0;
             if (weight == 0 || changes.size() >= maxOsds) {
                 continue;
             }
             double load = e.getValue();
-            int fair = load == 0 ? Osd.IN : (int) (loads.average / load * weight);
+            int fair = load == 0 ? OsdMapEntry.IN : (int) (loads.average / load * weight);
             if (load >= threshold) {
-                changes.add(new Change(e.getKey(), weight, Math.max(fair, weight - step)));
+                changes.add(new WeightChange(e.getKey(), weight, Math.max(fair, weight - step)));
             } else if (increasing && load <= loads.average) {
-                int more = Math.min(Math.min(fair, weight + step), Osd.IN);
+                int more = Math.min(Math.min(fair, weight + step), OsdMapEntry.IN);
                 if (more > weight) {
-                    changes.add(new Change(e.getKey(), weight, more));
+                    changes.add(new WeightChange(e.getKey(), weight, more));
                 }
             }
         }

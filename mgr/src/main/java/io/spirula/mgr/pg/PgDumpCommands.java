@@ -3,13 +3,13 @@ package io.spirula.mgr.pg;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.control.Answers;
-import io.spirula.common.control.ClusterUsage;
-import io.spirula.common.control.Columns;
+import io.spirula.common.control.ClusterUsageSummary;
 import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.control.OsdIds;
-import io.spirula.common.control.Stamps;
-import io.spirula.common.format.Numbers;
+import io.spirula.common.control.TableColumns;
+import io.spirula.common.control.TimestampFormat;
+import io.spirula.common.format.NumberFormats;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.pg.ObjectStats;
@@ -37,7 +37,7 @@ public record PgDumpCommands(ClusterView cluster, PgMap pgMap) {
             + " for further details.\n";
 
     /** A row of {@code pg dump} with the summed PG statistics of one pool or of the whole cluster. */
-    private record Sum(String name, ObjectStats stats, Collection<PgStats> groups) {}
+    private record StatsSumRow(String name, ObjectStats stats, Collection<PgStats> pgs) {}
 
     public void register(CommandCatalog commands) {
         commands.on("pg stat", this::stat);
@@ -58,7 +58,7 @@ public record PgDumpCommands(ClusterView cluster, PgMap pgMap) {
         StoreStatfs space = usage().space();
         ObjectStats total = map().total();
         Json json = Json.object()
-                .put("num_pg_by_state", Answers.pairs(map().states(), "name", "num"))
+                .put("num_pg_by_state", CommandOutputs.pairs(map().states(), "name", "num"))
                 .put("num_pgs", map().pgs().size())
                 .put("num_bytes", total.get(Counter.BYTES))
                 .put("total_bytes", space.total())
@@ -90,23 +90,27 @@ public record PgDumpCommands(ClusterView cluster, PgMap pgMap) {
         boolean all = what.contains("all");
         boolean sum = what.contains("sum") || what.contains("summary");
         if (all || sum) {
-            out.append("version ").append(map().version()).append("\nstamp ").append(Stamps.iso(map().stamp()));
+            out.append("version ")
+                    .append(map().version())
+                    .append("\nstamp ")
+                    .append(TimestampFormat.iso(map().stamp()));
             out.append("\nlast_osdmap_epoch 0\nlast_pg_scan 0\n");
         }
         if (all || what.contains("pgs")) {
-            out.append(PgRow.dump(map().pgs()));
+            out.append(PgTableRow.dump(map().pgs()));
         }
         if (what.contains("pgs_brief")) {
-            out.append(PgRow.brief(map().pgs()));
+            out.append(PgTableRow.brief(map().pgs()));
         }
         if (all || what.contains("pools")) {
-            List<Sum> pools = osdmap.pools().descendingKeySet().stream()
-                    .map(id -> new Sum(id.toString(), map().pool(id), map().groups(id)))
+            List<StatsSumRow> pools = osdmap.pools().descendingKeySet().stream()
+                    .map(id -> new StatsSumRow(id.toString(), map().pool(id), map().pgsOfPool(id)))
                     .toList();
             out.append(sums("POOLID", !all, pools));
         }
         if (all || sum) {
-            Sum total = new Sum("sum", map().total(), map().pgs().values());
+            StatsSumRow total =
+                    new StatsSumRow("sum", map().total(), map().pgs().values());
             out.append(sums("PG_STAT", !all, List.of(total)));
         }
         if (all || what.contains("osds")) {
@@ -123,10 +127,10 @@ public record PgDumpCommands(ClusterView cluster, PgMap pgMap) {
     }
 
     /** Returns the table of per-pool or total PG statistics. {@code pg dump all} prints it without headings. */
-    private static TextTable sums(String first, boolean headings, List<Sum> rows) {
+    private static TextTable sums(String first, boolean headings, List<StatsSumRow> rows) {
         UnaryOperator<String> shown = heading -> headings ? heading : "";
-        return new Columns<Sum>(TextTable.Align.LEFT)
-                .left(shown.apply(first), Sum::name)
+        return new TableColumns<StatsSumRow>(TextTable.Align.LEFT)
+                .left(shown.apply(first), StatsSumRow::name)
                 .right(shown.apply("OBJECTS"), r -> r.stats.get(Counter.OBJECTS))
                 .right(shown.apply("MISSING_ON_PRIMARY"), r -> r.stats.get(Counter.OBJECTS_MISSING_ON_PRIMARY))
                 .right(shown.apply("DEGRADED"), r -> r.stats.get(Counter.OBJECTS_DEGRADED))
@@ -135,8 +139,8 @@ public record PgDumpCommands(ClusterView cluster, PgMap pgMap) {
                 .right(shown.apply("BYTES"), r -> r.stats.get(Counter.BYTES))
                 .right(shown.apply("OMAP_BYTES*"), r -> r.stats.get(Counter.OMAP_BYTES))
                 .right(shown.apply("OMAP_KEYS*"), r -> r.stats.get(Counter.OMAP_KEYS))
-                .right(shown.apply("LOG"), r -> PgJson.sum(r.groups, PgStats::logSize))
-                .right(shown.apply("DISK_LOG"), r -> PgJson.sum(r.groups, PgStats::ondiskLogSize))
+                .right(shown.apply("LOG"), r -> PgJson.sum(r.pgs, PgStats::logSize))
+                .right(shown.apply("DISK_LOG"), r -> PgJson.sum(r.pgs, PgStats::ondiskLogSize))
                 .fill(rows);
     }
 
@@ -161,12 +165,12 @@ public record PgDumpCommands(ClusterView cluster, PgMap pgMap) {
     private static List<String> spaceCells(String name, StoreStatfs s) {
         List<String> cells = new ArrayList<>(List.of(name));
         LongStream.of(s.used(), s.available(), s.usedRaw(), s.total())
-                .mapToObj(Numbers::bytes)
+                .mapToObj(NumberFormats::bytes)
                 .forEach(cells::add);
         return cells;
     }
 
-    private ClusterUsage usage() {
-        return new ClusterUsage(cluster.osdMap(), pgMap.digest());
+    private ClusterUsageSummary usage() {
+        return new ClusterUsageSummary(cluster.osdMap(), pgMap.digest());
     }
 }

@@ -1,19 +1,19 @@
 package io.spirula.mgr.pg;
 
 import io.spirula.common.command.Json;
-import io.spirula.common.control.Answers;
-import io.spirula.common.control.Stamps;
-import io.spirula.common.control.StatsDelta;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.PgStatsDelta;
+import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
+import io.spirula.common.pg.dump.HeartbeatPingDump;
 import io.spirula.common.pg.dump.PgDump;
-import io.spirula.common.pg.dump.PingDump;
 import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.PgId;
-import io.spirula.crush.CrushContent;
+import io.spirula.crush.AbstractCrushMap;
 import io.spirula.crush.CrushMapper;
 import io.spirula.mgr.stats.PgMap;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ public final class PgJson {
                 .put("internal_metadata", s.internalMetadata());
     }
 
-    static List<Object> groups(Map<PgId, PgStats> pgs) {
+    static List<Object> pgStats(Map<PgId, PgStats> pgs) {
         return Json.list(
                 pgs.entrySet(),
                 e -> Json.object().put("pgid", e.getKey().toString()).putAll(PgDump.stats(e.getValue())));
@@ -86,7 +86,7 @@ public final class PgJson {
                                 .put("upper_bound", 1L << s.opQueueAges().size()))
                 .put("perf_stat", latencies(s))
                 .put("alerts", List.of())
-                .put("network_ping_times", PingDump.peers(s));
+                .put("network_ping_times", HeartbeatPingDump.peers(s));
     }
 
     /** Returns the latencies of an OSD's store. */
@@ -116,7 +116,7 @@ public final class PgJson {
 
     private static List<Object> pools(PgMap map, OsdMap osdmap) {
         return Json.list(osdmap.pools().keySet(), id -> {
-            Collection<PgStats> pgs = map.groups(id);
+            Collection<PgStats> pgs = map.pgsOfPool(id);
             StoreStatfs space = map.poolSpace(id);
             Json totals = space == null
                     ? totals(map.pool(id), pgs, StoreStatfs.ZERO, 0)
@@ -143,7 +143,7 @@ public final class PgJson {
     }
 
     /** Returns the sums over the OSDs of each device class. */
-    private static Json osdSumByClass(PgMap map, CrushContent crush) {
+    private static Json osdSumByClass(PgMap map, AbstractCrushMap crush) {
         TreeMap<String, List<OsdStat>> byClass = new TreeMap<>();
         map.osds().forEach((osd, stat) -> {
             String deviceClass = crush.itemClass(osd);
@@ -159,7 +159,7 @@ public final class PgJson {
     }
 
     /** Returns the part of {@code ceph report} about placement groups and OSDs. Ceph: PGMapDigest::dump. */
-    public static Json digest(PgMap map, OsdMap osdmap, CrushContent crush) {
+    public static Json digest(PgMap map, OsdMap osdmap, AbstractCrushMap crush) {
         return Json.object()
                 .put("num_pg", map.pgs().size())
                 .put("num_pg_active", map.count(state -> (state & PgState.ACTIVE) != 0))
@@ -176,11 +176,11 @@ public final class PgJson {
                                 e -> Json.object()
                                         .put("osd", e.getKey())
                                         .put("seq", e.getValue().sequence())))
-                .put("num_pg_by_state", Answers.pairs(map.states(), "state", "num"))
-                .put("num_pg_by_osd", groupsByOsd(map));
+                .put("num_pg_by_state", CommandOutputs.pairs(map.states(), "state", "num"))
+                .put("num_pg_by_osd", pgsByOsd(map));
     }
 
-    private static List<Object> groupsByOsd(PgMap map) {
+    private static List<Object> pgsByOsd(PgMap map) {
         TreeMap<Integer, int[]> byOsd = new TreeMap<>();
         map.osds().keySet().forEach(osd -> byOsd.put(osd, new int[3]));
         for (PgStats s : map.pgs().values()) {
@@ -210,7 +210,7 @@ public final class PgJson {
     private static Json head(PgMap map, OsdMap osdmap) {
         return Json.object()
                 .put("version", map.version())
-                .put("stamp", Stamps.iso(map.stamp()))
+                .put("stamp", TimestampFormat.iso(map.stamp()))
                 .put("last_osdmap_epoch", 0)
                 .put("last_pg_scan", 0)
                 .put("pg_stats_sum", totals(map.total(), map.pgs().values(), StoreStatfs.ZERO, 0))
@@ -219,7 +219,7 @@ public final class PgJson {
     }
 
     private static Json delta(PgMap map) {
-        StatsDelta d = map.delta(null);
+        PgStatsDelta d = map.delta(null);
         return totals(d.stats(), List.of(), StoreStatfs.ZERO, 0)
                 .put("stamp_delta", String.format(java.util.Locale.ROOT, "%.6f", d.seconds()));
     }
@@ -227,7 +227,7 @@ public final class PgJson {
     static Json dump(PgMap map, OsdMap osdmap, List<String> what) {
         if (what.contains("all")) {
             Json all = head(map, osdmap)
-                    .put("pg_stats", groups(map.pgs()))
+                    .put("pg_stats", pgStats(map.pgs()))
                     .put("pool_stats", pools(map, osdmap))
                     .put("osd_stats", osds(map))
                     .put("pool_statfs", List.of());
@@ -247,7 +247,7 @@ public final class PgJson {
             json.put("osd_stats", osds(map)).put("pool_statfs", List.of());
         }
         if (what.contains("pgs")) {
-            json.put("pg_stats", groups(map.pgs()));
+            json.put("pg_stats", pgStats(map.pgs()));
         }
         if (what.contains("pgs_brief")) {
             json.put("pg_stats", Json.list(map.pgs().entrySet(), e -> brief(e.getKey(), e.getValue())));

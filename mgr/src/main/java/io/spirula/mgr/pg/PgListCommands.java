@@ -1,14 +1,14 @@
 package io.spirula.mgr.pg;
 
 import static io.spirula.common.config.MonConf.MON_PG_STUCK_THRESHOLD;
-import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.Answers;
 import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.control.OsdIds;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
@@ -68,8 +68,8 @@ public final class PgListCommands {
         if (pool == null || Integer.compareUnsigned(pg.seed(), pool.pgNum()) >= 0) {
             return Outcome.refused(Errno.ENOENT, "pg " + pg + " does not exist");
         }
-        List<String> lines = PgExplanation.of(pg, pool, map().pgs().get(pg), osds, clock.now());
-        return Answers.of(
+        List<String> lines = PgStateExplainer.of(pg, pool, map().pgs().get(pg), osds, clock.now());
+        return CommandOutputs.of(
                 call,
                 () -> String.join("\n", lines) + "\n",
                 () -> Json.object().put("pgid", pg.toString()).put("explanation", lines));
@@ -142,10 +142,10 @@ public final class PgListCommands {
         }
         if (!call.format().equals("plain")) {
             Json json = Json.object().put("pg_ready", true);
-            return Json.answer(call, found.isEmpty() ? json : json.put("pg_stats", PgJson.groups(found)));
+            return Json.answer(call, found.isEmpty() ? json : json.put("pg_stats", PgJson.pgStats(found)));
         }
 
-        return Outcome.output(found.isEmpty() ? "" : PgRow.list(found, clock.now()) + PgDumpCommands.NOTE);
+        return Outcome.output(found.isEmpty() ? "" : PgTableRow.list(found, clock.now()) + PgDumpCommands.NOTE);
     }
 
     private Outcome dumpStuck(CommandCall call) {
@@ -171,13 +171,13 @@ public final class PgListCommands {
             }
         });
         if (!call.format().equals("plain")) {
-            List<Object> rows = PgJson.groups(found);
+            List<Object> rows = PgJson.pgStats(found);
             return Json.answer(call, Json.object().put("pg_ready", true).put("stuck_pg_stats", rows))
                     .withText("ok");
         }
         return found.isEmpty()
                 ? Outcome.text("ok")
-                : Outcome.output(PgRow.brief(found).toString()).withText("ok");
+                : Outcome.output(PgTableRow.brief(found).toString()).withText("ok");
     }
 
     private Outcome debug(CommandCall call) {

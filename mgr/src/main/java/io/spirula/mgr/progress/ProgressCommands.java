@@ -2,9 +2,9 @@ package io.spirula.mgr.progress;
 
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.control.Answers;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.Stamps;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.mgrlink.ManagerReport;
 import io.spirula.mgr.cluster.MonitorClient;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * The commands of {@code ceph progress}, and the bars for {@code ceph -s}. Source: the manager's module
  * {@code progress}.
  */
-public record ProgressCommands(Progress progress, MonitorClient monitor, Supplier<Instant> now) {
+public record ProgressCommands(ProgressTracker progress, MonitorClient monitor, Supplier<Instant> now) {
     private static final int BAR = 28;
 
     public void register(CommandCatalog commands) {
@@ -62,7 +62,7 @@ public record ProgressCommands(Progress progress, MonitorClient monitor, Supplie
 
     private Outcome json() {
         List<Json> events = new ArrayList<>();
-        for (Progress.Event e : progress.events()) {
+        for (ProgressTracker.Event e : progress.events()) {
             Duration remaining = e.remaining(now.get());
             events.add(Json.object()
                     .put("duration", duration(e))
@@ -74,7 +74,7 @@ public record ProgressCommands(Progress progress, MonitorClient monitor, Supplie
                     .put("time_remaining", remaining == null ? null : remaining.toSeconds()));
         }
         List<Json> completed = new ArrayList<>();
-        for (Progress.Event e : progress.completed()) {
+        for (ProgressTracker.Event e : progress.completed()) {
             Json json = Json.object().put("add_to_ceph_s:", e.isInStatus()); // Upstream Ceph's key has this colon, too.
             if (e.failure() != null) {
                 json.put("failed", true).put("failure_message", e.failure());
@@ -85,12 +85,12 @@ public record ProgressCommands(Progress progress, MonitorClient monitor, Supplie
                     .put("refs", refs(e))
                     .put("started_at", seconds(e.startedAt())));
         }
-        return Answers.indented(Json.object().put("completed", completed).put("events", events));
+        return CommandOutputs.indented(Json.object().put("completed", completed).put("events", events));
     }
 
-    private static Object refs(Progress.Event event) {
+    private static Object refs(ProgressTracker.Event event) {
         if (!event.refs().isEmpty()) {
-            return Answers.object(event.refs());
+            return CommandOutputs.object(event.refs());
         }
         Integer osd = event.osd();
         return List.of(osd == null ? List.of("global", "") : List.of("osd", osd));
@@ -100,14 +100,15 @@ public record ProgressCommands(Progress progress, MonitorClient monitor, Supplie
         return at.getEpochSecond() + at.getNano() / 1e9;
     }
 
-    private String duration(Progress.Event e) {
-        return "(" + Stamps.span(Duration.between(e.startedAt(), now.get())) + ")";
+    private String duration(ProgressTracker.Event e) {
+        return "(" + TimestampFormat.span(Duration.between(e.startedAt(), now.get())) + ")";
     }
 
-    private String twoLines(Progress.Event e, int indent) {
+    private String twoLines(ProgressTracker.Event e, int indent) {
         int done = (int) (e.done() * BAR);
         Duration remaining = e.remaining(now.get());
-        String left = remaining == null || remaining.isZero() ? "" : "(remaining: " + Stamps.span(remaining) + ")";
+        String left =
+                remaining == null || remaining.isZero() ? "" : "(remaining: " + TimestampFormat.span(remaining) + ")";
         return e.message() + " " + duration(e) + "\n" + " ".repeat(indent) + "[" + "=".repeat(done)
                 + ".".repeat(BAR - done) + "] " + left;
     }

@@ -5,19 +5,20 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.mgrlink.ManagerReport;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.cluster.MonitorClient;
-import io.spirula.mgr.module.ManagerCommands;
+import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
 import io.spirula.mgr.stats.PgMap;
 import java.util.List;
 
-/** The module {@code progress}: the {@link Progress} events with their commands. */
+/** The module {@code progress}: the {@link ProgressTracker} events with their commands. */
 public final class ProgressModule implements ManagerModule {
-    private final Progress progress;
+    private final ProgressTracker progress;
     private final ClusterView cluster;
     private final PgMap pgMap;
     private final ProgressCommands handlers;
 
-    public ProgressModule(Progress progress, ClusterView cluster, PgMap pgMap, MonitorClient monitor, Clock clock) {
+    public ProgressModule(
+            ProgressTracker progress, ClusterView cluster, PgMap pgMap, MonitorClient monitor, Clock clock) {
         this.progress = progress;
         this.cluster = cluster;
         this.pgMap = pgMap;
@@ -30,7 +31,7 @@ public final class ProgressModule implements ManagerModule {
     }
 
     @Override
-    public void register(ManagerCommands commands) {
+    public void register(ManagerCommandDispatcher commands) {
         handlers.register(commands.catalog());
     }
 

@@ -2,14 +2,14 @@ package io.spirula.mgr.prometheus;
 
 import io.spirula.common.control.ManagerModules;
 import io.spirula.common.maps.HealthCheck;
-import io.spirula.common.maps.Osd;
+import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdMapFlag;
 import io.spirula.common.maps.mgr.MgrModule;
 import io.spirula.common.maps.mgr.MgrStandby;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricType;
-import io.spirula.common.metrics.text.MetricsText;
+import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.stats.StoreStatfs;
 import io.spirula.common.types.EntityAddrs;
@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Writes the cluster's metrics. Source of names, labels and units: pybind/mgr/prometheus/module.py. */
-public record ClusterMetrics(ClusterState state, MetricsText page) {
+public record ClusterMetrics(ClusterSnapshot state, PrometheusTextWriter page) {
     private static final List<OsdMapFlag> FLAGS = List.of(
             OsdMapFlag.NOUP,
             OsdMapFlag.NODOWN,
@@ -135,22 +135,22 @@ public record ClusterMetrics(ClusterState state, MetricsText page) {
             String name = flag.toString().replace('-', '_');
             gauge("ceph_osd_flag_" + name, "OSD flag " + flag, state.osdmap().has(flag) ? 1 : 0);
         }
-        status("up", Osd::isUp);
-        status("in", Osd::isIn);
+        status("up", OsdMapEntry::isUp);
+        status("in", OsdMapEntry::isIn);
         page.family("ceph_osd_weight", MetricType.GAUGE, "OSD status weight, from 0 to 1");
-        state.osds().keySet().forEach(id -> page.sample(osd(id), row(id).weight() / (double) Osd.IN));
+        state.osds().keySet().forEach(id -> page.sample(osd(id), row(id).weight() / (double) OsdMapEntry.IN));
         page.family("ceph_osd_apply_latency_ms", MetricType.GAUGE, "Average time until a write was readable");
         state.osdStats().forEach((id, stat) -> page.sample(osd(id), stat.applyLatencyMs()));
         page.family("ceph_osd_commit_latency_ms", MetricType.GAUGE, "Average time until a write was durable");
         state.osdStats().forEach((id, stat) -> page.sample(osd(id), stat.commitLatencyMs()));
     }
 
-    private void status(String name, Predicate<Osd> holds) {
+    private void status(String name, Predicate<OsdMapEntry> holds) {
         page.family("ceph_osd_" + name, MetricType.GAUGE, "OSD status " + name);
         state.osds().keySet().forEach(id -> page.sample(osd(id), holds.test(row(id)) ? 1 : 0));
     }
 
-    private Osd row(int id) {
+    private OsdMapEntry row(int id) {
         return state.osdmap().osd(id);
     }
 
@@ -161,7 +161,7 @@ public record ClusterMetrics(ClusterState state, MetricsText page) {
     private void osdMetadata() {
         page.family("ceph_osd_metadata", MetricType.GAUGE, "OSDs' metadata");
         state.osds().forEach((id, metadata) -> {
-            Osd osd = row(id);
+            OsdMapEntry osd = row(id);
             String deviceClass = state.osdmap().crushMap().itemClass(id);
             page.sample(
                     Labels.of(

@@ -1,58 +1,58 @@
 package io.spirula.mgr.prometheus;
 
-import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricType;
-import io.spirula.common.metrics.text.MetricsText;
+import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.stats.MdsCounters;
+import io.spirula.mgr.stats.MdsPerfCounters;
 import java.util.List;
 import java.util.Map;
 
 /** The metrics of file systems and metadata servers. Source of names and labels: pybind/mgr/prometheus/module.py. */
-public record FsMetrics(FsMap map, List<FsMetrics.Daemon> daemons) {
+public record FsMetrics(FsMap map, List<FsMetrics.MdsReport> daemons) {
     /** The MDS performance counters that are exported to Prometheus. */
-    private static final List<Shown> SHOWN = List.of(
-            new Shown("mds.inodes", MetricType.GAUGE, "Inodes in the cache"),
-            new Shown("mds_mem.cap", MetricType.GAUGE, "Capabilities that clients hold"),
-            new Shown("mds_sessions.session_count", MetricType.GAUGE, "Sessions of clients"),
-            new Shown("mds_server.handle_client_request", MetricType.COUNTER, "Requests of clients"),
-            new Shown("objecter.op_r", MetricType.COUNTER, "Reads from OSDs"),
-            new Shown("objecter.op_w", MetricType.COUNTER, "Writes to OSDs"));
+    private static final List<ExportedCounter> SHOWN = List.of(
+            new ExportedCounter("mds.inodes", MetricType.GAUGE, "Inodes in the cache"),
+            new ExportedCounter("mds_mem.cap", MetricType.GAUGE, "Capabilities that clients hold"),
+            new ExportedCounter("mds_sessions.session_count", MetricType.GAUGE, "Sessions of clients"),
+            new ExportedCounter("mds_server.handle_client_request", MetricType.COUNTER, "Requests of clients"),
+            new ExportedCounter("objecter.op_r", MetricType.COUNTER, "Reads from OSDs"),
+            new ExportedCounter("objecter.op_w", MetricType.COUNTER, "Writes to OSDs"));
 
-    private record Shown(String path, MetricType type, String help) {}
+    private record ExportedCounter(String path, MetricType type, String help) {}
 
     /** A metadata server with the metadata and the counters that it has reported. */
-    public record Daemon(MdsInfo info, Map<String, String> metadata, Map<String, Long> counters) {
+    public record MdsReport(MdsInfo info, Map<String, String> metadata, Map<String, Long> counters) {
         String name() {
             return "mds." + info.name();
         }
 
         /** Returns the address of the MDS's own metrics endpoint, or an empty string if it has none. */
-        String page() {
-            return metadata.getOrDefault(MetricsText.PAGE_ADDRESS, "");
+        String metricsAddress() {
+            return metadata.getOrDefault(PrometheusTextWriter.ENDPOINT_ADDRESS, "");
         }
     }
 
-    static FsMetrics read(ClusterView cluster, MdsCounters mdsCounters) {
+    static FsMetrics read(ClusterView cluster, MdsPerfCounters mdsCounters) {
         FsMap map = cluster.fsMap();
         return new FsMetrics(
                 map,
                 map.daemons().values().stream()
-                        .map(d -> new Daemon(d, cluster.metadata().ofMds(d.gid()), mdsCounters.values(d.gid())))
+                        .map(d -> new MdsReport(d, cluster.metadata().ofMds(d.gid()), mdsCounters.values(d.gid())))
                         .toList());
     }
 
-    void write(MetricsText page) {
+    void write(PrometheusTextWriter page) {
         if (!map.fileSystems().isEmpty()) {
             page.family("ceph_fs_metadata", MetricType.GAUGE, "File systems' metadata");
             map.fileSystems()
                     .forEach((id, fs) -> page.sample(
                             Labels.of(
                                     "data_pools",
-                                    Answers.joined(fs.dataPools()),
+                                    CommandOutputs.joined(fs.dataPools()),
                                     "fs_id",
                                     id.toString(),
                                     "metadata_pool",
@@ -80,11 +80,11 @@ public record FsMetrics(FsMap map, List<FsMetrics.Daemon> daemons) {
                         "ceph_version",
                         d.metadata.getOrDefault("ceph_version", "")),
                 1));
-        for (Shown counter : SHOWN) {
+        for (ExportedCounter counter : SHOWN) {
             page.family("ceph_" + counter.path.replace('.', '_'), counter.type, counter.help);
-            for (Daemon daemon : daemons) {
+            for (MdsReport daemon : daemons) {
                 Long value = daemon.counters.get(counter.path);
-                if (value != null && daemon.page().isEmpty()) {
+                if (value != null && daemon.metricsAddress().isEmpty()) {
                     page.sample(Labels.of("ceph_daemon", daemon.name()), (long) value);
                 }
             }

@@ -1,6 +1,6 @@
 package io.spirula.mgr.prometheus;
 
-import io.spirula.common.metrics.text.MetricsText;
+import io.spirula.common.metrics.text.PrometheusTextWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -32,6 +32,6 @@ record OsdMetadata(
                 Stream.of(all.getOrDefault("devices", "").split(","))
                         .filter(disk -> !disk.isEmpty())
                         .toList(),
-                all.getOrDefault(MetricsText.PAGE_ADDRESS, ""));
+                all.getOrDefault(PrometheusTextWriter.ENDPOINT_ADDRESS, ""));
     }
 }

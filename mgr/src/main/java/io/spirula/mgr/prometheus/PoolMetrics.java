@@ -1,10 +1,10 @@
 package io.spirula.mgr.prometheus;
 
-import io.spirula.common.control.PoolSpace;
+import io.spirula.common.control.PoolSpaceUsage;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricType;
-import io.spirula.common.metrics.text.MetricsText;
+import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgState;
@@ -15,15 +15,15 @@ import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 
 /** Writes the metrics of pools and their placement groups. */
-record PoolMetrics(ClusterState state, List<Pool> pools, MetricsText page) {
-    record Pool(Labels labels, PgPool pool, ObjectStats stats, PoolSpace space) {}
+record PoolMetrics(ClusterSnapshot state, List<Pool> pools, PrometheusTextWriter page) {
+    record Pool(Labels labels, PgPool pool, ObjectStats stats, PoolSpaceUsage space) {}
 
-    static PoolMetrics of(ClusterState state, MetricsText page) {
+    static PoolMetrics of(ClusterSnapshot state, PrometheusTextWriter page) {
         List<Pool> pools = new ArrayList<>();
         state.osdmap().pools().forEach((id, pool) -> {
             ObjectStats stats = state.pools().getOrDefault(id, ObjectStats.ZERO);
-            PoolSpace space =
-                    PoolSpace.of(state.osdmap(), pool, stats, state.poolSpaces().get(id), state.osdStats());
+            PoolSpaceUsage space = PoolSpaceUsage.of(
+                    state.osdmap(), pool, stats, state.poolSpaces().get(id), state.osdStats());
             pools.add(new Pool(pool(id), pool, stats, space));
         });
         return new PoolMetrics(state, pools, page);
@@ -85,7 +85,7 @@ record PoolMetrics(ClusterState state, List<Pool> pools, MetricsText page) {
         counter("wr", "Clients' writes", Counter.WRITES, 0);
         counter("wr_bytes", "Bytes written by clients", Counter.WRITE_KIB, 10);
         counter("objects_repaired", "Repaired objects", Counter.OBJECTS_REPAIRED, 0);
-        groups();
+        writePgStates();
     }
 
     private void gauge(String name, String help, ToLongFunction<Pool> value) {
@@ -99,7 +99,7 @@ record PoolMetrics(ClusterState state, List<Pool> pools, MetricsText page) {
     }
 
     /** The number of a pool's placement groups by state. */
-    private record Groups(Labels labels, Map<Long, Integer> byState) {
+    private record PgStateCounts(Labels labels, Map<Long, Integer> byState) {
         long count(LongPredicate ofState) {
             long sum = 0;
             for (Map.Entry<Long, Integer> e : byState.entrySet()) {
@@ -109,15 +109,15 @@ record PoolMetrics(ClusterState state, List<Pool> pools, MetricsText page) {
         }
     }
 
-    private void groups() {
-        List<Groups> all = new ArrayList<>();
-        state.groups().forEach((id, byState) -> all.add(new Groups(pool(id), byState)));
+    private void writePgStates() {
+        List<PgStateCounts> all = new ArrayList<>();
+        state.pgStates().forEach((id, byState) -> all.add(new PgStateCounts(pool(id), byState)));
         states(all, "total", s -> true);
         states(all, "unknown", s -> s == 0);
         PgState.each((name, bit) -> states(all, name, s -> (s & bit) != 0));
     }
 
-    private void states(List<Groups> all, String name, LongPredicate counted) {
+    private void states(List<PgStateCounts> all, String name, LongPredicate counted) {
         page.family("ceph_pg_" + name, MetricType.GAUGE, "Placement groups by pool: " + name);
         all.forEach(pool -> page.sample(pool.labels, pool.count(counted)));
     }

@@ -3,28 +3,28 @@ package io.spirula.mgr.prometheus;
 import static io.spirula.common.config.MgrConf.MGR_PROMETHEUS_SERVER_ADDR;
 import static io.spirula.common.config.MgrConf.MGR_PROMETHEUS_SERVER_PORT;
 
+import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.admin.http.HttpServer;
-import io.spirula.common.admin.http.PageRequest;
-import io.spirula.common.admin.http.PageResponse;
-import io.spirula.common.admin.http.ReactorCall;
+import io.spirula.common.admin.http.HttpServerRequest;
+import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
-import io.spirula.common.config.Live;
-import io.spirula.common.control.Alarm;
+import io.spirula.common.config.LiveSettings;
 import io.spirula.common.control.ManagerModules;
-import io.spirula.common.daemon.MetricsPage;
+import io.spirula.common.control.SingleTaskTimer;
+import io.spirula.common.daemon.MetricsEndpoint;
 import io.spirula.common.env.Reactor;
-import io.spirula.common.metrics.PerfReading;
+import io.spirula.common.metrics.PerfCounterSample;
 import io.spirula.common.metrics.text.Labels;
-import io.spirula.common.metrics.text.MetricsText;
+import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.cluster.MonitorClient;
-import io.spirula.mgr.module.ManagerCommands;
+import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
 import io.spirula.mgr.rbd.ImageMetrics;
-import io.spirula.mgr.stats.DaemonHealth;
-import io.spirula.mgr.stats.MdsCounters;
+import io.spirula.mgr.stats.DaemonSlowOps;
+import io.spirula.mgr.stats.MdsPerfCounters;
 import io.spirula.mgr.stats.PgMap;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -57,20 +57,20 @@ public final class PrometheusModule implements ManagerModule {
             """;
 
     /** The configured listen address of the metrics endpoint. An empty host and {@code ::} stand for all addresses. */
-    private record Place(String host, int port) {
-        static Place of(Config config) {
-            Place place = new Place(
+    private record ListenAddress(String host, int port) {
+        static ListenAddress of(Config config) {
+            ListenAddress listenAddress = new ListenAddress(
                     config.get(MGR_PROMETHEUS_SERVER_ADDR),
                     config.get(MGR_PROMETHEUS_SERVER_PORT).intValue());
             try {
-                place.address();
+                listenAddress.address();
             } catch (IllegalArgumentException e) {
                 throw new ConfigException(
-                        "mgr/prometheus/server_addr = '" + place.host + "' and server_port = " + place.port
-                                + " are not an IP address and a port",
+                        "mgr/prometheus/server_addr = '" + listenAddress.host + "' and server_port = "
+                                + listenAddress.port + " are not an IP address and a port",
                         e);
             }
-            return place;
+            return listenAddress;
         }
 
         /**
@@ -85,20 +85,22 @@ public final class PrometheusModule implements ManagerModule {
     }
 
     /** The data for one Prometheus scrape, copied on the reactor. {@code cluster} is null in a standby manager. */
-    public record Reading(
-            List<PerfReading> counters, @Nullable ClusterState cluster, List<ImageMetrics.Sample> images) {}
+    public record ScrapeSnapshot(
+            List<PerfCounterSample> counters,
+            @Nullable ClusterSnapshot cluster,
+            List<ImageMetrics.ImageIoSample> images) {}
 
     private final String monitorName;
     private final ClusterView cluster;
     private final MonitorClient monitor;
-    private final Supplier<List<ImageMetrics.Sample>> images;
-    private final Live<Place> configured;
+    private final Supplier<List<ImageMetrics.ImageIoSample>> images;
+    private final LiveSettings<ListenAddress> configured;
     private final Reactor reactor;
-    private final ClusterReader reader;
+    private final ClusterSnapshotReader reader;
     private final HealthHistory history = new HealthHistory();
-    private final Alarm timer;
-    private final SharedPage shared;
-    private @Nullable Place place;
+    private final SingleTaskTimer timer;
+    private final MetricsResponseCache shared;
+    private @Nullable ListenAddress listenAddress;
     private @Nullable HttpServer server;
     private volatile int port;
 
@@ -108,25 +110,25 @@ public final class PrometheusModule implements ManagerModule {
             ClusterView cluster,
             MonitorClient monitor,
             PgMap pgMap,
-            DaemonHealth daemonHealth,
-            MdsCounters mdsCounters,
-            Supplier<List<ImageMetrics.Sample>> images,
+            DaemonSlowOps daemonHealth,
+            MdsPerfCounters mdsCounters,
+            Supplier<List<ImageMetrics.ImageIoSample>> images,
             Config config,
             Reactor reactor) {
         this.monitorName = monitorName;
         this.cluster = cluster;
         this.monitor = monitor;
         this.images = images;
-        configured = Live.of(config, Place::of);
+        configured = LiveSettings.of(config, ListenAddress::of);
         this.reactor = reactor;
-        timer = new Alarm(reactor);
-        shared = new SharedPage(reactor.clock(), MetricsPage.PATIENCE);
-        reader = new ClusterReader(cluster, pgMap, daemonHealth, mdsCounters, history);
+        timer = new SingleTaskTimer(reactor);
+        shared = new MetricsResponseCache(reactor.clock(), MetricsEndpoint.SCRAPE_TIMEOUT);
+        reader = new ClusterSnapshotReader(cluster, pgMap, daemonHealth, mdsCounters, history);
     }
 
     @Override
-    public void register(ManagerCommands commands) {
-        new MetricsCommands(this::isEnabled, () -> ScrapeTargets.json(reader.read(), port), history)
+    public void register(ManagerCommandDispatcher commands) {
+        new PrometheusCommands(this::isEnabled, () -> ScrapeTargets.json(reader.read(), port), history)
                 .register(commands.catalog());
     }
 
@@ -141,11 +143,11 @@ public final class PrometheusModule implements ManagerModule {
     @Override
     public void start() {
         timer.set(PERIOD, this::start);
-        Place wanted = isEnabled() ? configured.get() : null;
-        boolean isNew = !Objects.equals(wanted, place);
+        ListenAddress wanted = isEnabled() ? configured.get() : null;
+        boolean isNew = !Objects.equals(wanted, listenAddress);
         if (isNew) {
             closeServer();
-            place = wanted;
+            listenAddress = wanted;
         }
         if (wanted != null && server == null) {
             open(wanted, isNew ? Level.WARN : Level.DEBUG);
@@ -156,7 +158,7 @@ public final class PrometheusModule implements ManagerModule {
         }
     }
 
-    private void open(Place wanted, Level complaint) {
+    private void open(ListenAddress wanted, Level complaint) {
         try {
             HttpServer opened = HttpServer.listen(wanted.address(), null, this::answer);
             server = opened;
@@ -170,7 +172,7 @@ public final class PrometheusModule implements ManagerModule {
 
     /** Returns the base URL of the metrics HTTP server, or an empty string if it is not running. */
     private String url() {
-        Place at = place;
+        ListenAddress at = listenAddress;
         if (server == null || at == null) {
             return "";
         }
@@ -179,32 +181,33 @@ public final class PrometheusModule implements ManagerModule {
         return "http://" + EntityAddr.msgr2(host, server.address().getPort(), 0).hostPort() + "/";
     }
 
-    private PageResponse answer(PageRequest request) {
+    private HttpServerResponse answer(HttpServerRequest request) {
         return switch (request.path()) {
             case "/metrics" ->
                 request.method().matches("GET|HEAD")
-                        ? shared.get(() -> MetricsPage.answer(request, this::page))
-                        : MetricsPage.answer(request, null);
+                        ? shared.get(() -> MetricsEndpoint.answer(request, this::page))
+                        : MetricsEndpoint.answer(request, null);
             case "/sd/prometheus/sd-config" -> targets();
-            case "/" -> PageResponse.of(200, "text/html; charset=utf-8", INDEX);
-            default -> PageResponse.of(404, "text/plain", "see /metrics\n");
+            case "/" -> HttpServerResponse.of(200, "text/html; charset=utf-8", INDEX);
+            default -> HttpServerResponse.of(404, "text/plain", "see /metrics\n");
         };
     }
 
-    private MetricsText page() throws TimeoutException {
-        return write(ReactorCall.await(reactor, this::read, MetricsPage.PATIENCE));
+    private PrometheusTextWriter page() throws TimeoutException {
+        return write(BlockingReactorCall.await(reactor, this::read, MetricsEndpoint.SCRAPE_TIMEOUT));
     }
 
     /** Takes a snapshot of all data for one Prometheus scrape and passes it to {@code done}. Called on the reactor. */
-    public void read(Consumer<Reading> done) {
-        ClusterState state = cluster.isActive() ? reader.read() : null;
-        List<ImageMetrics.Sample> samples = images.get();
-        monitor.readCounters(counters -> done.accept(new Reading(counters, state, samples)));
+    public void read(Consumer<ScrapeSnapshot> done) {
+        ClusterSnapshot state = cluster.isActive() ? reader.read() : null;
+        List<ImageMetrics.ImageIoSample> samples = images.get();
+        monitor.readCounters(counters -> done.accept(new ScrapeSnapshot(counters, state, samples)));
     }
 
     /** Formats a snapshot in the Prometheus text format. Any thread may call this method. */
-    public MetricsText write(Reading now) {
-        MetricsText page = new MetricsText().counters(now.counters, Labels.of("ceph_daemon", "mon." + monitorName));
+    public PrometheusTextWriter write(ScrapeSnapshot now) {
+        PrometheusTextWriter page =
+                new PrometheusTextWriter().counters(now.counters, Labels.of("ceph_daemon", "mon." + monitorName));
         if (now.cluster != null) {
             new ClusterMetrics(now.cluster, page).write();
             ImageMetrics.write(now.images, page);
@@ -212,12 +215,12 @@ public final class PrometheusModule implements ManagerModule {
         return page;
     }
 
-    private PageResponse targets() {
+    private HttpServerResponse targets() {
         try {
-            ClusterState state = ReactorCall.get(reactor, reader::read, MetricsPage.PATIENCE);
-            return PageResponse.of(200, "application/json", ScrapeTargets.json(state, port));
+            ClusterSnapshot state = BlockingReactorCall.get(reactor, reader::read, MetricsEndpoint.SCRAPE_TIMEOUT);
+            return HttpServerResponse.of(200, "application/json", ScrapeTargets.json(state, port));
         } catch (TimeoutException e) {
-            return PageResponse.of(503, "text/plain", "the monitor is too busy\n");
+            return HttpServerResponse.of(503, "text/plain", "the monitor is too busy\n");
         }
     }
 

@@ -20,7 +20,7 @@ public final class ScrapeTargets {
      *
      * @param monitorPort the port of the monitors' metrics endpoints
      */
-    public static String json(ClusterState state, int monitorPort) {
+    public static String json(ClusterSnapshot state, int monitorPort) {
         List<Object> targets = new ArrayList<>();
         for (MonInfo mon : state.monmap().members()) {
             if (mon.isPlaced()) {
@@ -35,9 +35,9 @@ public final class ScrapeTargets {
                 targets.add(target(metadata.metricsAddr(), metadata.hostname(), "osd." + id));
             }
         });
-        for (FsMetrics.Daemon mds : state.fileSystems().daemons()) {
-            if (!mds.page().isEmpty()) {
-                targets.add(target(mds.page(), mds.metadata().getOrDefault("hostname", ""), mds.name()));
+        for (FsMetrics.MdsReport mds : state.fileSystems().daemons()) {
+            if (!mds.metricsAddress().isEmpty()) {
+                targets.add(target(mds.metricsAddress(), mds.metadata().getOrDefault("hostname", ""), mds.name()));
             }
         }
         return Json.render(targets, "json").utf8();

@@ -5,12 +5,12 @@ import static io.spirula.common.config.MgrConf.MGR_PROMETHEUS_RBD_STATS_POOLS_RE
 
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Reactor;
-import io.spirula.common.message.mgr.ImageLoad;
-import io.spirula.common.message.mgr.ImageLoad.Image;
-import io.spirula.common.message.mgr.ImageLoad.Sum;
+import io.spirula.common.message.mgr.RbdImageIoStats;
+import io.spirula.common.message.mgr.RbdImageIoStats.ImageId;
+import io.spirula.common.message.mgr.RbdImageIoStats.IoTotals;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricType;
-import io.spirula.common.metrics.text.MetricsText;
+import io.spirula.common.metrics.text.PrometheusTextWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -45,33 +45,33 @@ public final class ImageMetrics {
     private static final int LABEL_CHARACTERS_MAX = 1 << 20;
 
     /** The cumulative read and write counters of one rbd image. */
-    public record Sample(ImageSpec image, Sum reads, Sum writes) {}
+    public record ImageIoSample(ImageSpec image, IoTotals reads, IoTotals writes) {}
 
-    private static final class Pool {
+    private static final class PoolCounters {
         private final String name;
-        private final Map<Image, ImageLoad> totals = new HashMap<>();
+        private final Map<ImageId, RbdImageIoStats> totals = new HashMap<>();
         /** The rbd namespaces whose images are exported; {@code *} for all. */
         private Set<String> namespaces = Set.of();
 
-        private Map<Image, String> names = Map.of();
+        private Map<ImageId, String> names = Map.of();
         private Instant listedAt = Instant.EPOCH;
         private Instant prunedAt = Instant.EPOCH;
         private boolean isListing;
         private boolean lacksNames;
 
-        Pool(String name) {
+        PoolCounters(String name) {
             this.name = name;
         }
     }
 
     private final Config config;
     private final Reactor reactor;
-    private final Function<String, CompletableFuture<Map<Image, String>>> lister;
-    private final Map<Long, Pool> pools = new TreeMap<>();
+    private final Function<String, CompletableFuture<Map<ImageId, String>>> lister;
+    private final Map<Long, PoolCounters> pools = new TreeMap<>();
 
     /** @param lister returns the names of a pool's images; its future may complete on any thread */
     public ImageMetrics(
-            Config config, Reactor reactor, Function<String, CompletableFuture<Map<Image, String>>> lister) {
+            Config config, Reactor reactor, Function<String, CompletableFuture<Map<ImageId, String>>> lister) {
         this.config = config;
         this.reactor = reactor;
         this.lister = lister;
@@ -98,7 +98,7 @@ public final class ImageMetrics {
             if (namespaces.isEmpty()) {
                 pools.remove(id);
             } else {
-                pools.computeIfAbsent(id, _ -> new Pool(name)).namespaces = namespaces;
+                pools.computeIfAbsent(id, _ -> new PoolCounters(name)).namespaces = namespaces;
             }
         });
         pools.values().forEach(this::refresh);
@@ -106,7 +106,7 @@ public final class ImageMetrics {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles failures
-    private void refresh(Pool pool) {
+    private void refresh(PoolCounters pool) {
         Instant now = reactor.clock().now();
         long interval = config.get(MGR_PROMETHEUS_RBD_STATS_POOLS_REFRESH_INTERVAL);
         boolean isDue = Duration.between(pool.prunedAt, now).abs().toSeconds() >= interval;
@@ -120,7 +120,8 @@ public final class ImageMetrics {
         lister.apply(pool.name).whenCompleteAsync((names, error) -> listed(pool, names, error, isDue), reactor);
     }
 
-    private void listed(Pool pool, @Nullable Map<Image, String> names, @Nullable Throwable error, boolean prunes) {
+    private void listed(
+            PoolCounters pool, @Nullable Map<ImageId, String> names, @Nullable Throwable error, boolean prunes) {
         pool.isListing = false;
         if (names == null) {
             LOG.debug("cannot list the images of the pool {}", pool.name, error);
@@ -136,15 +137,15 @@ public final class ImageMetrics {
     }
 
     /** Adds the per-image I/O counters from one OSD's report to the totals. */
-    public void add(List<ImageLoad> loads) {
-        for (ImageLoad load : loads) {
-            Pool pool = pools.get(load.image().pool());
+    public void add(List<RbdImageIoStats> loads) {
+        for (RbdImageIoStats load : loads) {
+            PoolCounters pool = pools.get(load.image().pool());
             if (pool == null) {
                 continue;
             }
             boolean isNew = !pool.totals.containsKey(load.image());
-            if (!isNew || pool.totals.size() < ImageLoad.IMAGES_MAX) {
-                pool.totals.merge(load.image(), load, ImageLoad::plus);
+            if (!isNew || pool.totals.size() < RbdImageIoStats.IMAGES_MAX) {
+                pool.totals.merge(load.image(), load, RbdImageIoStats::plus);
                 pool.lacksNames |= isNew && !pool.names.containsKey(load.image());
             }
         }
@@ -159,14 +160,15 @@ public final class ImageMetrics {
      * Returns the I/O counters of all rbd images, including idle ones. Omits the images with the longest names if the
      * labels exceed their size limit.
      */
-    public List<Sample> samples() {
-        List<Sample> samples = new ArrayList<>();
-        for (Pool pool : pools.values()) {
+    public List<ImageIoSample> samples() {
+        List<ImageIoSample> samples = new ArrayList<>();
+        for (PoolCounters pool : pools.values()) {
             pool.names.forEach((image, name) -> {
                 boolean isShown = pool.namespaces.contains("*") || pool.namespaces.contains(image.namespace());
-                if (isShown && samples.size() < ImageLoad.IMAGES_MAX) {
-                    ImageLoad total = pool.totals.getOrDefault(image, new ImageLoad(image, Sum.ZERO, Sum.ZERO));
-                    samples.add(new Sample(
+                if (isShown && samples.size() < RbdImageIoStats.IMAGES_MAX) {
+                    RbdImageIoStats total =
+                            pool.totals.getOrDefault(image, new RbdImageIoStats(image, IoTotals.ZERO, IoTotals.ZERO));
+                    samples.add(new ImageIoSample(
                             new ImageSpec(pool.name, image.namespace(), name), total.reads(), total.writes()));
                 }
             });
@@ -181,20 +183,24 @@ public final class ImageMetrics {
         return samples;
     }
 
-    private static int labelLength(Sample sample) {
+    private static int labelLength(ImageIoSample sample) {
         ImageSpec spec = sample.image;
         return spec.pool().length() + spec.namespace().length() + spec.image().length();
     }
 
     /** Appends the per-image metrics to a Prometheus response. Any thread may call this method. */
-    public static void write(List<Sample> samples, MetricsText page) {
+    public static void write(List<ImageIoSample> samples, PrometheusTextWriter page) {
         if (!samples.isEmpty()) {
-            write("write", samples, Sample::writes, page);
-            write("read", samples, Sample::reads, page);
+            write("write", samples, ImageIoSample::writes, page);
+            write("read", samples, ImageIoSample::reads, page);
         }
     }
 
-    private static void write(String kind, List<Sample> samples, Function<Sample, Sum> sum, MetricsText page) {
+    private static void write(
+            String kind,
+            List<ImageIoSample> samples,
+            Function<ImageIoSample, IoTotals> sum,
+            PrometheusTextWriter page) {
         page.family("ceph_rbd_" + kind + "_ops", MetricType.COUNTER, "Number of " + kind + "s of an image");
         samples.forEach(one -> page.sample(labels(one), sum.apply(one).ops()));
         page.family("ceph_rbd_" + kind + "_bytes", MetricType.COUNTER, "Bytes in the " + kind + "s of an image");
@@ -204,7 +210,7 @@ public final class ImageMetrics {
                 labels(one), (double) sum.apply(one).nanos(), sum.apply(one).ops()));
     }
 
-    private static Labels labels(Sample sample) {
+    private static Labels labels(ImageIoSample sample) {
         ImageSpec image = sample.image;
         return Labels.of("pool", image.pool(), "namespace", image.namespace(), "image", image.image());
     }

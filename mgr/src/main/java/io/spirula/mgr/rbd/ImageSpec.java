@@ -1,7 +1,7 @@
 package io.spirula.mgr.rbd;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Refusal;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.types.Errno;
 import java.util.Map;
 import java.util.Objects;
@@ -20,12 +20,12 @@ public record ImageSpec(String pool, String namespace, String image) {
     /**
      * Parses {@code [POOL/[NAMESPACE/]]IMAGE}.
      *
-     * @throws Refusal with EINVAL if the text is malformed
+     * @throws CommandException with EINVAL if the text is malformed
      */
     static ImageSpec parse(String text, String defaultPool) {
         Matcher parts = SYNTAX.matcher(text);
         if (!parts.matches()) {
-            throw new Refusal(Errno.EINVAL, "Invalid image spec: " + CommandCall.shown(text));
+            throw new CommandException(Errno.EINVAL, "Invalid image spec: " + CommandCall.shown(text));
         }
         return new ImageSpec(
                 Objects.requireNonNullElse(parts.group(1), defaultPool),
@@ -36,11 +36,11 @@ public record ImageSpec(String pool, String namespace, String image) {
     /**
      * Checks that the sender's caps permit this image's pool and namespace.
      *
-     * @throws Refusal with EACCES if they do not
+     * @throws CommandException with EACCES if they do not
      */
     void authorize(Predicate<ImageSpec> allowed) {
         if (!allowed.test(this)) {
-            throw new Refusal(Errno.EACCES, "not authorized on pool=" + pool + ", namespace=" + namespace);
+            throw new CommandException(Errno.EACCES, "not authorized on pool=" + pool + ", namespace=" + namespace);
         }
     }
 

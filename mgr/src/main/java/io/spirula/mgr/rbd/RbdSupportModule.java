@@ -3,14 +3,14 @@ package io.spirula.mgr.rbd;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.ManagerModules;
 import io.spirula.common.env.Reactor;
-import io.spirula.common.message.mgr.ImageLoad;
+import io.spirula.common.message.mgr.RbdImageIoStats;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.cluster.ModuleStore;
+import io.spirula.mgr.cluster.ModuleConfigKeyStore;
 import io.spirula.mgr.cluster.MonitorClient;
-import io.spirula.mgr.module.ManagerCommands;
+import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
-import io.spirula.mgr.progress.Progress;
+import io.spirula.mgr.progress.ProgressTracker;
 import io.spirula.mgr.session.DaemonServer;
 import java.util.List;
 import java.util.Map;
@@ -22,17 +22,17 @@ public final class RbdSupportModule implements ManagerModule {
     private final ClusterView cluster;
     private final DaemonServer daemons;
     private final Reactor reactor;
-    private final ImageClient client;
-    private final TaskCommands tasks;
-    private final ScheduleCommands schedules;
-    private final SnapshotScheduler snapshots;
+    private final RbdModuleConnection client;
+    private final RbdTaskCommands tasks;
+    private final MirrorScheduleCommands schedules;
+    private final MirrorSnapshotScheduler snapshots;
     private final ImageMetrics metrics;
 
     public RbdSupportModule(
-            Images.Connector connector,
+            RbdBackend.Connector connector,
             ClusterView cluster,
             MonitorClient monitor,
-            Progress progress,
+            ProgressTracker progress,
             DaemonServer daemons,
             Config config,
             Reactor reactor,
@@ -40,22 +40,22 @@ public final class RbdSupportModule implements ManagerModule {
         this.cluster = cluster;
         this.daemons = daemons;
         this.reactor = reactor;
-        ModuleStore store = new ModuleStore(cluster, monitor);
-        client = new ImageClient(connector, cluster, monitor, config, reactor);
-        tasks = new TaskCommands(client, cluster, progress, config, reactor, random);
-        schedules = new ScheduleCommands(client, cluster, monitor, store, reactor.clock());
-        snapshots = new SnapshotScheduler(
+        ModuleConfigKeyStore store = new ModuleConfigKeyStore(cluster, monitor);
+        client = new RbdModuleConnection(connector, cluster, monitor, config, reactor);
+        tasks = new RbdTaskCommands(client, cluster, progress, config, reactor, random);
+        schedules = new MirrorScheduleCommands(client, cluster, monitor, store, reactor.clock());
+        snapshots = new MirrorSnapshotScheduler(
                 client, store, config, reactor.clock(), text -> monitor.log(LogEntry.Level.WARN, text));
         metrics = new ImageMetrics(config, reactor, client::names);
     }
 
     /** Returns the I/O counters of the rbd images that are exported to Prometheus. */
-    public List<ImageMetrics.Sample> samples() {
+    public List<ImageMetrics.ImageIoSample> samples() {
         return metrics.samples();
     }
 
     @Override
-    public void register(ManagerCommands commands) {
+    public void register(ManagerCommandDispatcher commands) {
         tasks.register(commands);
         schedules.register(commands);
     }
@@ -69,7 +69,7 @@ public final class RbdSupportModule implements ManagerModule {
         daemons.countImages(metrics.tick(pools, client.pools()::containsKey), this::reported);
     }
 
-    private void reported(List<ImageLoad> loads) {
+    private void reported(List<RbdImageIoStats> loads) {
         reactor.execute(() -> metrics.add(loads));
     }
 

@@ -11,23 +11,23 @@ import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
+import io.spirula.common.control.FairRequestQueue;
 import io.spirula.common.control.OsdIds;
-import io.spirula.common.control.RequestQueue;
 import io.spirula.common.env.Clock;
-import io.spirula.common.env.LogLimit;
+import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.Command;
 import io.spirula.common.message.CommandReply;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.mgr.ImageLoad;
 import io.spirula.common.message.mgr.MgrClose;
 import io.spirula.common.message.mgr.MgrCommand;
 import io.spirula.common.message.mgr.MgrCommandReply;
 import io.spirula.common.message.mgr.MgrConfigure;
 import io.spirula.common.message.mgr.MgrOpen;
 import io.spirula.common.message.mgr.MgrReport;
+import io.spirula.common.message.mgr.RbdImageIoStats;
 import io.spirula.common.message.osd.PgStatsReport;
 import io.spirula.common.mgrlink.MonitorLink;
 import io.spirula.common.msgr.Connection;
@@ -38,7 +38,7 @@ import io.spirula.common.types.Uuid;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.cluster.MonitorClient;
 import io.spirula.mgr.stats.DaemonReports;
-import io.spirula.mgr.stats.ServiceDaemons;
+import io.spirula.mgr.stats.ServiceDaemonRegistry;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -60,16 +60,16 @@ public final class DaemonServer implements Dispatcher {
     private final MonitorClient monitor;
     private final DaemonReports reports;
     private final Listener listener;
-    private final RequestQueue queue;
+    private final FairRequestQueue queue;
     private final AuthSettings auth;
     private final Uuid fsid;
     private final Clock clock;
-    private final LogLimit lines;
+    private final LogRateLimiter lines;
     private final int statsPeriodSeconds;
     private final int statsThreshold;
     private final SequencedSet<Connection> connections = new LinkedHashSet<>();
     private Set<Long> imagePools = Set.of();
-    private Consumer<List<ImageLoad>> imageLoads = loads -> {};
+    private Consumer<List<RbdImageIoStats>> imageLoads = loads -> {};
     private boolean active;
 
     /** Receives callbacks for the daemon reports that the manager must pass on to its monitor. */
@@ -96,9 +96,9 @@ public final class DaemonServer implements Dispatcher {
         this.auth = auth;
         fsid = cluster.monMap().fsid();
         clock = reactor.clock();
-        lines = new LogLimit(clock);
+        lines = new LogRateLimiter(clock);
         // The monitor's queue charges for commits.
-        queue = new RequestQueue(reactor, connections::size, () -> 0);
+        queue = new FairRequestQueue(reactor, connections::size, () -> 0);
         statsPeriodSeconds = (int) config.get(MGR_STATS_PERIOD).toSeconds();
         statsThreshold = config.get(MGR_STATS_THRESHOLD).intValue();
     }
@@ -141,7 +141,7 @@ public final class DaemonServer implements Dispatcher {
     /**
      * Asks all OSDs to count the I/O per rbd image in the given pools, and passes their counters to {@code receiver}.
      */
-    public void countImages(Set<Long> pools, Consumer<List<ImageLoad>> receiver) {
+    public void countImages(Set<Long> pools, Consumer<List<RbdImageIoStats>> receiver) {
         imageLoads = receiver;
         if (!pools.equals(imagePools)) {
             imagePools = pools;
@@ -156,7 +156,7 @@ public final class DaemonServer implements Dispatcher {
 
     private void configure(Connection connection) {
         Set<Long> pools = isOsd(connection) ? imagePools : Set.of();
-        connection.send(new MgrConfigure(statsPeriodSeconds, statsThreshold, ImageLoad.query(pools)));
+        connection.send(new MgrConfigure(statsPeriodSeconds, statsThreshold, RbdImageIoStats.query(pools)));
     }
 
     /** Activates the manager after this monitor has become the leader. */
@@ -231,7 +231,8 @@ public final class DaemonServer implements Dispatcher {
             }
             case MgrClose m -> {
                 reports.services()
-                        .unregister(new ServiceDaemons.Name(m.serviceName(), m.daemonName()), peer.globalId());
+                        .unregister(
+                                new ServiceDaemonRegistry.DaemonName(m.serviceName(), m.daemonName()), peer.globalId());
                 listener.serviceChanged(m.serviceName());
                 connection.send(m); // The daemon waits for this.
             }
@@ -240,7 +241,7 @@ public final class DaemonServer implements Dispatcher {
                 boolean counts = peer.name().type() != EntityType.CLIENT && !isDownOsd(peer.name());
                 reports.health().apply(peer.name(), counts ? m.healthMetrics() : List.of());
                 if (isOsd(connection)) {
-                    imageLoads.accept(ImageLoad.reported(m));
+                    imageLoads.accept(RbdImageIoStats.reported(m));
                 } else if (peer.name().type() == EntityType.MDS) {
                     reports.mdsCounters().apply(peer.globalId(), m, clock.nanoTime());
                 }
@@ -260,13 +261,13 @@ public final class DaemonServer implements Dispatcher {
         if (service == null || peer.name().type() != EntityType.CLIENT) {
             return;
         }
-        if (m.serviceName().equals(ServiceDaemons.GATEWAYS)
+        if (m.serviceName().equals(ServiceDaemonRegistry.GATEWAYS)
                 && !monCaps(connection, peer).allows("osd", "w")) {
             lines.log(peer.name(), LOG::warn, () -> peer.name() + " needs mon 'allow rw' to register as a gateway");
             denied(connection, m.type());
             return;
         }
-        var name = new ServiceDaemons.Name(m.serviceName(), m.daemonName());
+        var name = new ServiceDaemonRegistry.DaemonName(m.serviceName(), m.daemonName());
         if (reports.services()
                 .register(
                         name,
@@ -286,7 +287,7 @@ public final class DaemonServer implements Dispatcher {
     }
 
     private void serviceReport(Connection connection, AuthenticatedPeer peer, MgrReport m) {
-        if (connection.attachment() instanceof ServiceDaemons.Name name
+        if (connection.attachment() instanceof ServiceDaemonRegistry.DaemonName name
                 && !reports.services().reported(name, peer.globalId(), m.daemonStatus())) {
             // The daemon was silent for too long. It registers again on a new connection.
             connection.close();
@@ -310,7 +311,8 @@ public final class DaemonServer implements Dispatcher {
             Message command,
             Runnable done,
             Function<Outcome, Message> reply) {
-        var client = new MonitorLink.Client(peer, connection.peerId(), connection.peerAddrs(), connection.socketAddr());
+        var client = new MonitorLink.CommandSender(
+                peer, connection.peerId(), connection.peerAddrs(), connection.socketAddr());
         monitor.clientCommand(client, command, outcome -> {
             done.run();
             connection.send(reply.apply(outcome));

@@ -1,13 +1,22 @@
 package io.spirula.mgr.stats;
 
-import io.spirula.common.control.DaemonConfigs;
+import io.spirula.common.control.ReportedDaemonConfigs;
 import io.spirula.common.env.Clock;
 
 /** The manager's in-memory stores for all data that daemons report. They are empty when a manager becomes active. */
 public record DaemonReports(
-        PgMap pgMap, DaemonHealth health, DaemonConfigs configs, MdsCounters mdsCounters, ServiceDaemons services) {
+        PgMap pgMap,
+        DaemonSlowOps health,
+        ReportedDaemonConfigs configs,
+        MdsPerfCounters mdsCounters,
+        ServiceDaemonRegistry services) {
     public DaemonReports(Clock clock) {
-        this(new PgMap(), new DaemonHealth(), new DaemonConfigs(), new MdsCounters(), new ServiceDaemons(clock));
+        this(
+                new PgMap(),
+                new DaemonSlowOps(),
+                new ReportedDaemonConfigs(),
+                new MdsPerfCounters(),
+                new ServiceDaemonRegistry(clock));
     }
 
     public void clear() {

@@ -1,8 +1,8 @@
 package io.spirula.mgr.stats;
 
-import io.spirula.common.control.PgDigest;
-import io.spirula.common.control.Pools;
-import io.spirula.common.control.StatsDelta;
+import io.spirula.common.control.PgMapDigest;
+import io.spirula.common.control.PgStatsDelta;
+import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.osd.PgStatsReport;
@@ -30,7 +30,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The latest statistics of all placement groups and OSDs, with sums by pool. Ceph: PGMap. */
-public final class PgMap extends PgSums {
+public final class PgMap extends PgStatsAggregates {
     /** The period for the computation of rates. Ceph: mon_delta_reset_interval, 10 s. */
     private static final Duration RATE_WINDOW = Duration.ofSeconds(10);
 
@@ -40,7 +40,7 @@ public final class PgMap extends PgSums {
     private final TreeMap<Integer, OsdStat> osds = new TreeMap<>();
     private final TreeMap<Integer, Map<Long, StoreStatfs>> poolSpaces = new TreeMap<>();
     private final TreeMap<Integer, Integer> epochs = new TreeMap<>();
-    private @Nullable PgDigest digest;
+    private @Nullable PgMapDigest digest;
     private long version;
     private Instant stamp = Instant.EPOCH;
     private OsdMap followed = OsdMap.empty(Uuid.ZERO);
@@ -74,11 +74,11 @@ public final class PgMap extends PgSums {
         poolSpaces.put(osd, map.isUp(osd) || map.isIn(osd) ? report.poolStats() : Map.of());
         epochs.put(osd, report.epoch());
         report.pgStats().forEach((pg, stats) -> {
-            if (!Pools.contain(map, pg)) {
+            if (!PoolLookup.containsPg(map, pg)) {
                 return;
             }
             PgStats known = pgs.get(pg);
-            if (known != null && isUnheard(known)) {
+            if (known != null && isUnreported(known)) {
                 // The operations before a placement group's first report do not count for the current rate.
                 samples.clear();
             }
@@ -96,7 +96,7 @@ public final class PgMap extends PgSums {
         return map.isUp(osd) || map.isIn(osd) ? reported : OsdStat.ZERO;
     }
 
-    private static boolean isUnheard(PgStats stats) {
+    private static boolean isUnreported(PgStats stats) {
         return stats.reportedEpoch() == 0;
     }
 
@@ -119,7 +119,7 @@ public final class PgMap extends PgSums {
      */
     public void follow(OsdMap map, Instant now) {
         digest = null;
-        if (!groupsOf(map).equals(groupsOf(followed))) {
+        if (!pgNumByPool(map).equals(pgNumByPool(followed))) {
             followPools(map, now);
         }
         osds.keySet().removeIf(osd -> !map.exists(osd));
@@ -130,7 +130,7 @@ public final class PgMap extends PgSums {
         followed = map;
     }
 
-    private static Map<Long, Integer> groupsOf(OsdMap map) {
+    private static Map<Long, Integer> pgNumByPool(OsdMap map) {
         Map<Long, Integer> counts = new TreeMap<>();
         map.pools().forEach((id, pool) -> counts.put(id, pool.pgNum()));
         return counts;
@@ -138,13 +138,13 @@ public final class PgMap extends PgSums {
 
     private void followPools(OsdMap map, Instant now) {
         pgs.entrySet().removeIf(e -> {
-            boolean isGone = !Pools.contain(map, e.getKey());
+            boolean isGone = !PoolLookup.containsPg(map, e.getKey());
             if (isGone) {
                 remove(e.getKey(), e.getValue());
             }
             return isGone;
         });
-        PgStats unheard = unheard(now);
+        PgStats unreported = unreportedStats(now);
         map.pools().forEach((id, pool) -> {
             PgPool before = followed.pool(id);
             if (before != null && before.pgNum() == pool.pgNum()) {
@@ -153,7 +153,7 @@ public final class PgMap extends PgSums {
             for (int seed = 0; seed < pool.pgNum(); seed++) {
                 PgId pg = new PgId(id, seed);
                 if (!pgs.containsKey(pg)) {
-                    put(pg, unheard);
+                    put(pg, unreported);
                 }
             }
         });
@@ -163,8 +163,8 @@ public final class PgMap extends PgSums {
      * Returns the initial statistics of a placement group without a report. Its times are the current time, so that it
      * does not appear to be stuck or overdue for a scrub.
      */
-    private static PgStats unheard(Instant now) {
-        PgStats.Stamps stamps = new PgStats.Stamps(now, now, now, now, now, now, now, now, now, now);
+    private static PgStats unreportedStats(Instant now) {
+        PgStats.StateTimestamps stamps = new PgStats.StateTimestamps(now, now, now, now, now, now, now, now, now, now);
         ScrubHistory scrub = new ScrubHistory(EVersion.ZERO, now, EVersion.ZERO, now, now);
         return PgStats.EMPTY.with(b -> {
             b.stamps = stamps;
@@ -185,7 +185,7 @@ public final class PgMap extends PgSums {
         }
         pgs.forEach((pg, stats) -> {
             boolean silent = wentDown.contains(stats.mapping().actingPrimary());
-            if (silent && !isUnheard(stats) && (stats.state() & PgState.STALE) == 0) {
+            if (silent && !isUnreported(stats) && (stats.state() & PgState.STALE) == 0) {
                 // This replaces a value, which the iteration permits.
                 put(pg, stats.with(b -> b.state |= PgState.STALE));
             }
@@ -229,7 +229,7 @@ public final class PgMap extends PgSums {
     }
 
     /** Returns the statistics of a pool's placement groups. */
-    public Collection<PgStats> groups(long pool) {
+    public Collection<PgStats> pgsOfPool(long pool) {
         return pgs().subMap(new PgId(pool, 0), new PgId(pool + 1, 0)).values();
     }
 
@@ -251,7 +251,7 @@ public final class PgMap extends PgSums {
      */
     public IntervalSet purgedSnaps(long pool) {
         IntervalSet common = null;
-        for (PgStats stats : groups(pool)) {
+        for (PgStats stats : pgsOfPool(pool)) {
             boolean isActive = (stats.state() & (PgState.ACTIVE | PgState.STALE)) == PgState.ACTIVE;
             if (!isActive || stats.purgedSnaps().isEmpty()) {
                 return IntervalSet.EMPTY;
@@ -283,9 +283,9 @@ public final class PgMap extends PgSums {
         return sum;
     }
 
-    public StatsDelta delta(@Nullable Long pool) {
+    public PgStatsDelta delta(@Nullable Long pool) {
         if (samples.size() < 2) {
-            return StatsDelta.ZERO;
+            return PgStatsDelta.ZERO;
         }
         Sample first = samples.getFirst();
         Sample last = samples.getLast();
@@ -296,7 +296,7 @@ public final class PgMap extends PgSums {
                 sum = sum.plus(e.getValue().minus(before));
             }
         }
-        return new StatsDelta(sum, Duration.between(first.at, last.at).toMillis() / 1000.0);
+        return new PgStatsDelta(sum, Duration.between(first.at, last.at).toMillis() / 1000.0);
     }
 
     public long objects(long pool) {
@@ -325,23 +325,24 @@ public final class PgMap extends PgSums {
     }
 
     /** Returns the digest of the PG and OSD statistics for the monitor. It is cached until the next change. */
-    public PgDigest digest() {
+    public PgMapDigest digest() {
         if (digest == null) {
-            SortedMap<Long, PgDigest.Pool> pools = new TreeMap<>();
+            SortedMap<Long, PgMapDigest.PoolSummary> pools = new TreeMap<>();
             byPool().keySet().forEach(pool -> pools.put(pool, digest(pool)));
-            digest = new PgDigest(version, total(), delta(null), byState(), pools, osds, epochs, minLastEpochClean());
+            digest =
+                    new PgMapDigest(version, total(), delta(null), byState(), pools, osds, epochs, minLastEpochClean());
         }
         return digest;
     }
 
-    private PgDigest.Pool digest(long pool) {
+    private PgMapDigest.PoolSummary digest(long pool) {
         boolean isComplete = true;
         long lastEpochClean = Long.MAX_VALUE;
-        for (PgStats stats : groups(pool)) {
-            isComplete &= !isUnheard(stats);
+        for (PgStats stats : pgsOfPool(pool)) {
+            isComplete &= !isUnreported(stats);
             lastEpochClean = Math.min(lastEpochClean, Integer.toUnsignedLong(stats.knownCleanIn()));
         }
-        return new PgDigest.Pool(
+        return new PgMapDigest.PoolSummary(
                 pool(pool), poolSpace(pool), quotaBytes(pool), purgedSnaps(pool), isComplete, lastEpochClean);
     }
 

@@ -1,8 +1,8 @@
 package io.spirula.mgr.status;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.orMissing;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
@@ -10,10 +10,10 @@ import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.Option;
 import io.spirula.common.config.OptionTable;
-import io.spirula.common.control.Answers;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.DaemonConfigs;
-import io.spirula.common.control.OptionAccess;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.ConfigAccessPolicy;
+import io.spirula.common.control.ReportedDaemonConfigs;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.cluster.ClusterView;
@@ -31,7 +31,7 @@ import java.util.TreeMap;
  *
  * @param here the configurations of the daemons in this process, which do not report them
  */
-public record DaemonConfigCommands(ClusterView cluster, DaemonConfigs daemons, List<Config> here) {
+public record DaemonConfigCommands(ClusterView cluster, ReportedDaemonConfigs daemons, List<Config> here) {
     private static final int DEFAULT = 0;
     private static final List<String> SOURCES =
             List.of("default", "mon", "file", "env", "cmdline", "override", "final");
@@ -41,29 +41,31 @@ public record DaemonConfigCommands(ClusterView cluster, DaemonConfigs daemons, L
         commands.on("config show-with-defaults", c -> table(c, withDefaults(state(c))));
     }
 
-    private DaemonConfigs.State state(CommandCall call) {
-        DaemonConfigs.State state = withSecrets(call);
+    private ReportedDaemonConfigs.ReportedConfig state(CommandCall call) {
+        ReportedDaemonConfigs.ReportedConfig state = withSecrets(call);
         TreeMap<String, NavigableMap<Integer, String>> values = new TreeMap<>(state.values());
         values.replaceAll((option, levels) -> {
             TreeMap<Integer, String> shown = new TreeMap<>(levels);
-            shown.replaceAll((level, value) -> OptionAccess.shown(option, call, value));
+            shown.replaceAll((level, value) -> ConfigAccessPolicy.shown(option, call, value));
             return shown;
         });
         TreeMap<String, String> ignored = new TreeMap<>(state.ignored());
-        ignored.replaceAll((option, value) -> OptionAccess.shown(option, call, value));
-        return new DaemonConfigs.State(values, ignored);
+        ignored.replaceAll((option, value) -> ConfigAccessPolicy.shown(option, call, value));
+        return new ReportedDaemonConfigs.ReportedConfig(values, ignored);
     }
 
-    private DaemonConfigs.State withSecrets(CommandCall call) {
+    private ReportedDaemonConfigs.ReportedConfig withSecrets(CommandCall call) {
         String who = call.string("who");
         for (Config config : here) {
             if (config.name().toString().equals(who)) {
-                return withIgnored(new DaemonConfigs.State(config.levels(), new TreeMap<>(config.ignored())));
+                return withIgnored(
+                        new ReportedDaemonConfigs.ReportedConfig(config.levels(), new TreeMap<>(config.ignored())));
             }
         }
         invalidIf(!isDaemonName(who), "invalid daemon name: use <type>.<id>");
-        DaemonConfigs.State ofMonitor = cluster.state().monitorConfigs().get(who);
-        DaemonConfigs.State state =
+        ReportedDaemonConfigs.ReportedConfig ofMonitor =
+                cluster.state().monitorConfigs().get(who);
+        ReportedDaemonConfigs.ReportedConfig state =
                 orMissing(ofMonitor == null ? daemons.of(who) : ofMonitor, "no config state for daemon " + who);
         return withIgnored(state);
     }
@@ -77,7 +79,7 @@ public record DaemonConfigCommands(ClusterView cluster, DaemonConfigs daemons, L
      * Returns a daemon's configuration including the monitors' options that it ignores, with the values that apply
      * instead.
      */
-    private static DaemonConfigs.State withIgnored(DaemonConfigs.State state) {
+    private static ReportedDaemonConfigs.ReportedConfig withIgnored(ReportedDaemonConfigs.ReportedConfig state) {
         TreeMap<String, NavigableMap<Integer, String>> all = new TreeMap<>(state.values());
         for (String name : state.ignored().keySet()) {
             Option option = OptionTable.find(name);
@@ -85,11 +87,11 @@ public record DaemonConfigCommands(ClusterView cluster, DaemonConfigs daemons, L
                 all.putIfAbsent(name, new TreeMap<>(Map.of(DEFAULT, option.defaultFor(true))));
             }
         }
-        return new DaemonConfigs.State(all, state.ignored());
+        return new ReportedDaemonConfigs.ReportedConfig(all, state.ignored());
     }
 
     private Outcome show(CommandCall call) {
-        DaemonConfigs.State state = state(call);
+        ReportedDaemonConfigs.ReportedConfig state = state(call);
         if (!call.has("key")) {
             return table(call, state);
         }
@@ -103,7 +105,7 @@ public record DaemonConfigCommands(ClusterView cluster, DaemonConfigs daemons, L
         return Outcome.output((option != null && option.name().equals(key) ? option.defaultFor(true) : "") + "\n");
     }
 
-    private static DaemonConfigs.State withDefaults(DaemonConfigs.State state) {
+    private static ReportedDaemonConfigs.ReportedConfig withDefaults(ReportedDaemonConfigs.ReportedConfig state) {
         TreeMap<String, NavigableMap<Integer, String>> all = new TreeMap<>();
         for (Option option : OptionTable.all()) {
             all.put(option.name(), new TreeMap<>(Map.of(DEFAULT, option.defaultFor(true))));
@@ -113,14 +115,14 @@ public record DaemonConfigCommands(ClusterView cluster, DaemonConfigs daemons, L
             merged.putAll(levels);
             all.put(option, merged);
         });
-        return new DaemonConfigs.State(all, state.ignored());
+        return new ReportedDaemonConfigs.ReportedConfig(all, state.ignored());
     }
 
     private static String source(int level) {
         return level >= 0 && level < SOURCES.size() ? SOURCES.get(level) : Integer.toString(level);
     }
 
-    private static Outcome table(CommandCall call, DaemonConfigs.State state) {
+    private static Outcome table(CommandCall call, ReportedDaemonConfigs.ReportedConfig state) {
 
         TextTable table = new TextTable("NAME", "VALUE", "SOURCE", "OVERRIDES", "IGNORES");
         List<Object> rows = new ArrayList<>();
@@ -134,7 +136,7 @@ public record DaemonConfigCommands(ClusterView cluster, DaemonConfigs daemons, L
             Set<Map.Entry<Integer, String>> overridden = weaker.descendingMap().entrySet();
             String ignored = state.ignored().get(option);
             String overrides =
-                    Answers.joined(Json.list(overridden, e -> source(e.getKey()) + "[" + e.getValue() + "]"));
+                    CommandOutputs.joined(Json.list(overridden, e -> source(e.getKey()) + "[" + e.getValue() + "]"));
             table.row(
                     option,
                     value.getValue(),
@@ -153,7 +155,7 @@ public record DaemonConfigCommands(ClusterView cluster, DaemonConfigs daemons, L
             }
             rows.add(row);
         });
-        return Answers.of(call, table::toString, () -> rows);
+        return CommandOutputs.of(call, table::toString, () -> rows);
     }
 
     private static Json sourced(String source, String value) {

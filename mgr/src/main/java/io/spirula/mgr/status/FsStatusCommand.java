@@ -3,17 +3,17 @@ package io.spirula.mgr.status;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.control.Answers;
-import io.spirula.common.control.PoolSpace;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.PoolSpaceUsage;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.format.Numbers;
+import io.spirula.common.format.NumberFormats;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.cluster.ClusterView;
-import io.spirula.mgr.stats.MdsCounters;
+import io.spirula.mgr.stats.MdsPerfCounters;
 import io.spirula.mgr.stats.PgMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,11 +23,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The command {@code fs status}. Source: the manager's module status, whose colours are left out. */
-public record FsStatusCommand(ClusterView cluster, PgMap pgMap, MdsCounters mdsCounters) {
+public record FsStatusCommand(ClusterView cluster, PgMap pgMap, MdsPerfCounters mdsCounters) {
     private static final int WIDTH = 5;
 
     /** Accumulates the output of {@code fs status}, both as text and as JSON. */
-    private static final class Answer {
+    private static final class StatusOutput {
         private final StringBuilder text = new StringBuilder();
         private final List<Json> clients = new ArrayList<>();
         private final List<Json> daemons = new ArrayList<>();
@@ -42,7 +42,7 @@ public record FsStatusCommand(ClusterView cluster, PgMap pgMap, MdsCounters mdsC
             // Ceph's module returns a positive number here, which tools take for success.
             return new Outcome(Errno.EINVAL, "Invalid filesystem: " + CommandCall.shown(only), Bytes.EMPTY, false);
         }
-        Answer answer = answer(map, only);
+        StatusOutput answer = answer(map, only);
         return Outcome.output(
                 call.format().equals("plain")
                         ? answer.text.toString()
@@ -54,8 +54,8 @@ public record FsStatusCommand(ClusterView cluster, PgMap pgMap, MdsCounters mdsC
         return json(answer(cluster.fsMap(), name));
     }
 
-    private Answer answer(FsMap map, String only) {
-        Answer answer = new Answer();
+    private StatusOutput answer(FsMap map, String only) {
+        StatusOutput answer = new StatusOutput();
         map.fileSystems().values().stream()
                 .filter(fs -> only.isEmpty() || fs.name().equals(only))
                 .forEach(fs -> add(answer, fs));
@@ -71,7 +71,7 @@ public record FsStatusCommand(ClusterView cluster, PgMap pgMap, MdsCounters mdsC
         return answer;
     }
 
-    private static Json json(Answer answer) {
+    private static Json json(StatusOutput answer) {
         List<Object> versions = Json.list(
                 answer.versions.entrySet(),
                 e -> Json.object().put("daemon", e.getValue()).put("version", e.getKey()));
@@ -89,12 +89,12 @@ public record FsStatusCommand(ClusterView cluster, PgMap pgMap, MdsCounters mdsC
         }
     }
 
-    private void countVersion(Answer answer, MdsInfo daemon) {
+    private void countVersion(StatusOutput answer, MdsInfo daemon) {
         String version = cluster.metadata().ofMds(daemon.gid()).getOrDefault("ceph_version", "unknown");
         answer.versions.computeIfAbsent(version, v -> new ArrayList<>()).add(daemon.name());
     }
 
-    private void add(Answer answer, MdsMap fs) {
+    private void add(StatusOutput answer, MdsMap fs) {
         TextTable ranks =
                 new TextTable("RANK", "STATE", "MDS", "ACTIVITY", "DNS", "INOS", "DIRS", "CAPS").right(4, 5, 6, 7);
         long clients = 0;
@@ -114,8 +114,12 @@ public record FsStatusCommand(ClusterView cluster, PgMap pgMap, MdsCounters mdsC
                 .toList()) {
             String name = String.valueOf(cluster.osdMap().poolName(id));
             String type = id == fs.metadataPool() ? "metadata" : "data";
-            PoolSpace space = PoolSpace.of(cluster.osdMap(), pgMap.digest(), id);
-            pools.row(name, type, Numbers.inWidth(space.used(), WIDTH), Numbers.inWidth(space.available(), WIDTH));
+            PoolSpaceUsage space = PoolSpaceUsage.of(cluster.osdMap(), pgMap.digest(), id);
+            pools.row(
+                    name,
+                    type,
+                    NumberFormats.inWidth(space.used(), WIDTH),
+                    NumberFormats.inWidth(space.available(), WIDTH));
             answer.pools.add(Json.object()
                     .put("avail", space.available())
                     .put("id", id)
@@ -129,8 +133,8 @@ public record FsStatusCommand(ClusterView cluster, PgMap pgMap, MdsCounters mdsC
         answer.text.append(ranks.isEmpty() ? "" : ranks.toString()).append(pools);
     }
 
-    private void add(Answer answer, TextTable ranks, MdsInfo daemon) {
-        MdsCounters counters = mdsCounters;
+    private void add(StatusOutput answer, TextTable ranks, MdsInfo daemon) {
+        MdsPerfCounters counters = mdsCounters;
         boolean holds = daemon.holdsRank();
         String state = daemon.state().toString().replace("up:", "") + (daemon.isLaggy() ? "(laggy)" : "");
         long rate = counters.rate(daemon.gid(), holds ? "mds_server.handle_client_request" : "mds_log.replayed");
@@ -141,11 +145,11 @@ public record FsStatusCommand(ClusterView cluster, PgMap pgMap, MdsCounters mdsC
                 Map.of("name", daemon.name(), "rank", daemon.rank(), "state", state, holds ? "rate" : "events", rate));
         for (String counter : List.of("dn", "ino", "dir", "cap")) {
             long value = counters.value(daemon.gid(), "mds_mem." + counter);
-            row.add(Numbers.count(value));
+            row.add(NumberFormats.count(value));
             members.put(counter + "s", value);
         }
         ranks.row(row);
-        answer.daemons.add(Answers.object(members));
+        answer.daemons.add(CommandOutputs.object(members));
         countVersion(answer, daemon);
     }
 }

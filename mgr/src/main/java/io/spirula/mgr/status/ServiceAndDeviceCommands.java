@@ -1,23 +1,23 @@
 package io.spirula.mgr.status;
 
-import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.control.Answers;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.StatsDelta;
-import io.spirula.common.format.Numbers;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.PgStatsDelta;
+import io.spirula.common.format.NumberFormats;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.cluster.MonitorClient;
 import io.spirula.mgr.stats.PgMap;
-import io.spirula.mgr.stats.ServiceDaemons;
+import io.spirula.mgr.stats.ServiceDaemonRegistry;
 import java.util.List;
 
 /** The commands for services, devices and I/O rates. Sources: mgr/DaemonServer.cc, pybind/mgr/devicehealth, iostat. */
-public record ServiceAndDeviceCommands(MonitorClient monitor, PgMap pgMap, ServiceDaemons serviceDaemons) {
+public record ServiceAndDeviceCommands(MonitorClient monitor, PgMap pgMap, ServiceDaemonRegistry serviceDaemons) {
     public void register(CommandCatalog commands) {
         commands.json("service dump", c -> serviceDaemons.dump());
         commands.json("service status", c -> serviceDaemons.status());
@@ -36,7 +36,7 @@ public record ServiceAndDeviceCommands(MonitorClient monitor, PgMap pgMap, Servi
     }
 
     private static Outcome noDevices(CommandCall call, String... headings) {
-        return Answers.of(call, new TextTable(headings)::toString, List::of);
+        return CommandOutputs.of(call, new TextTable(headings)::toString, List::of);
     }
 
     private static Outcome devicesOf(CommandCall call) {
@@ -53,16 +53,16 @@ public record ServiceAndDeviceCommands(MonitorClient monitor, PgMap pgMap, Servi
     private Outcome iostat(CommandCall call) {
         long width = call.integer("width", 80);
         invalidIf(width < 0 || width > 10_000, "no terminal is " + width + " columns wide");
-        StatsDelta now = pgMap.delta(null);
+        PgStatsDelta now = pgMap.delta(null);
         long read = now.rate(ObjectStats.Counter.READ_KIB);
         long written = now.rate(ObjectStats.Counter.WRITE_KIB);
         long reads = now.rate(ObjectStats.Counter.READS);
         long writes = now.rate(ObjectStats.Counter.WRITES);
         List<String> headings = List.of("Read", "Write", "Total", "Read IOPS", "Write IOPS", "Total IOPS");
         List<String> values = List.of(
-                Numbers.bytes(read) + "/s",
-                Numbers.bytes(written) + "/s",
-                Numbers.bytes(read + written) + "/s",
+                NumberFormats.bytes(read) + "/s",
+                NumberFormats.bytes(written) + "/s",
+                NumberFormats.bytes(read + written) + "/s",
                 Long.toString(reads),
                 Long.toString(writes),
                 Long.toString(reads + writes));

@@ -1,6 +1,6 @@
 package io.spirula.mgr.volumes;
 
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
@@ -26,16 +26,16 @@ import java.util.function.Predicate;
  */
 record QuiesceCommand(CommandCall call, Predicate<Map<String, String>> allowed) {
     private static final int MAX_MEMBERS = 1024;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** The timeout of a command with {@code --await}. It exceeds the hour after which the MDS stops waiting. */
-    private static final Duration AWAIT_PATIENCE = PATIENCE.plusHours(1);
+    private static final Duration AWAIT_TIMEOUT = TIMEOUT.plusHours(1);
 
     /**
      * Sends the quiesce command to MDS rank 0. An error is thrown as a {@code Refusal}, fails the future, or is its
      * result.
      */
-    CompletableFuture<Outcome> run(Subvolumes client, Subvolumes.Volume volume, MdsMap fs) {
+    CompletableFuture<Outcome> run(SubvolumeBackend client, SubvolumeBackend.Volume volume, MdsMap fs) {
         MdsInfo leader = fs.holder(0);
         if (leader == null || leader.state() != MdsState.ACTIVE) {
             return refused(Errno.EAGAIN, "rank 0 of '" + fs.name() + "' is not active, try again");
@@ -52,9 +52,9 @@ record QuiesceCommand(CommandCall call, Predicate<Map<String, String>> allowed) 
         }
         List<String> members = call.strings("members");
         refuseIf(members.size() > MAX_MEMBERS, Errno.E2BIG, "a command names at most " + MAX_MEMBERS + " members");
-        Duration patience = call.flag("await") || call.has("await_for") ? AWAIT_PATIENCE : PATIENCE;
+        Duration timeout = call.flag("await") || call.has("await_for") ? AWAIT_TIMEOUT : TIMEOUT;
         return client.paths(volume, members.stream().map(this::getpath).toList())
-                .thenCompose(paths -> client.tell(leader, forRank(paths), patience));
+                .thenCompose(paths -> client.tell(leader, forRank(paths), timeout));
     }
 
     private static CompletableFuture<Outcome> refused(int errno, String text) {

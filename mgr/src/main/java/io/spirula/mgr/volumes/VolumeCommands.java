@@ -1,17 +1,17 @@
 package io.spirula.mgr.volumes;
 
 import static io.spirula.common.config.MonConf.MON_ALLOW_POOL_DELETE;
-import static io.spirula.common.control.Refusals.orMissing;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.Answers;
-import io.spirula.common.control.PoolSpace;
-import io.spirula.common.format.Numbers;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.PoolSpaceUsage;
+import io.spirula.common.format.NumberFormats;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.types.Errno;
@@ -42,7 +42,7 @@ record VolumeCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap, C
 
     Outcome list(CommandCall call) {
         FsMap visible = cluster.fsMap().limitedTo(call.sender().caps()::seesFileSystem);
-        return Answers.indented(
+        return CommandOutputs.indented(
                 Json.list(visible.fileSystems().values(), fs -> Json.object().put("name", fs.name())));
     }
 
@@ -59,7 +59,7 @@ record VolumeCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap, C
         FsMap map = cluster.fsMap();
         MdsMap existing = map.fileSystems().get(map.idOf(name));
         if (existing != null && !pool(existing.metadataPool()).equals(metadata)) {
-            throw new Refusal(Errno.EINVAL, "filesystem already exists with name '" + name + "'");
+            throw new CommandException(Errno.EINVAL, "filesystem already exists with name '" + name + "'");
         }
         return run("osd pool create", Map.of("pool", metadata))
                 .thenCompose(o -> run("osd pool create", Map.of("pool", data, "bulk", true)))
@@ -84,8 +84,8 @@ record VolumeCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap, C
         return run("fs rename", Map.of("fs_name", from, "new_fs_name", to, "yes_i_really_mean_it", true))
                 .exceptionally(error -> {
                     Throwable cause = error instanceof CompletionException ? error.getCause() : error;
-                    if (cause instanceof Refusal r) {
-                        throw new Refusal(
+                    if (cause instanceof CommandException r) {
+                        throw new CommandException(
                                 r.errno(), "Failed to rename file system '" + from + "' to '" + to + "'; " + r.text());
                     }
                     throw new CompletionException(cause);
@@ -123,10 +123,10 @@ record VolumeCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap, C
                 "metadata pool: " + metadata + " data pool: ['" + String.join("', '", data) + "'] removed\n"));
     }
 
-    Outcome info(CommandCall call, MdsMap fs, List<String> monitors, Subvolumes.@Nullable Usage usage) {
-        Function<Long, Object> size = bytes -> call.flag("human_readable") ? Numbers.inWidth(bytes, 5) : bytes;
+    Outcome info(CommandCall call, MdsMap fs, List<String> monitors, SubvolumeBackend.@Nullable VolumeUsage usage) {
+        Function<Long, Object> size = bytes -> call.flag("human_readable") ? NumberFormats.inWidth(bytes, 5) : bytes;
         Function<Long, Object> pool = id -> {
-            PoolSpace space = PoolSpace.of(cluster.osdMap(), pgMap.digest(), id);
+            PoolSpaceUsage space = PoolSpaceUsage.of(cluster.osdMap(), pgMap.digest(), id);
             return Json.object()
                     .put("avail", size.apply(space.available()))
                     .put("name", pool(id))
@@ -141,6 +141,6 @@ record VolumeCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap, C
                 Json.object()
                         .put("data", Json.list(fs.dataPools(), pool))
                         .put("metadata", List.of(pool.apply(fs.metadataPool()))));
-        return Answers.indented(usage == null ? json : json.put("used_size", size.apply(usage.bytes())));
+        return CommandOutputs.indented(usage == null ? json : json.put("used_size", size.apply(usage.bytes())));
     }
 }

@@ -1,13 +1,13 @@
 package io.spirula.mgr.volumes;
 
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.fs.FsMap;
@@ -18,10 +18,10 @@ import io.spirula.common.mgrlink.MonitorChange;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.cluster.ClusterView;
 import io.spirula.mgr.cluster.MonitorClient;
-import io.spirula.mgr.module.ManagerCommands;
+import io.spirula.mgr.module.ManagerCommandDispatcher;
 import io.spirula.mgr.module.ManagerModule;
-import io.spirula.mgr.module.ModuleKey;
-import io.spirula.mgr.module.ModuleQueue;
+import io.spirula.mgr.module.ModuleCephxKey;
+import io.spirula.mgr.module.ModuleCommandQueue;
 import io.spirula.mgr.stats.PgMap;
 import java.util.List;
 import java.util.Map;
@@ -51,8 +51,8 @@ public final class VolumesModule implements ManagerModule {
     private final Config config;
     private final Reactor reactor;
     private final VolumeCommands volumes;
-    private final ModuleKey moduleKey;
-    private final ModuleQueue waiting;
+    private final ModuleCephxKey moduleKey;
+    private final ModuleCommandQueue waiting;
 
     /**
      * The ids of the file systems that have no clones to copy and no trash to purge, apart from the background job in
@@ -63,8 +63,8 @@ public final class VolumesModule implements ManagerModule {
     /** The ids of the file systems with a background clone or purge job in flight. */
     private final Set<Integer> working = new TreeSet<>();
 
-    private final Subvolumes.@Nullable Connector connector;
-    private @Nullable Subvolumes subvolumes;
+    private final SubvolumeBackend.@Nullable Connector connector;
+    private @Nullable SubvolumeBackend subvolumes;
 
     /** The cephx key and the monmap epoch with which {@link #subvolumes} was connected. */
     private List<Object> connectedWith = List.of();
@@ -74,7 +74,7 @@ public final class VolumesModule implements ManagerModule {
      * @param config the monitor's configuration
      */
     public VolumesModule(
-            Subvolumes.@Nullable Connector connector,
+            SubvolumeBackend.@Nullable Connector connector,
             ClusterView cluster,
             MonitorClient monitor,
             PgMap pgMap,
@@ -87,13 +87,13 @@ public final class VolumesModule implements ManagerModule {
         this.reactor = reactor;
 
         // No concurrency limit here: the backend serializes the commands of each volume.
-        waiting = new ModuleQueue(reactor, monitor, Integer.MAX_VALUE);
+        waiting = new ModuleCommandQueue(reactor, monitor, Integer.MAX_VALUE);
         volumes = new VolumeCommands(cluster, monitor, pgMap, config);
-        moduleKey = new ModuleKey(cluster, monitor, ModuleClient.VOLUMES);
+        moduleKey = new ModuleCephxKey(cluster, monitor, ModuleClient.VOLUMES);
     }
 
     @Override
-    public void register(ManagerCommands commands) {
+    public void register(ManagerCommandDispatcher commands) {
         commands.catalog()
                 .specs()
                 .filter(spec -> COMMANDS.matcher(spec.prefix()).matches())
@@ -128,7 +128,7 @@ public final class VolumesModule implements ManagerModule {
 
     private static Outcome refused(Throwable error) {
         Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
-        if (cause instanceof Refusal r) {
+        if (cause instanceof CommandException r) {
             return Outcome.refused(r.errno(), CommandCall.shown(r.text()));
         }
         LOG.warn("a command for volumes has failed", cause);
@@ -154,7 +154,8 @@ public final class VolumesModule implements ManagerModule {
                 refuseIf(id == FsMap.NONE, Errno.ENOENT, "FS '" + name + "' not found");
                 MdsMap fs = cluster.fsMap().fileSystem(id);
                 if (connector == null) {
-                    throw new Refusal(Errno.EOPNOTSUPP, "this manager was started without a client of file systems");
+                    throw new CommandException(
+                            Errno.EOPNOTSUPP, "this manager was started without a client of file systems");
                 }
                 refuseIf(
                         fs.up().isEmpty(),
@@ -166,8 +167,8 @@ public final class VolumesModule implements ManagerModule {
     }
 
     private CompletableFuture<Outcome> run(
-            CommandCall call, Predicate<Map<String, String>> allowed, MdsMap fs, Subvolumes.Volume volume) {
-        Subvolumes client = subvolumes();
+            CommandCall call, Predicate<Map<String, String>> allowed, MdsMap fs, SubvolumeBackend.Volume volume) {
+        SubvolumeBackend client = subvolumes();
         if (client == null) {
             return CompletableFuture.completedFuture(NOT_READY);
         }
@@ -195,18 +196,18 @@ public final class VolumesModule implements ManagerModule {
         };
     }
 
-    private Subvolumes.Volume volume(int id) {
+    private SubvolumeBackend.Volume volume(int id) {
         List<String> monitors = cluster.monMap().members().stream()
                 .map(m -> m.addrs().front().hostPort())
                 .toList();
-        return new Subvolumes.Volume(id, cluster.osdMap().poolNames(), monitors);
+        return new SubvolumeBackend.Volume(id, cluster.osdMap().poolNames(), monitors);
     }
 
     /**
      * Returns the subvolume backend, or null if the module has no cephx key or no connector. Reconnects if the key or
      * the monmap has changed.
      */
-    private @Nullable Subvolumes subvolumes() {
+    private @Nullable SubvolumeBackend subvolumes() {
         CryptoKey key = moduleKey.committed();
         if (key == null || connector == null) {
             return null;
@@ -227,7 +228,7 @@ public final class VolumesModule implements ManagerModule {
             subvolumes.retain(cluster.fsMap().fileSystems().keySet());
         }
         cluster.fsMap().fileSystems().forEach((id, fs) -> {
-            Subvolumes client = cluster.isActive() ? subvolumes() : null;
+            SubvolumeBackend client = cluster.isActive() ? subvolumes() : null;
             if (client != null
                     && fs.count(MdsState.ACTIVE) > 0
                     && !fs.isDegraded()
@@ -239,7 +240,7 @@ public final class VolumesModule implements ManagerModule {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // After an error, a later tick begins again.
-    private void work(Subvolumes client, int id) {
+    private void work(SubvolumeBackend client, int id) {
         working.add(id);
         client.work(volume(id))
                 .whenCompleteAsync(

@@ -19,12 +19,12 @@ class UpmapOptimizerTest {
     private static final int OSDS_PER_HOST = 4;
     private static final OsdMap MAP = withPool(Racks.of(2, 3, OSDS_PER_HOST), 256);
 
-    private static OsdMap withPool(OsdMap map, int groups) {
+    private static OsdMap withPool(OsdMap map, int pgNum) {
         PgPool pool = PgPool.builder()
-                .pgNum(groups)
-                .pgpNum(groups)
-                .pgNumTarget(groups)
-                .pgpNumTarget(groups)
+                .pgNum(pgNum)
+                .pgpNum(pgNum)
+                .pgNumTarget(pgNum)
+                .pgpNumTarget(pgNum)
                 .size(3)
                 .type(PgPool.REPLICATED)
                 .build();
@@ -60,7 +60,7 @@ class UpmapOptimizerTest {
     }
 
     @Test
-    void groupsAreSpreadUntilNobodyIsFurtherOffThanAllowed() {
+    void pgsAreMovedUntilAllOsdsAreWithinTheDeviation() {
         assertThat(furthest(MAP)).isGreaterThan(5);
         NavigableMap<PgId, List<UpmapItem>> changes = UpmapOptimizer.optimize(MAP, 1, 1, 10_000);
         assertThat(furthest(apply(MAP, changes))).isLessThanOrEqualTo(1);
@@ -69,7 +69,7 @@ class UpmapOptimizerTest {
     }
 
     @Test
-    void copiesStayOnHostsOfTheirOwn() {
+    void replicasStayOnSeparateHosts() {
         OsdMap even = apply(MAP, UpmapOptimizer.optimize(MAP, 1, 1, 10_000));
         for (UpActing mapping : even.poolToUpActing(1)) {
             assertThat(mapping.up().stream().map(osd -> osd / OSDS_PER_HOST))
@@ -79,7 +79,7 @@ class UpmapOptimizerTest {
     }
 
     @Test
-    void onlySoManyGroupsChangeAtOnceAndEachTimeItGetsBetter() {
+    void eachRunChangesALimitedNumberOfPgsAndImprovesTheBalance() {
         OsdMap map = MAP;
         double before = furthest(map);
         int rounds = 0;
@@ -134,7 +134,7 @@ class UpmapOptimizerTest {
     }
 
     @Test
-    void whatIsOutOrDownGetsNothing() {
+    void outOrDownOsdsGetNoPgs() {
         OsdMap out = Racks.with(MAP, 3, o -> o.withWeight(0));
         OsdMap even = apply(out, UpmapOptimizer.optimize(out, 1, 1, 10_000));
         assertThat(counts(even)[3]).isZero();
@@ -145,7 +145,7 @@ class UpmapOptimizerTest {
     }
 
     @Test
-    void anOsdWithHalfTheWeightGetsHalfTheGroups() {
+    void anOsdWithHalfTheWeightGetsHalfThePgs() {
         OsdMap half = Racks.with(MAP, 5, o -> o.withWeight(0x8000));
         OsdMap even = apply(half, UpmapOptimizer.optimize(half, 1, 1, 10_000));
         assertThat(counts(even)[5]).isBetween(15, 18); // 768 replicas on 23.5 OSDs.

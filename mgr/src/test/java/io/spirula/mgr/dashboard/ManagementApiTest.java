@@ -3,7 +3,7 @@ package io.spirula.mgr.dashboard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.spirula.common.admin.http.PageRequest;
+import io.spirula.common.admin.http.HttpServerRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +31,9 @@ class ManagementApiTest {
         if (origin != null) {
             headers.put("Origin", List.of(origin));
         }
-        PageRequest request = new PageRequest("POST", "/api/auth/logout", "", headers, new byte[0], "192.0.2.1");
-        assertEquals(isForeign, ManagementApi.isForeign(request));
+        HttpServerRequest request =
+                new HttpServerRequest("POST", "/api/auth/logout", "", headers, new byte[0], "192.0.2.1");
+        assertEquals(isForeign, ManagementApi.isCrossOrigin(request));
     }
 
     @Test
@@ -43,8 +44,10 @@ class ManagementApiTest {
 
     private static int parsedElements(int commas) {
         byte[] body = ("{\"a\":[" + "0,".repeat(commas) + "0]}").getBytes(StandardCharsets.UTF_8);
-        var request = new PageRequest("POST", "/", "", Map.of("Content-Type", List.of("application/json")), body, "");
-        return ManagementApi.body(request, new Route("POST", "/", "", Route.Access.ANYBODY, List.of(), call -> null))
+        var request =
+                new HttpServerRequest("POST", "/", "", Map.of("Content-Type", List.of("application/json")), body, "");
+        return ManagementApi.body(
+                        request, new ApiRoute("POST", "/", "", ApiRoute.AccessRule.ANYBODY, List.of(), call -> null))
                 .path("a")
                 .size();
     }

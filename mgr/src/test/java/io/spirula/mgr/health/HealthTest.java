@@ -17,7 +17,7 @@ import io.spirula.common.pg.stats.OsdStat;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.PgId;
-import io.spirula.mgr.stats.DaemonHealth;
+import io.spirula.mgr.stats.DaemonSlowOps;
 import io.spirula.mgr.stats.PgMap;
 import java.time.Instant;
 import java.util.List;
@@ -41,10 +41,10 @@ class HealthTest {
         pgMap.follow(MAP, Racks.NOW);
     }
 
-    private HealthInput input(long secondsLater, String... lines) {
+    private HealthCheckInput input(long secondsLater, String... lines) {
         CephConf conf = CephConf.parse("[global]\n" + String.join("\n", lines) + "\n", "test");
         Config config = Config.of(new EntityName(EntityType.MGR, "x"), conf);
-        return new HealthInput(MAP, pgMap, config, Racks.NOW.plusSeconds(secondsLater));
+        return new HealthCheckInput(MAP, pgMap, config, Racks.NOW.plusSeconds(secondsLater));
     }
 
     private static Map<String, HealthCheck> collect(Consumer<Consumer<HealthCheck>> checks) {
@@ -54,8 +54,8 @@ class HealthTest {
     }
 
     private void report(int seed, long state, Instant since) {
-        PgStats.Stamps stamps =
-                new PgStats.Stamps(since, since, since, since, since, since, since, since, since, since);
+        PgStats.StateTimestamps stamps =
+                new PgStats.StateTimestamps(since, since, since, since, since, since, since, since, since, since);
         PgStats.Mapping mapping = new PgStats.Mapping(List.of(0, 2, 4), 0, List.of(0, 2, 4), 0, 1);
         PgStats stats = PgStats.EMPTY.with(b -> {
             b.reportedSequence = 1;
@@ -91,19 +91,19 @@ class HealthTest {
                 "2097154     | 1    | PG_BACKFILL_FULL: Low space hindering backfill (add storage if this doesn't"
                         + " resolve itself): 1 pg backfill_toofull",
             })
-    void whatAGroupsStateMeansIsToldOnceItLasts(long bits, int seconds, String said) {
+    void aPgStateRaisesItsHealthCheckOnceItIsStuck(long bits, int seconds, String said) {
         for (int seed = 0; seed < 4; seed++) {
             report(seed, seed == 0 ? bits : PgState.ACTIVE | PgState.CLEAN, Racks.NOW);
         }
-        Map<String, HealthCheck> checks = collect(c -> PgHealth.check(input(seconds), c));
+        Map<String, HealthCheck> checks = collect(c -> PgStateChecks.check(input(seconds), c));
         assertThat(checks.values().stream().map(c -> c.code() + ": " + c.summary()))
                 .isEqualTo(said == null ? List.of() : List.of(said));
     }
 
     @Test
-    void groupsThatNobodyHasReportedAreMissedOnlyAfterAWhile() {
-        assertThat(collect(c -> PgHealth.check(input(59), c))).isEmpty();
-        HealthCheck check = collect(c -> PgHealth.check(input(61), c)).get("PG_AVAILABILITY");
+    void unreportedPgsRaiseACheckOnlyAfterAWhile() {
+        assertThat(collect(c -> PgStateChecks.check(input(59), c))).isEmpty();
+        HealthCheck check = collect(c -> PgStateChecks.check(input(61), c)).get("PG_AVAILABILITY");
         assertThat(check).isNotNull();
         assertThat(check.summary()).isEqualTo("Reduced data availability: 4 pgs inactive");
         assertThat(check.detail().getFirst())
@@ -111,23 +111,23 @@ class HealthTest {
     }
 
     @Test
-    void theScrubsOfAGroupWithoutAReportAreNotLate() {
+    void theScrubsOfAnUnreportedPgAreNotOverdue() {
         assertThat(collect(c -> ScrubHealth.check(input(61), c))).isEmpty();
     }
 
     @Test
-    void longQueuesOfRemovedSnapshotsAreTold() {
+    void longSnapTrimQueuesAreReported() {
         for (int seed = 0; seed < 3; seed++) {
             int queued = seed + 1;
             PgStats stats = PgStats.EMPTY.with(b -> {
                 b.reportedEpoch = 5;
                 b.snapTrimQueueLength = queued;
             });
-            TreeMap<PgId, PgStats> groups = new TreeMap<>(Map.of(new PgId(1, seed), stats));
-            pgMap.apply(0, new PgStatsReport(0, MAP.fsid(), OsdStat.ZERO, groups, 5, Map.of()), MAP);
+            TreeMap<PgId, PgStats> pgs = new TreeMap<>(Map.of(new PgId(1, seed), stats));
+            pgMap.apply(0, new PgStatsReport(0, MAP.fsid(), OsdStat.ZERO, pgs, 5, Map.of()), MAP);
         }
         assertThat(collect(c -> SnapTrimHealth.check(input(0), c))).isEmpty();
-        HealthInput input = input(0, "mon osd snap trim queue warn on = 2");
+        HealthCheckInput input = input(0, "mon osd snap trim queue warn on = 2");
         HealthCheck check = collect(c -> SnapTrimHealth.check(input, c)).get("PG_SLOW_SNAP_TRIMMING");
         assertThat(check)
                 .isEqualTo(new HealthCheck(
@@ -144,7 +144,7 @@ class HealthTest {
     }
 
     @Test
-    void aGroupWhosePrimaryIsDownIsStale() {
+    void aPgWhosePrimaryIsDownIsStale() {
         report(0, PgState.ACTIVE | PgState.CLEAN, Racks.NOW);
         pgMap.follow(Racks.down(MAP, 2), Racks.NOW);
         assertThat(pgMap.states()).containsEntry("active+clean", 1);
@@ -153,17 +153,18 @@ class HealthTest {
     }
 
     @Test
-    void slowHeartbeatsAreToldByNetworkTheSlowestFirst() {
-        OsdStat.Network quick = new OsdStat.Network(List.of(900_000, 0, 0), List.of(0, 0, 0), List.of(0, 0, 0), 0);
-        OsdStat.Network slow =
-                new OsdStat.Network(List.of(1_500_000, 2_000_500, 2_500_000), List.of(0, 0, 0), List.of(0, 0, 0), 0);
+    void slowHeartbeatsAreReportedByNetworkSlowestFirst() {
+        OsdStat.NetworkPingTimes quick =
+                new OsdStat.NetworkPingTimes(List.of(900_000, 0, 0), List.of(0, 0, 0), List.of(0, 0, 0), 0);
+        OsdStat.NetworkPingTimes slow = new OsdStat.NetworkPingTimes(
+                List.of(1_500_000, 2_000_500, 2_500_000), List.of(0, 0, 0), List.of(0, 0, 0), 0);
         int now = (int) Racks.NOW.getEpochSecond();
         Map<Integer, OsdStat.PingTimes> times =
                 Map.of(2, new OsdStat.PingTimes(now, slow, quick), 4, new OsdStat.PingTimes(now - 1300, slow, slow));
         OsdStat z = OsdStat.ZERO;
         OsdStat stat = new OsdStat(z.statfs(), 0, 0, List.of(), List.of(), 0, 0, 0, 0, 0, Map.of(), 0, 0, 0, 0, times);
         pgMap.apply(0, new PgStatsReport(0, MAP.fsid(), stat, new TreeMap<>(), 5, Map.of()), MAP);
-        Map<String, HealthCheck> checks = collect(c -> PingHealth.check(input(0), c));
+        Map<String, HealthCheck> checks = collect(c -> SlowHeartbeatChecks.check(input(0), c));
         assertThat(checks).containsOnlyKeys("OSD_SLOW_PING_TIME_BACK");
         HealthCheck back = checks.get("OSD_SLOW_PING_TIME_BACK");
         assertThat(back).isNotNull();
@@ -171,15 +172,15 @@ class HealthTest {
         assertThat(back.detail())
                 .containsExactly(
                         "Slow OSD heartbeats on back from osd.0 [r0] to osd.2 [r0] 2500.000 msec possibly improving");
-        assertThat(collect(c -> PingHealth.check(input(0, "mon warn on slow ping time = 3000"), c)))
+        assertThat(collect(c -> SlowHeartbeatChecks.check(input(0, "mon warn on slow ping time = 3000"), c)))
                 .isEmpty();
-        assertThat(collect(c -> PingHealth.check(input(0, "mon warn on slow ping time = 800"), c)))
+        assertThat(collect(c -> SlowHeartbeatChecks.check(input(0, "mon warn on slow ping time = 800"), c)))
                 .containsOnlyKeys("OSD_SLOW_PING_TIME_BACK", "OSD_SLOW_PING_TIME_FRONT");
     }
 
     @Test
     void slowRequestsAreAddedUpOverTheDaemons() {
-        DaemonHealth daemons = new DaemonHealth();
+        DaemonSlowOps daemons = new DaemonSlowOps();
         daemons.apply(OsdIds.name(2), List.of(new DaemonHealthMetric(DaemonHealthMetric.SLOW_OPS, 3 | 40L << 32)));
         assertThat(collect(daemons::check).get("SLOW_OPS"))
                 .extracting(HealthCheck::summary)
@@ -194,7 +195,7 @@ class HealthTest {
     }
 
     @Test
-    void poolsThatNearTheirQuotasAreToldByThresholds() {
+    void poolsNearTheirQuotasAreReportedByThreshold() {
         assertThat(collect(c -> PoolHealth.check(input(0), c))).isEmpty();
         assertThat(collect(c -> PoolHealth.check(input(0, "osd pool default size = 9"), c)))
                 .containsOnlyKeys("TOO_FEW_OSDS");

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.ManualReactor;
-import io.spirula.common.message.mgr.ImageLoad;
-import io.spirula.common.message.mgr.ImageLoad.Image;
-import io.spirula.common.message.mgr.ImageLoad.Sum;
-import io.spirula.common.metrics.text.MetricsText;
+import io.spirula.common.message.mgr.RbdImageIoStats;
+import io.spirula.common.message.mgr.RbdImageIoStats.ImageId;
+import io.spirula.common.message.mgr.RbdImageIoStats.IoTotals;
+import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.common.types.EntityName;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,11 +21,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ImageMetricsTest {
-    private static final Image DISK = new Image(1, "", "a1");
+    private static final ImageId DISK = new ImageId(1, "", "a1");
 
     private final ManualReactor reactor = new ManualReactor();
     private final Config config = Config.of(EntityName.parse("mgr.x"), CephConf.EMPTY);
-    private final Map<Image, String> names = new HashMap<>(Map.of(DISK, "disk", new Image(1, "team", "b2"), "theirs"));
+    private final Map<ImageId, String> names =
+            new HashMap<>(Map.of(DISK, "disk", new ImageId(1, "team", "b2"), "theirs"));
     private int listings;
     private final ImageMetrics metrics = new ImageMetrics(config, reactor, pool -> {
         listings++;
@@ -39,12 +40,12 @@ class ImageMetricsTest {
         return pools;
     }
 
-    private void write(Image image) {
-        metrics.add(List.of(new ImageLoad(image, Sum.ZERO, new Sum(2, 8192, 3000))));
+    private void write(ImageId image) {
+        metrics.add(List.of(new RbdImageIoStats(image, IoTotals.ZERO, new IoTotals(2, 8192, 3000))));
     }
 
     private String page() {
-        MetricsText page = new MetricsText();
+        PrometheusTextWriter page = new PrometheusTextWriter();
         ImageMetrics.write(metrics.samples(), page);
         return page.toString();
     }
@@ -81,11 +82,11 @@ class ImageMetricsTest {
     @Test
     void aNewImageIsListedOnceAndLosesNoCounts() {
         tick("vms");
-        Image fresh = new Image(1, "", "c3");
+        ImageId fresh = new ImageId(1, "", "c3");
         names.put(fresh, "fresh");
         for (int i = 0; i < 3; i++) {
             write(fresh);
-            write(new Image(1, "", "in the trash"));
+            write(new ImageId(1, "", "in the trash"));
             tick("vms");
         }
         assertThat(page()).contains("image=\"fresh\"} 6\n");
@@ -95,7 +96,7 @@ class ImageMetricsTest {
     @Test
     void longNamesDoNotMakeThePageHuge() {
         for (int i = 0; i < 5000; i++) {
-            names.put(new Image(1, "", "i" + i), "n".repeat(380) + i);
+            names.put(new ImageId(1, "", "i" + i), "n".repeat(380) + i);
         }
         tick("vms");
         assertThat(page().length()).isLessThan(10 << 20);

@@ -2,8 +2,8 @@ package io.spirula.mgr.stats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.SimpleOsdMap;
 import io.spirula.common.message.osd.PgStatsReport;
@@ -23,12 +23,12 @@ import org.junit.jupiter.api.Test;
 class PgMapTest {
     private static final long CLEAN = PgState.ACTIVE | PgState.CLEAN;
 
-    private final PgMap groups = new PgMap();
+    private final PgMap pgMap = new PgMap();
     private OsdMap map = at(50, 0, 1);
 
     private static OsdMap at(int epoch, Integer... up) {
         OsdMap plain = SimpleOsdMap.withPool(SimpleOsdMap.of(Uuid.ZERO, Instant.EPOCH, 2, "osd"), 1, 1);
-        List<Osd> rows = new ArrayList<>(plain.osds());
+        List<OsdMapEntry> rows = new ArrayList<>(plain.osds());
         for (int osd = 0; osd < rows.size(); osd++) {
             rows.set(osd, rows.get(osd).withState(OsdState.EXISTS | (List.of(up).contains(osd) ? OsdState.UP : 0)));
         }
@@ -37,7 +37,7 @@ class PgMapTest {
 
     @BeforeEach
     void follow() {
-        groups.follow(map, Instant.EPOCH);
+        pgMap.follow(map, Instant.EPOCH);
     }
 
     private void report(int osd, int epoch, long state, int... seeds) {
@@ -51,42 +51,42 @@ class PgMapTest {
                 b.state = state;
             }));
         }
-        groups.apply(osd, new PgStatsReport(0, Uuid.ZERO, OsdStat.ZERO, stats, epoch, Map.of()), map);
+        pgMap.apply(osd, new PgStatsReport(0, Uuid.ZERO, OsdStat.ZERO, stats, epoch, Map.of()), map);
     }
 
     @Test
     void nobodyNeedsOlderMapsThanThoseInWhichAllWereClean() {
         report(0, 50, CLEAN, 0, 1, 2);
-        assertThat(groups.minLastEpochClean()).isZero(); // The fourth placement group has no report yet.
+        assertThat(pgMap.minLastEpochClean()).isZero(); // The fourth placement group has no report yet.
         report(1, 48, CLEAN, 3);
-        assertThat(groups.minLastEpochClean()).isEqualTo(48);
+        assertThat(pgMap.minLastEpochClean()).isEqualTo(48);
         report(1, 50, CLEAN, 3);
-        assertThat(groups.minLastEpochClean()).isEqualTo(50);
+        assertThat(pgMap.minLastEpochClean()).isEqualTo(50);
         report(1, 50, PgState.ACTIVE, 3);
-        assertThat(groups.minLastEpochClean()).isEqualTo(7);
+        assertThat(pgMap.minLastEpochClean()).isEqualTo(7);
     }
 
     @Test
-    void anOsdHasTheGroupsThatItServesAndNotThoseThatItIsToServe() {
+    void pgsByOsdCountsActingSetsNotUpSets() {
         PgStats moving = PgStats.EMPTY.with(b -> {
             b.reportedSequence = 1;
             b.reportedEpoch = 50;
             b.mapping = new PgStats.Mapping(List.of(1), 1, List.of(0), 0, 50);
         });
         PgId pg = new PgId(map.pools().firstKey(), 0);
-        groups.apply(
+        pgMap.apply(
                 0, new PgStatsReport(0, Uuid.ZERO, OsdStat.ZERO, new TreeMap<>(Map.of(pg, moving)), 50, Map.of()), map);
-        assertThat(groups.pgsByOsd()).containsExactly(Map.entry(0, 1));
+        assertThat(pgMap.pgsByOsd()).containsExactly(Map.entry(0, 1));
     }
 
     @Test
     void anOsdThatIsUpNeedsTheMapsAfterItsOwn() {
         report(0, 50, CLEAN, 0, 1, 2, 3);
         report(1, 30, CLEAN);
-        assertThat(groups.minLastEpochClean()).isEqualTo(30);
+        assertThat(pgMap.minLastEpochClean()).isEqualTo(30);
         map = at(51, 0);
         follow();
-        assertThat(groups.epochs()).containsOnlyKeys(0);
-        assertThat(groups.minLastEpochClean()).isEqualTo(50);
+        assertThat(pgMap.epochs()).containsOnlyKeys(0);
+        assertThat(pgMap.minLastEpochClean()).isEqualTo(50);
     }
 }

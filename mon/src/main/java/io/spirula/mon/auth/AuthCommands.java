@@ -1,23 +1,23 @@
 package io.spirula.mon.auth;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.orMissing;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.KeyType;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.auth.UnknownKeyType;
-import io.spirula.common.auth.caps.Caps;
 import io.spirula.common.auth.caps.CapsSyntaxException;
+import io.spirula.common.auth.caps.CapsValidator;
 import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
-import io.spirula.common.control.Answers;
 import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.types.EntityName;
@@ -49,13 +49,13 @@ public record AuthCommands(AuthService auth, ConfigService config) {
     /**
      * Returns the entity that a command names.
      *
-     * @param mistake the error message if the name is invalid
+     * @param errorMessage the error message if the name is invalid
      */
-    private static EntityName entity(CommandCall call, String mistake) {
+    private static EntityName entity(CommandCall call, String errorMessage) {
         try {
             return EntityName.parse(call.string("entity"));
         } catch (IllegalArgumentException e) {
-            throw new Refusal(Errno.EINVAL, mistake);
+            throw new CommandException(Errno.EINVAL, errorMessage);
         }
     }
 
@@ -70,7 +70,8 @@ public record AuthCommands(AuthService auth, ConfigService config) {
     static KeyType typeNamed(String name) {
         KeyType type = KeyType.named(name);
         if (type == null) {
-            throw new Refusal(Errno.EINVAL, "invalid key type: " + CommandCall.shown(name) + " (use aes or aes256k)");
+            throw new CommandException(
+                    Errno.EINVAL, "invalid key type: " + CommandCall.shown(name) + " (use aes or aes256k)");
         }
         return type;
     }
@@ -119,7 +120,7 @@ public record AuthCommands(AuthService auth, ConfigService config) {
         return Json.object()
                 .put("entity", name.toString())
                 .put("key", a.key().toBase64())
-                .put("caps", Answers.object(a.caps()));
+                .put("caps", CommandOutputs.object(a.caps()));
     }
 
     private static Bytes printed(CommandCall call, SortedMap<EntityName, EntityAuth> entities) {
@@ -166,17 +167,17 @@ public record AuthCommands(AuthService auth, ConfigService config) {
     /**
      * Parses the keyring in a command's input.
      *
-     * @param mistake the error message if it is invalid
+     * @param errorMessage the error message if it is invalid
      * @param check requires that the keys that the command needs have known types
      */
     private static Keyring inputKeyring(
-            CommandCall call, Function<MalformedInput, String> mistake, UnaryOperator<Keyring> check) {
+            CommandCall call, Function<MalformedInput, String> errorMessage, UnaryOperator<Keyring> check) {
         try {
             return check.apply(Keyring.parse(call.input().utf8()));
         } catch (UnknownKeyType e) {
-            throw new Refusal(Errno.EINVAL, String.valueOf(e.getMessage()));
+            throw new CommandException(Errno.EINVAL, String.valueOf(e.getMessage()));
         } catch (MalformedInput e) {
-            throw new Refusal(Errno.EINVAL, mistake.apply(e));
+            throw new CommandException(Errno.EINVAL, errorMessage.apply(e));
         }
     }
 
@@ -208,9 +209,9 @@ public record AuthCommands(AuthService auth, ConfigService config) {
         for (int i = 0; i < words.size(); i += 2) {
             String service = words.get(i);
             try {
-                Caps.check(service, words.get(i + 1));
+                CapsValidator.check(service, words.get(i + 1));
             } catch (CapsSyntaxException e) {
-                throw new Refusal(Errno.EINVAL, e.text());
+                throw new CommandException(Errno.EINVAL, e.text());
             }
             if (lastCounts || !caps.containsKey(service)) {
                 caps.put(service, words.get(i + 1));
@@ -272,7 +273,7 @@ public record AuthCommands(AuthService auth, ConfigService config) {
      * @param created whether the entry is new and will be committed
      * @param remark a warning for the sender about an existing entry, or an empty string
      */
-    private record Found(EntityAuth entity, boolean created, String remark) {
+    private record GetOrCreateResult(EntityAuth entity, boolean created, String remark) {
         Outcome answer(Bytes output) {
             return created
                     ? Outcome.committed("", output)
@@ -295,26 +296,27 @@ public record AuthCommands(AuthService auth, ConfigService config) {
         return !caps.managesKeys() && caps.allows("auth", call.prefix(), arguments, "rwx");
     }
 
-    private Found existingOrNew(CommandCall call, EntityName name, List<String> words, UnaryOperator<String> mismatch) {
+    private GetOrCreateResult existingOrNew(
+            CommandCall call, EntityName name, List<String> words, UnaryOperator<String> mismatch) {
         SortedMap<String, String> caps = checked(words, true);
         refuseIf(config.givesSecretsTo(name) && isGrantedForAnyClient(call), Errno.EACCES, "access denied");
         EntityAuth known = auth.find(name);
         if (known == null) {
             EntityAuth made = new EntityAuth(newKey(call, name), caps);
             auth.put(name, made);
-            return new Found(made, true, "");
+            return new GetOrCreateResult(made, true, "");
         }
         caps.forEach((service, text) -> invalidIf(!text.equals(known.caps().get(service)), mismatch.apply(service)));
         // The key may have capabilities for further services. The sender gets it only if it could have created it.
         Map<String, String> actual = call.texts();
         known.caps().forEach((service, text) -> actual.put("caps_" + service, text));
         refuseIf(!call.sender().caps().allows("auth", call.prefix(), actual, "rwx"), Errno.EACCES, "access denied");
-        return new Found(known, false, typeRemark(call, known.key()));
+        return new GetOrCreateResult(known, false, typeRemark(call, known.key()));
     }
 
     private Outcome getOrCreate(CommandCall call) {
         EntityName name = entityToChange(call); // Ceph checks the name before the capabilities.
-        Found found = existingOrNew(call, name, capsWords(call), service -> differs(call, service));
+        GetOrCreateResult found = existingOrNew(call, name, capsWords(call), service -> differs(call, service));
         // The plain format is a keyring with the key alone, without capabilities.
         boolean plain = call.format().equals("plain");
         EntityAuth shown = plain ? new EntityAuth(found.entity.key(), Map.of()) : found.entity;
@@ -331,7 +333,7 @@ public record AuthCommands(AuthService auth, ConfigService config) {
         EntityName name = entityToChange(call);
         EntityAuth known = auth.find(name);
         if (known == null) {
-            Found made = existingOrNew(call, name, words, service -> differs(call, service));
+            GetOrCreateResult made = existingOrNew(call, name, words, service -> differs(call, service));
             return made.answer(printed(call, name, made.entity));
         }
         refuseIf(config.givesSecretsTo(name) && isGrantedForAnyClient(call), Errno.EACCES, "access denied");
@@ -346,7 +348,8 @@ public record AuthCommands(AuthService auth, ConfigService config) {
     }
 
     private Outcome getOrCreateKey(CommandCall call) {
-        Found found = existingOrNew(call, entityToChange(call), capsWords(call), service -> differs(call, service));
+        GetOrCreateResult found =
+                existingOrNew(call, entityToChange(call), capsWords(call), service -> differs(call, service));
         boolean plain = call.format().equals("plain");
         return found.answer(plain ? Bytes.of(found.entity.key().toBase64() + "\n") : key(call, found.entity));
     }

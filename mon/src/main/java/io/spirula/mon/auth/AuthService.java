@@ -2,14 +2,14 @@ package io.spirula.mon.auth;
 
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
-import io.spirula.common.auth.GlobalIds;
-import io.spirula.common.auth.KeyPolicy;
+import io.spirula.common.auth.GlobalIdAllocator;
 import io.spirula.common.auth.KeyServer;
 import io.spirula.common.auth.KeyType;
+import io.spirula.common.auth.KeyTypePolicy;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.auth.RotatingKeys;
-import io.spirula.common.auth.TicketTimes;
-import io.spirula.common.command.Refusal;
+import io.spirula.common.auth.TicketLifetimes;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
@@ -36,14 +36,14 @@ import org.jspecify.annotations.Nullable;
  * The authentication database: the keys and capabilities of all entities, the rotating secrets of the services, and the
  * global ids of clients. Ceph: AuthMonitor.
  */
-public final class AuthService extends PaxosService implements GlobalIds {
+public final class AuthService extends PaxosService implements GlobalIdAllocator {
     private static final String PREFIX = "auth";
     private static final String ENTITIES = "auth_entities";
     private static final String ROTATING = "rotating";
     private static final String MAX_GLOBAL_ID = "max_global_id";
     private static final long FIRST_GLOBAL_ID = 4_100;
     /** The number of global ids that one commit reserves. Ceph: mon_globalid_prealloc. */
-    private static final long GLOBAL_IDS_AT_ONCE = 10_000;
+    private static final long GLOBAL_ID_PREALLOC = 10_000;
 
     private static final String NEW_CLUSTER = "mkfs";
     private static final int GLOBAL_IDS_A_SECOND = 1_000;
@@ -59,7 +59,7 @@ public final class AuthService extends PaxosService implements GlobalIds {
 
     private final Clock clock;
     private final RandomGenerator random;
-    private final Supplier<KeyPolicy> policy;
+    private final Supplier<KeyTypePolicy> policy;
     private final KeyServer keyServer;
     private SortedMap<EntityName, EntityAuth> entities = new TreeMap<>();
     private final String self;
@@ -98,8 +98,8 @@ public final class AuthService extends PaxosService implements GlobalIds {
             KeyValueStore store,
             Clock clock,
             RandomGenerator random,
-            Supplier<TicketTimes> times,
-            Supplier<KeyPolicy> policy,
+            Supplier<TicketLifetimes> times,
+            Supplier<KeyTypePolicy> policy,
             Keyring initialKeyring) {
 
         super(PREFIX, store);
@@ -241,14 +241,14 @@ public final class AuthService extends PaxosService implements GlobalIds {
     }
 
     public boolean needsGlobalIds() {
-        return lastOwnGlobalId - lastGlobalId < GLOBAL_IDS_AT_ONCE / 2;
+        return lastOwnGlobalId - lastGlobalId < GLOBAL_ID_PREALLOC / 2;
     }
 
     /** Reserves the next global ids for a monitor by a commit. Must be called on the leader. */
     public void reserveGlobalIds(String monitor) {
         if (!pendingRanges.containsKey(monitor)) {
             long first = Math.max(maxGlobalId, pendingMaxGlobalId) + 1;
-            pendingMaxGlobalId = first + GLOBAL_IDS_AT_ONCE - 1;
+            pendingMaxGlobalId = first + GLOBAL_ID_PREALLOC - 1;
             pendingRanges.put(monitor, new GlobalIdRange(first, pendingMaxGlobalId));
             propose();
         }
@@ -304,7 +304,7 @@ public final class AuthService extends PaxosService implements GlobalIds {
     /**
      * Returns a new key.
      *
-     * @throws Refusal if the cluster forbids its type
+     * @throws CommandException if the cluster forbids its type
      */
     public CryptoKey newKey(KeyType type) {
         requireAllowed(type);
@@ -318,11 +318,11 @@ public final class AuthService extends PaxosService implements GlobalIds {
     /**
      * Checks that {@code auth_allowed_ciphers} allows a key type.
      *
-     * @throws Refusal if it does not
+     * @throws CommandException if it does not
      */
     public void requireAllowed(KeyType type) {
         if (!policy.get().allows(type)) {
-            throw new Refusal(Errno.EINVAL, "auth_allowed_ciphers forbids the type " + type + ": use aes256k");
+            throw new CommandException(Errno.EINVAL, "auth_allowed_ciphers forbids the type " + type + ": use aes256k");
         }
     }
 

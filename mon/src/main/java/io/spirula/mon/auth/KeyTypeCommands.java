@@ -1,15 +1,15 @@
 package io.spirula.mon.auth;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.orMissing;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.auth.EntityAuth;
-import io.spirula.common.auth.KeyPolicy;
 import io.spirula.common.auth.KeyType;
+import io.spirula.common.auth.KeyTypePolicy;
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityName;
@@ -52,15 +52,16 @@ public record KeyTypeCommands(
     private Outcome setPolicy(CommandCall call) {
         call.require("name", "value");
         MonMap map = monmap.pendingMap();
-        KeyPolicy old = map.keyPolicy();
+        KeyTypePolicy old = map.keyPolicy();
         String value = call.string("value");
-        KeyPolicy next = switch (call.string("name")) {
+        KeyTypePolicy next = switch (call.string("name")) {
             case "auth_allowed_ciphers" -> allowing(old, value, call.sender().name());
             case "auth_service_cipher" ->
-                new KeyPolicy(old.epoch(), allowedCode(old, value), old.allowed(), old.preferred());
+                new KeyTypePolicy(old.epoch(), allowedCode(old, value), old.allowed(), old.preferred());
             case "auth_preferred_cipher" ->
-                new KeyPolicy(old.epoch(), old.service(), old.allowed(), allowedCode(old, value));
-            default -> throw new Refusal(Errno.EINVAL, "unknown name " + CommandCall.shown(call.string("name")));
+                new KeyTypePolicy(old.epoch(), old.service(), old.allowed(), allowedCode(old, value));
+            default ->
+                throw new CommandException(Errno.EINVAL, "unknown name " + CommandCall.shown(call.string("name")));
         };
         if (next.equals(old)) {
             return Outcome.text("already set");
@@ -69,7 +70,7 @@ public record KeyTypeCommands(
         return Outcome.committed("");
     }
 
-    private static int allowedCode(KeyPolicy policy, String name) {
+    private static int allowedCode(KeyTypePolicy policy, String name) {
         KeyType type = AuthCommands.typeNamed(name);
         invalidIf(!policy.allows(type), "auth_allowed_ciphers forbids the type " + type);
         return type.code();
@@ -79,7 +80,7 @@ public record KeyTypeCommands(
      * Returns the key policy that allows the listed key types. Refuses a list that would lock out the sender or a
      * daemon.
      */
-    private KeyPolicy allowing(KeyPolicy old, String list, EntityName sender) {
+    private KeyTypePolicy allowing(KeyTypePolicy old, String list, EntityName sender) {
         List<Integer> codes = Stream.of(list.split("[, ]+"))
                 .map(name -> AuthCommands.typeNamed(name).code())
                 .distinct()
@@ -88,13 +89,13 @@ public record KeyTypeCommands(
         int strong = KeyType.AES256K.code();
         invalidIf(!codes.contains(strong), "the list must contain aes256k, which the daemons use");
         if (codes.contains(KeyType.AES.code())) {
-            return new KeyPolicy(old.epoch(), old.service(), codes, old.preferred());
+            return new KeyTypePolicy(old.epoch(), old.service(), codes, old.preferred());
         }
         auth.entities()
                 .forEach((name, entity) -> refuseIf(
                         entity.key().type() == KeyType.AES && (name.type() != EntityType.CLIENT || name.equals(sender)),
                         Errno.EPERM,
                         name + " would be locked out: first run 'ceph auth rotate " + name + " --key-type aes256k'"));
-        return new KeyPolicy(old.epoch(), strong, codes, strong);
+        return new KeyTypePolicy(old.epoch(), strong, codes, strong);
     }
 }

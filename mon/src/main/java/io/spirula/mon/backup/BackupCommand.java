@@ -1,15 +1,15 @@
 package io.spirula.mon.backup;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.osdmap.OsdmapHistory;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.paxos.PaxosRecord;
+import io.spirula.mon.paxos.PersistentPaxosState;
 import io.spirula.mon.quorum.StoreSync;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
@@ -32,35 +32,36 @@ public record BackupCommand(KeyValueStore store, OsdmapService osdmap, Clock clo
     private static final int EPOCHS_MAX = 500;
 
     public Outcome handle(CommandCall call) {
-        Backup backup = take();
+        MonStoreBackup backup = take();
         return Outcome.output(backup.encode()).withText(backup.toString());
     }
 
-    private Backup take() {
+    private MonStoreBackup take() {
         OsdmapHistory history = new OsdmapHistory(store);
         int newest = osdmap.map().epoch();
         long oldest = Math.max(osdmap.firstCommitted(), newest - EPOCHS_MAX);
         ArrayDeque<Bytes> increments = new ArrayDeque<>();
         long bytes = 0;
         int first = newest;
-        for (; first > oldest && bytes < Backup.BYTES_MAX / 4; first--) {
+        for (; first > oldest && bytes < MonStoreBackup.BYTES_MAX / 4; first--) {
             increments.addFirst(history.increment(first));
             bytes += increments.getFirst().size();
         }
         Bytes firstMap = history.full(first);
-        Copy copy = new Copy(bytes + firstMap.size());
+        KeyCollector copy = new KeyCollector(bytes + firstMap.size());
         for (String from = ""; from != null; from = copy.resumeAt) {
             copy.resumeAt = null;
             store.scanAll(from, "", copy);
         }
-        return new Backup(osdmap.map().fsid(), clock.now(), newest, firstMap, List.copyOf(increments), copy.keys);
+        return new MonStoreBackup(
+                osdmap.map().fsid(), clock.now(), newest, firstMap, List.copyOf(increments), copy.keys);
     }
 
     /**
      * Collects the store's keys for a backup. Stops at a large prefix that is not copied, so that the next scan can
      * begin after it.
      */
-    private static final class Copy implements KeyValueStore.Visitor {
+    private static final class KeyCollector implements KeyValueStore.Visitor {
         /** The encoding overhead per store key in bytes, rounded up. */
         private static final int FRAMING = 32;
 
@@ -68,13 +69,13 @@ public record BackupCommand(KeyValueStore store, OsdmapService osdmap, Clock clo
         private long bytes;
         private @Nullable String resumeAt;
 
-        Copy(long bytes) {
+        KeyCollector(long bytes) {
             this.bytes = bytes;
         }
 
         @Override
         public boolean visit(String prefix, String key, Bytes value) {
-            if (prefix.equals(PaxosRecord.PREFIX) || OsdmapHistory.isRebuilt(prefix)) {
+            if (prefix.equals(PersistentPaxosState.PREFIX) || OsdmapHistory.isRebuilt(prefix)) {
                 resumeAt = prefix + "\1";
                 return false;
             }
@@ -82,10 +83,10 @@ public record BackupCommand(KeyValueStore store, OsdmapService osdmap, Clock clo
                 keys.put(prefix, key, value);
                 bytes += FRAMING + prefix.length() + Bytes.of(key).size() + value.size();
             }
-            if (bytes > Backup.BYTES_MAX - FRAMING * EPOCHS_MAX) {
-                throw new Refusal(
+            if (bytes > MonStoreBackup.BYTES_MAX - FRAMING * EPOCHS_MAX) {
+                throw new CommandException(
                         Errno.EFBIG,
-                        "the monitors' data exceeds the " + (Backup.BYTES_MAX >> 20)
+                        "the monitors' data exceeds the " + (MonStoreBackup.BYTES_MAX >> 20)
                                 + " MiB of a backup: remove large values that 'ceph config-key ls' shows");
             }
             return true;

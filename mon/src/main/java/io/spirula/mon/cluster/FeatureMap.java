@@ -5,7 +5,7 @@ import io.spirula.common.maps.ReleaseFeatures;
 import io.spirula.common.types.EntityType;
 import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.session.ConnectedFeatures;
-import io.spirula.mon.session.Sessions;
+import io.spirula.mon.session.MonSessionMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 public final class FeatureMap {
     private FeatureMap() {}
 
-    public static Json of(Sessions sessions, Supplier<QuorumStatus> quorum) {
+    public static Json of(MonSessionMap sessions, Supplier<QuorumStatus> quorum) {
         ConnectedFeatures connected = sessions.features();
         int monitors = Math.max(1, quorum.get().quorum().size());
         Json all = Json.object().put("mon", List.of(feature(0x3f01cfbdfffdffffL, monitors)));

@@ -1,22 +1,22 @@
 package io.spirula.mon.config;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.orInvalid;
-import static io.spirula.common.control.Refusals.orMissing;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.orInvalid;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
 
 import io.spirula.common.admin.OptionDescription;
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
-import io.spirula.common.config.InvalidValue;
+import io.spirula.common.config.InvalidOptionValue;
 import io.spirula.common.config.Option;
-import io.spirula.common.config.OptionCheck;
+import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.config.OptionTable;
 import io.spirula.common.config.OptionType;
-import io.spirula.common.control.Answers;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.OptionAccess;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.ConfigAccessPolicy;
 import io.spirula.common.format.TextTable;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityName;
@@ -55,7 +55,7 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
     private Outcome set(CommandCall call) {
         String name = option(call, "name");
         String value = call.string("value");
-        String refusal = OptionCheck.refusal(name, value);
+        String refusal = OptionSupportCheck.refusal(name, value);
         if (!call.flag("force")) {
             if (refusal != null) {
                 return Outcome.refused(Errno.EOPNOTSUPP, refusal + " (--force stores it for upstream daemons)");
@@ -63,18 +63,18 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
             Option option = orInvalid(OptionTable.find(name), "unrecognized config option '" + name + "'");
             try {
                 value = option.normalized(value);
-            } catch (InvalidValue e) {
+            } catch (InvalidOptionValue e) {
                 return Outcome.refused(e.errno(), "error parsing value: " + e.text());
             }
-            invalidIf(option.isKeptByNobody(), name + " is special and cannot be stored by the mon");
+            invalidIf(option.isNoMonUpdate(), name + " is special and cannot be stored by the mon");
         }
         ConfigTarget target = target(call);
         config.put(ConfigService.key(target, name), value);
 
         // Upstream Ceph silently accepts a target that matches no daemon, and scripts rely on that.
         ConfigTarget meant = target.corrected();
-        String remark = refusal == null ? OptionCheck.remark(name) : refusal;
-        if (OptionAccess.isSecret(name) && List.of("global", "client").contains(target.section())) {
+        String remark = refusal == null ? OptionSupportCheck.remark(name) : refusal;
+        if (ConfigAccessPolicy.isSecret(name) && List.of("global", "client").contains(target.section())) {
             remark += (remark.isEmpty() ? "" : "; ") + "every client receives the secrets of this section";
         }
         return Outcome.committed(
@@ -91,13 +91,13 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
         try {
             return EntityName.parse(who.contains(".") ? who : who + ".");
         } catch (IllegalArgumentException e) {
-            throw new Refusal(Errno.EINVAL, "unrecognized entity '" + who + "'");
+            throw new CommandException(Errno.EINVAL, "unrecognized entity '" + who + "'");
         }
     }
 
     private Outcome get(CommandCall call) {
         EntityName name = entity(call);
-        NavigableMap<String, ConfigService.Entry> set = config.effective(name, "");
+        NavigableMap<String, ConfigService.OptionEntry> set = config.effective(name, "");
         set.replaceAll((option, entry) -> entry.shownTo(call));
         if (call.has("key")) {
             return Outcome.output(value(name, option(call, "key"), set) + "\n");
@@ -118,11 +118,11 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
         return Json.answer(call, all);
     }
 
-    private String value(EntityName name, String key, NavigableMap<String, ConfigService.Entry> set) {
+    private String value(EntityName name, String key, NavigableMap<String, ConfigService.OptionEntry> set) {
         if (key.equals("fsid")) {
             return monMap.get().fsid().toString();
         }
-        ConfigService.Entry entry = set.get(key);
+        ConfigService.OptionEntry entry = set.get(key);
         if (entry != null) {
             return entry.value();
         }
@@ -134,7 +134,7 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
         return new TextTable("WHO", "MASK", "LEVEL", "OPTION", "VALUE", "RO");
     }
 
-    private static List<String> row(String indent, ConfigService.Entry e) {
+    private static List<String> row(String indent, ConfigService.OptionEntry e) {
         Option option = OptionTable.find(e.option());
         return List.of(
                 indent + e.target().section(),
@@ -164,16 +164,16 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
      * Returns all entries in the order of {@code config dump}: section global, then each type with its entities. Within
      * a section they are ordered by option.
      */
-    private List<ConfigService.Entry> inOrder(CommandCall call) {
+    private List<ConfigService.OptionEntry> inOrder(CommandCall call) {
         List<String> types = List.of("global", "mon", "mgr", "osd", "mds", "client");
-        ToIntFunction<ConfigService.Entry> type =
+        ToIntFunction<ConfigService.OptionEntry> type =
                 e -> types.indexOf(e.target().section().split("\\.", 2)[0]);
         return config.entries().values().stream()
                 .filter(e -> type.applyAsInt(e) >= 0)
                 .map(e -> e.shownTo(call))
                 .sorted(Comparator.comparingInt(type)
                         .thenComparing(e -> e.target().section())
-                        .thenComparing(ConfigService.Entry::option))
+                        .thenComparing(ConfigService.OptionEntry::option))
                 .toList();
     }
 
@@ -182,14 +182,14 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
             return Json.answer(call, Json.list(inOrder(call), ConfigCommands::dumped));
         }
         TextTable table = table();
-        for (ConfigService.Entry e : inOrder(call)) {
+        for (ConfigService.OptionEntry e : inOrder(call)) {
             String section = e.target().section();
             table.row(row(section.equals("global") ? "" : section.contains(".") ? "    " : "  ", e));
         }
         return Outcome.output(table.toString());
     }
 
-    private static Json dumped(ConfigService.Entry e) {
+    private static Json dumped(ConfigService.OptionEntry e) {
         Option option = OptionTable.find(e.option());
         return mask(
                 Json.object()
@@ -204,7 +204,7 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
 
     private Outcome help(CommandCall call) {
         Option option = orMissing(OptionTable.find(option(call, "key")), "");
-        return Answers.of(call, () -> OptionDescription.text(option), () -> OptionDescription.json(option));
+        return CommandOutputs.of(call, () -> OptionDescription.text(option), () -> OptionDescription.json(option));
     }
 
     private Outcome list(CommandCall call) {
@@ -212,13 +212,13 @@ public record ConfigCommands(ConfigService config, Supplier<MonMap> monMap) {
                 .filter(o -> o.type() != OptionType.LEVELS)
                 .map(Option::name)
                 .toList();
-        return Answers.lines(call, names);
+        return CommandOutputs.lines(call, names);
     }
 
     private Outcome minimalConf(CommandCall call) {
         MonMap map = monMap.get();
         List<String> hosts = map.monitors().values().stream()
-                .map(m -> "[" + Answers.joined(m.addrs().list()) + "]")
+                .map(m -> "[" + CommandOutputs.joined(m.addrs().list()) + "]")
                 .toList();
         return Outcome.output("# minimal ceph.conf for " + map.fsid() + "\n[global]\n\tfsid = " + map.fsid()
                 + "\n\tmon_host = " + String.join(" ", hosts) + "\n");

@@ -1,18 +1,18 @@
 package io.spirula.mon.config;
 
-import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.ConfigException;
-import io.spirula.common.config.InvalidValue;
+import io.spirula.common.config.InvalidOptionValue;
 import io.spirula.common.config.Option;
-import io.spirula.common.config.OptionCheck;
+import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.config.OptionTable;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.Stamps;
+import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.types.Errno;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,10 +52,10 @@ public record ConfigHistoryCommands(ConfigService config) {
         }
         StringBuilder out = new StringBuilder();
         for (ConfigService.Revision r : shown) {
-            out.append("--- ").append(r.version()).append(" --- ").append(Stamps.iso(r.stamp()));
+            out.append("--- ").append(r.version()).append(" --- ").append(TimestampFormat.iso(r.stamp()));
             out.append(" ---").append(r.description().isEmpty() ? "" : " " + r.description() + " ---");
             out.append('\n');
-            for (ConfigService.Change c : r.changes()) {
+            for (ConfigService.OptionChange c : r.changes()) {
                 line(out, "- ", c.key(), c.before());
                 line(out, "+ ", c.key(), c.after());
             }
@@ -72,7 +72,7 @@ public record ConfigHistoryCommands(ConfigService config) {
     private static Json json(ConfigService.Revision r) {
         return Json.object()
                 .put("version", r.version())
-                .put("timestamp", Stamps.iso(r.stamp()))
+                .put("timestamp", TimestampFormat.iso(r.stamp()))
                 .put("name", r.description())
                 .put("changes", Json.list(r.changes(), c -> {
                     Json json = Json.object().put("name", c.key());
@@ -118,20 +118,20 @@ public record ConfigHistoryCommands(ConfigService config) {
             ConfigTarget target = ConfigTarget.parse(section);
             boolean named = false;
             for (Map.Entry<String, String> e : new TreeMap<>(file.section(section)).entrySet()) {
-                String refusal = OptionCheck.refusal(e.getKey(), e.getValue());
+                String refusal = OptionSupportCheck.refusal(e.getKey(), e.getValue());
                 if (refusal != null) {
                     remarks.add(refusal);
                 }
-                String value = target == null || refusal != null ? null : worthy(e.getKey(), e.getValue());
+                String value = target == null || refusal != null ? null : storableValue(e.getKey(), e.getValue());
                 String key = target == null ? "" : ConfigService.key(target, e.getKey());
-                ConfigService.Entry before = config.entries().get(key);
+                ConfigService.OptionEntry before = config.entries().get(key);
                 if (value == null || before != null && !before.value().equals(value)) {
                     left.append(named ? "" : "\n[" + section + "]\n");
                     left.append("\t" + e.getKey() + " = " + e.getValue() + "\n");
                     named = true;
                 } else if (before == null) {
                     config.put(key, value);
-                    remarks.add(OptionCheck.remark(e.getKey()));
+                    remarks.add(OptionSupportCheck.remark(e.getKey()));
                     changed = true;
                 }
             }
@@ -147,14 +147,14 @@ public record ConfigHistoryCommands(ConfigService config) {
      * Returns the value of a file's option as the central configuration stores it, or null if the option must stay in
      * the file.
      */
-    private static @Nullable String worthy(String name, String value) {
+    private static @Nullable String storableValue(String name, String value) {
         Option option = OptionTable.find(name);
         if (option == null || option.isLocal() || option.flags().contains("cluster_create")) {
             return null;
         }
         try {
             return option.normalized(value);
-        } catch (InvalidValue e) {
+        } catch (InvalidOptionValue e) {
             return null;
         }
     }

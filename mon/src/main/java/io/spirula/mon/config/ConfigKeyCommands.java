@@ -1,8 +1,8 @@
 package io.spirula.mon.config;
 
 import static io.spirula.common.config.MonConf.MON_CONFIG_KEY_MAX_ENTRY_SIZE;
-import static io.spirula.common.control.Refusals.orMissing;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;

@@ -7,8 +7,8 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.mon.KvData;
 import io.spirula.common.mgrlink.MonitorState;
 import io.spirula.mon.service.PaxosService;
-import io.spirula.mon.session.Session;
-import io.spirula.mon.session.Sessions;
+import io.spirula.mon.session.MonSession;
+import io.spirula.mon.session.MonSessionMap;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import java.util.Collections;
@@ -37,7 +37,7 @@ public final class ConfigKeyService extends PaxosService {
     /** The monitor store's prefix for config-key entries, as in Ceph. */
     private static final String KEYS = "mon_config_key";
 
-    private final Sessions sessions;
+    private final MonSessionMap sessions;
 
     /** The changed values by key; empty for a removed key. */
     private final NavigableMap<String, Optional<Bytes>> pending = new TreeMap<>();
@@ -45,7 +45,7 @@ public final class ConfigKeyService extends PaxosService {
     private NavigableMap<String, Bytes> ofManager = Collections.emptyNavigableMap();
     private long ofManagerVersion;
 
-    public ConfigKeyService(KeyValueStore store, Sessions sessions) {
+    public ConfigKeyService(KeyValueStore store, MonSessionMap sessions) {
         super("kv", store);
         this.sessions = sessions;
     }
@@ -74,9 +74,9 @@ public final class ConfigKeyService extends PaxosService {
     }
 
     /** Passes every key with a prefix, and its value, to {@code action} in order. */
-    public void scan(String beginning, BiConsumer<String, Bytes> action) {
-        store().scan(KEYS, beginning, (key, value) -> {
-            boolean fits = key.startsWith(beginning);
+    public void scan(String keyPrefix, BiConsumer<String, Bytes> action) {
+        store().scan(KEYS, keyPrefix, (key, value) -> {
+            boolean fits = key.startsWith(keyPrefix);
             if (fits) {
                 action.accept(key, value);
             }
@@ -85,11 +85,11 @@ public final class ConfigKeyService extends PaxosService {
     }
 
     /** Returns the keys with a prefix and their values, after the pending changes. */
-    public NavigableMap<String, Bytes> allLatest(String beginning) {
+    public NavigableMap<String, Bytes> allLatest(String keyPrefix) {
         NavigableMap<String, Bytes> all = new TreeMap<>();
-        scan(beginning, all::put);
+        scan(keyPrefix, all::put);
         pending.forEach((key, value) -> {
-            if (key.startsWith(beginning)) {
+            if (key.startsWith(keyPrefix)) {
                 all.compute(key, (k, old) -> value.orElse(null));
             }
         });
@@ -99,17 +99,17 @@ public final class ConfigKeyService extends PaxosService {
     /** Returns an immutable copy of the committed values of the manager's modules. */
     public NavigableMap<String, Bytes> managerValues() {
         if (ofManagerVersion != version()) {
-            Map<String, Optional<Bytes>> news = new TreeMap<>();
+            Map<String, Optional<Bytes>> updates = new TreeMap<>();
             boolean isIncremental = ofManagerVersion > 0
                     && ofManagerVersion < version()
-                    && collect(ofManagerVersion + 1, MonitorState.STORE_PREFIX, news);
+                    && collect(ofManagerVersion + 1, MonitorState.STORE_PREFIX, updates);
             if (!isIncremental) {
                 TreeMap<String, Bytes> all = new TreeMap<>();
                 scan(MonitorState.STORE_PREFIX, all::put);
                 ofManager = Collections.unmodifiableNavigableMap(all);
-            } else if (!news.isEmpty()) {
+            } else if (!updates.isEmpty()) {
                 TreeMap<String, Bytes> all = new TreeMap<>(ofManager);
-                news.forEach((key, value) ->
+                updates.forEach((key, value) ->
                         all.compute(key, (k, old) -> value.map(Bytes::compact).orElse(null)));
                 ofManager = Collections.unmodifiableNavigableMap(all);
             }
@@ -185,32 +185,32 @@ public final class ConfigKeyService extends PaxosService {
      * Sends a subscriber the changes since its last update, or all values if these changes are no longer known. The
      * caller must check that the subscriber may read the keys.
      */
-    public void send(Session session, String what) {
-        Session.Subscription s = session.subscriptions().get(what);
+    public void send(MonSession session, String what) {
+        MonSession.Subscription s = session.subscriptions().get(what);
         if (s == null || s.next() > version()) {
             return;
         }
-        String beginning = what.substring(SUBSCRIPTION.length());
-        TreeMap<String, Optional<Bytes>> news = new TreeMap<>();
-        boolean incremental = s.next() > 1 && s.next() >= firstCommitted() && collect(s.next(), beginning, news);
+        String keyPrefix = what.substring(SUBSCRIPTION.length());
+        TreeMap<String, Optional<Bytes>> updates = new TreeMap<>();
+        boolean incremental = s.next() > 1 && s.next() >= firstCommitted() && collect(s.next(), keyPrefix, updates);
         if (!incremental) {
-            news.clear();
-            scan(beginning, (key, value) -> news.put(key, Optional.of(value)));
+            updates.clear();
+            scan(keyPrefix, (key, value) -> updates.put(key, Optional.of(value)));
         }
-        news.keySet().removeIf(key -> !isAccessible(key, session.caps()));
-        session.send(new KvData(version(), beginning, incremental, encode(news)));
+        updates.keySet().removeIf(key -> !isAccessible(key, session.caps()));
+        session.send(new KvData(version(), keyPrefix, incremental, encode(updates)));
         session.sent(what, version());
     }
 
-    private boolean collect(long from, String beginning, Map<String, Optional<Bytes>> news) {
+    private boolean collect(long from, String keyPrefix, Map<String, Optional<Bytes>> updates) {
         for (long v = from; v <= version(); v++) {
             Bytes changes = stored(Long.toString(v));
             if (changes == null) {
                 return false;
             }
             decode(changes).forEach((key, value) -> {
-                if (key.startsWith(beginning)) {
-                    news.put(key, value);
+                if (key.startsWith(keyPrefix)) {
+                    updates.put(key, value);
                 }
             });
         }

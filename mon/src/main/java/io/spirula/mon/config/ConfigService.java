@@ -2,8 +2,8 @@ package io.spirula.mon.config;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.config.Config;
-import io.spirula.common.config.OptionCheck;
-import io.spirula.common.control.OptionAccess;
+import io.spirula.common.config.OptionSupportCheck;
+import io.spirula.common.control.ConfigAccessPolicy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
@@ -13,10 +13,10 @@ import io.spirula.common.message.mon.ConfigMessage;
 import io.spirula.common.mgrlink.MonitorState;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
-import io.spirula.crush.CrushContent;
+import io.spirula.crush.AbstractCrushMap;
 import io.spirula.mon.service.PaxosService;
-import io.spirula.mon.session.Session;
-import io.spirula.mon.session.Sessions;
+import io.spirula.mon.session.MonSession;
+import io.spirula.mon.session.MonSessionMap;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import java.time.Instant;
@@ -45,27 +45,27 @@ public final class ConfigService extends PaxosService {
     private static final long HISTORY_KEPT = 10_000;
 
     /** The value of an option for the daemons and clients that a target selects. */
-    record Entry(ConfigTarget target, String option, String value) {
-        Entry shownTo(CommandCall call) {
-            return new Entry(target, option, OptionAccess.shown(option, call, value));
+    record OptionEntry(ConfigTarget target, String option, String value) {
+        OptionEntry shownTo(CommandCall call) {
+            return new OptionEntry(target, option, ConfigAccessPolicy.shown(option, call, value));
         }
     }
 
     /** A change of one option. A value is null if the option was not set before or is not set any more. */
-    record Change(
+    record OptionChange(
             String key, @Nullable String before, @Nullable String after) {
-        Change shownTo(CommandCall call) {
-            Entry entry = entry(key, "");
+        OptionChange shownTo(CommandCall call) {
+            OptionEntry entry = entry(key, "");
             String option = entry == null ? key : entry.option;
-            return new Change(
+            return new OptionChange(
                     key,
-                    before == null ? null : OptionAccess.shown(option, call, before),
-                    after == null ? null : OptionAccess.shown(option, call, after));
+                    before == null ? null : ConfigAccessPolicy.shown(option, call, before),
+                    after == null ? null : ConfigAccessPolicy.shown(option, call, after));
         }
     }
 
     /** One version of the configuration: its time, an optional description, and the changes. */
-    record Revision(long version, Instant stamp, String description, List<Change> changes) {
+    record Revision(long version, Instant stamp, String description, List<OptionChange> changes) {
         Revision shownTo(CommandCall call) {
             return new Revision(
                     version,
@@ -76,11 +76,11 @@ public final class ConfigService extends PaxosService {
     }
 
     private final ConfigKeyService keys;
-    private final Sessions sessions;
+    private final MonSessionMap sessions;
     private final Clock clock;
     private final Supplier<OsdMap> osdMap;
     private final List<Config> own;
-    private NavigableMap<String, Entry> entries = Collections.emptyNavigableMap();
+    private NavigableMap<String, OptionEntry> entries = Collections.emptyNavigableMap();
 
     /** The changed values by key; empty for a removed option. */
     private final NavigableMap<String, Optional<String>> pending = new TreeMap<>();
@@ -92,7 +92,7 @@ public final class ConfigService extends PaxosService {
     public ConfigService(
             KeyValueStore store,
             ConfigKeyService keys,
-            Sessions sessions,
+            MonSessionMap sessions,
             Clock clock,
             Supplier<OsdMap> osdMap,
             List<Config> own) {
@@ -105,7 +105,7 @@ public final class ConfigService extends PaxosService {
     }
 
     /** Returns all options that are set, by key. A key consists of the target and the option. */
-    NavigableMap<String, Entry> entries() {
+    NavigableMap<String, OptionEntry> entries() {
         return entries;
     }
 
@@ -126,14 +126,14 @@ public final class ConfigService extends PaxosService {
             Map<String, String> values = new TreeMap<>();
             for (String section : sections(config.name())) {
                 keys.scan(KEYS + section + "/", (key, value) -> {
-                    Entry entry = entry(key.substring(KEYS.length()), value.utf8());
+                    OptionEntry entry = entry(key.substring(KEYS.length()), value.utf8());
                     if (entry != null && !entry.target.isMasked()) {
                         values.put(entry.option, entry.value);
                     }
                 });
             }
             config.setMonitors(values);
-            OptionCheck.logIdle(config.centralValues());
+            OptionSupportCheck.logIneffective(config.centralValues());
         }
     }
 
@@ -143,10 +143,10 @@ public final class ConfigService extends PaxosService {
 
     @Override
     protected void updateFromPaxos(long version) {
-        TreeMap<String, Entry> all = new TreeMap<>();
+        TreeMap<String, OptionEntry> all = new TreeMap<>();
         keys.scan(KEYS, (stored, value) -> {
             String key = stored.substring(KEYS.length());
-            Entry entry = entry(key, value.utf8());
+            OptionEntry entry = entry(key, value.utf8());
             if (entry != null) {
                 all.put(key, entry);
             }
@@ -158,11 +158,11 @@ public final class ConfigService extends PaxosService {
     }
 
     /** Parses a key and its value. The options of manager modules contain slashes themselves. */
-    private static @Nullable Entry entry(String key, String value) {
+    private static @Nullable OptionEntry entry(String key, String value) {
         int module = key.indexOf("/mgr/");
         int slash = module >= 0 ? module : key.lastIndexOf('/');
         ConfigTarget target = ConfigTarget.parse(slash < 0 ? "global" : key.substring(0, slash));
-        return target == null ? null : new Entry(target, key.substring(slash + 1), value);
+        return target == null ? null : new OptionEntry(target, key.substring(slash + 1), value);
     }
 
     @Override
@@ -206,7 +206,7 @@ public final class ConfigService extends PaxosService {
     /** Changes an option. Creates no new version if the value stays the same. */
     private void change(String key, Optional<String> value) {
         Optional<String> now =
-                pending.getOrDefault(key, Optional.ofNullable(entries.get(key)).map(Entry::value));
+                pending.getOrDefault(key, Optional.ofNullable(entries.get(key)).map(OptionEntry::value));
         if (!now.equals(value)) {
             propose();
             pending.put(key, value);
@@ -227,8 +227,8 @@ public final class ConfigService extends PaxosService {
                 history,
                 new Encoder().time(clock.now()).string(pendingDescription).toBytes());
         pending.forEach((key, value) -> {
-            Entry before = entries.get(key);
-            Optional<String> old = Optional.ofNullable(before).map(Entry::value);
+            OptionEntry before = entries.get(key);
+            Optional<String> old = Optional.ofNullable(before).map(OptionEntry::value);
             if (old.equals(value)) {
                 return;
             }
@@ -252,19 +252,19 @@ public final class ConfigService extends PaxosService {
             // The first version has no changes and no time.
             return version == 1 ? new Revision(1, Instant.EPOCH, "", List.of()) : null;
         }
-        TreeMap<String, Change> changes = new TreeMap<>();
+        TreeMap<String, OptionChange> changes = new TreeMap<>();
         keys.scan(history, (key, value) -> {
             String name = key.substring(history.length());
             if (name.isEmpty()) {
                 return;
             }
             String option = name.substring(1);
-            Change other = changes.getOrDefault(option, new Change(option, null, null));
+            OptionChange other = changes.getOrDefault(option, new OptionChange(option, null, null));
             changes.put(
                     option,
                     name.charAt(0) == '-'
-                            ? new Change(option, value.utf8(), other.after)
-                            : new Change(option, other.before, value.utf8()));
+                            ? new OptionChange(option, value.utf8(), other.after)
+                            : new OptionChange(option, other.before, value.utf8()));
         });
         Decoder in = new Decoder(stored);
         return new Revision(version, in.time(), in.string(), new ArrayList<>(changes.values()));
@@ -282,17 +282,17 @@ public final class ConfigService extends PaxosService {
      * section. With equal masks, the more specific section has priority, and within a section the last entry. Ceph:
      * ConfigMap::generate_entity_map.
      */
-    NavigableMap<String, Entry> effective(EntityName name, String host) {
-        NavigableMap<String, Entry> chosen = new TreeMap<>();
-        Place place = null;
+    NavigableMap<String, OptionEntry> effective(EntityName name, String host) {
+        NavigableMap<String, OptionEntry> chosen = new TreeMap<>();
+        DaemonCrushLocation place = null;
         for (String section : storedSections(name)) {
-            for (Entry entry : entries.values()) {
+            for (OptionEntry entry : entries.values()) {
                 if (!entry.target.section().equals(section)) {
                     continue;
                 }
-                Entry rival = chosen.get(entry.option);
+                OptionEntry rival = chosen.get(entry.option);
                 if (entry.target.isMasked() || rival != null && rival.target.isMasked()) {
-                    place = place == null ? place(name, host) : place;
+                    place = place == null ? crushLocationOf(name, host) : place;
                     boolean broader =
                             rival != null && rival.target.breadth(place.crush) < entry.target.breadth(place.crush);
                     if (broader || !entry.target.covers(place.location, place.deviceClass)) {
@@ -313,7 +313,7 @@ public final class ConfigService extends PaxosService {
         String dotted = name + ".";
         return dotted.startsWith("client.rgw.")
                 || entries.values().stream()
-                        .filter(entry -> OptionAccess.isSecret(entry.option))
+                        .filter(entry -> ConfigAccessPolicy.isSecret(entry.option))
                         .map(entry -> entry.target.section())
                         .anyMatch(section -> section.startsWith("client.") && dotted.startsWith(section + "."));
     }
@@ -342,10 +342,10 @@ public final class ConfigService extends PaxosService {
         return sections;
     }
 
-    private record Place(CrushContent crush, Map<String, String> location, String deviceClass) {}
+    private record DaemonCrushLocation(AbstractCrushMap crush, Map<String, String> location, String deviceClass) {}
 
-    private Place place(EntityName name, String host) {
-        CrushContent crush = crush();
+    private DaemonCrushLocation crushLocationOf(EntityName name, String host) {
+        AbstractCrushMap crush = crush();
         Map<String, String> location = new LinkedHashMap<>();
         Integer bucket = host.isEmpty() ? null : crush.itemId(host);
         if (bucket != null) {
@@ -363,10 +363,10 @@ public final class ConfigService extends PaxosService {
             String known = crush.itemClass(osd);
             deviceClass = known == null ? "" : known;
         }
-        return new Place(crush, location, deviceClass);
+        return new DaemonCrushLocation(crush, location, deviceClass);
     }
 
-    private CrushContent crush() {
+    private AbstractCrushMap crush() {
         crushBytes = osdMap.get().crush();
         return osdMap.get().crushMap();
     }
@@ -387,7 +387,7 @@ public final class ConfigService extends PaxosService {
     }
 
     /** Called when the CRUSH map may have changed. Options with masks may then apply to other daemons. */
-    public void placesChanged() {
+    public void crushMapChanged() {
         if (!osdMap.get().crush().equals(crushBytes)
                 && entries.values().stream().anyMatch(e -> e.target.isMasked())) {
             sendToSubscribers();
@@ -395,11 +395,11 @@ public final class ConfigService extends PaxosService {
     }
 
     /** Sends a client or daemon the options that apply to it. */
-    public void send(Session session) {
+    public void send(MonSession session) {
         send(session, of(session.name(), session.hostname()));
     }
 
-    private void send(Session session, Map<String, String> values) {
+    private void send(MonSession session, Map<String, String> values) {
         session.config(values);
         session.send(new ConfigMessage(values));
         session.sent("config", version());

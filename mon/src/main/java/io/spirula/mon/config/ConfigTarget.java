@@ -1,6 +1,6 @@
 package io.spirula.mon.config;
 
-import io.spirula.crush.CrushContent;
+import io.spirula.crush.AbstractCrushMap;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConfigTarget(String section, String locationType, String locationValue, String deviceClass) {
     private static final Set<String> TYPES = Set.of("auth", "mon", "osd", "mds", "mgr", "client");
-    private static final Set<String> PLACES = Set.of("host", "chassis", "rack", "row", "room", "datacenter", "root");
+    private static final Set<String> BUCKET_TYPES =
+            Set.of("host", "chassis", "rack", "row", "room", "datacenter", "root");
 
     /** Parses a target such as {@code osd/host:a/class:ssd}. Returns null if it is invalid. */
     public static @Nullable ConfigTarget parse(String who) {
@@ -49,7 +50,7 @@ public record ConfigTarget(String section, String locationType, String locationV
      * mask such as {@code a:host} turned around.
      */
     ConfigTarget corrected() {
-        boolean isSwapped = PLACES.contains(locationValue) && !PLACES.contains(locationType);
+        boolean isSwapped = BUCKET_TYPES.contains(locationValue) && !BUCKET_TYPES.contains(locationType);
         return new ConfigTarget(
                 section.replaceFirst("\\.\\*$", ""),
                 isSwapped ? locationValue : locationType,
@@ -70,7 +71,7 @@ public record ConfigTarget(String section, String locationType, String locationV
      * Returns a number that is smaller for a more specific mask. A smaller type of bucket is more specific than a
      * larger one, and a location is more specific than a device class.
      */
-    int breadth(CrushContent crush) {
+    int breadth(AbstractCrushMap crush) {
         int type = locationType.isEmpty() ? -1 : crush.typeId(locationType);
         return type >= 0 ? type : crush.typeNames().size() + (deviceClass.isEmpty() ? 1 : 0);
     }

@@ -1,13 +1,13 @@
 package io.spirula.mon.crush;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.orMissing;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
-import io.spirula.common.control.Answers;
 import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushEditException;
 import io.spirula.crush.CrushEditor;
@@ -18,7 +18,7 @@ import java.util.Optional;
 /**
  * The commands that create, rename, move and swap buckets of the CRUSH map. Replies follow Ceph's mon/OSDMonitor.cc.
  */
-public record CrushBucketCommands(CrushEdits crush) {
+public record CrushBucketCommands(PendingCrushEditor crush) {
     public void register(CommandCatalog commands) {
         commands.on("osd crush add-bucket", this::add);
         commands.on("osd crush rename-bucket", this::rename);
@@ -32,7 +32,7 @@ public record CrushBucketCommands(CrushEdits crush) {
     private Outcome add(CommandCall call) {
         String name = call.string("name");
         CrushMap map = crush.pending();
-        Map<String, String> location = CrushEdits.location(call);
+        Map<String, String> location = PendingCrushEditor.location(call);
         if (map.itemId(name) != null) {
             return Outcome.text("bucket '" + name + "' already exists");
         }
@@ -47,14 +47,14 @@ public record CrushBucketCommands(CrushEdits crush) {
             }
         });
         return Outcome.committed("added bucket " + name + " type " + call.string("type")
-                + (location.isEmpty() ? " to crush map" : " to location " + Answers.braced(location)));
+                + (location.isEmpty() ? " to crush map" : " to location " + CommandOutputs.braced(location)));
     }
 
     private static void named(CrushEditor editor, int id, String name) {
         try {
             editor.setItemName(id, name);
         } catch (CrushEditException e) {
-            throw new Refusal(Errno.EINVAL, "error setting bucket name to '" + name + "'");
+            throw new CommandException(Errno.EINVAL, "error setting bucket name to '" + name + "'");
         }
     }
 
@@ -62,15 +62,15 @@ public record CrushBucketCommands(CrushEdits crush) {
         String from = call.string("srcname");
         String to = call.string("dstname");
         try {
-            crush.apply(editor -> editor.renameBucket(from, to), CrushEdits::explained);
-        } catch (Refusal r) {
+            crush.apply(editor -> editor.renameBucket(from, to), PendingCrushEditor::explained);
+        } catch (CommandException r) {
             return r.errno() == Errno.EALREADY ? Outcome.text(r.text()) : Outcome.refused(r.errno(), r.text());
         }
         return Outcome.committed("renamed bucket " + from + " into " + to);
     }
 
     /** Places an item at a location: a move or an additional link. */
-    private interface Placing {
+    private interface MoveOrLink {
         void place(CrushEditor editor, int id, Map<String, String> location);
     }
 
@@ -84,14 +84,14 @@ public record CrushBucketCommands(CrushEdits crush) {
         });
     }
 
-    private Outcome place(CommandCall call, String done, Placing placing) {
+    private Outcome place(CommandCall call, String done, MoveOrLink placing) {
         String name = call.string("name");
         CrushMap map = crush.pending();
         call.strings("args"); // Refuses a wrong type of argument first; its contents are checked later.
         int id = orMissing(map.itemId(name), "item " + name + " does not exist");
-        Map<String, String> location = CrushEdits.location(call);
-        String what =
-                "item id " + id + " name '" + name + "' to location " + Answers.braced(location) + " in crush map";
+        Map<String, String> location = PendingCrushEditor.location(call);
+        String what = "item id " + id + " name '" + name + "' to location " + CommandOutputs.braced(location)
+                + " in crush map";
         if (new CrushEditor(map).isAt(id, location)) {
             return Outcome.text("no need to move " + what);
         }
@@ -141,7 +141,7 @@ public record CrushBucketCommands(CrushEdits crush) {
             if (e.errno() == CrushEditException.Errno.ENOENT) {
                 return Outcome.text("item " + id + " does not appear in that position");
             }
-            throw CrushEdits.refusal(e);
+            throw PendingCrushEditor.refusal(e);
         }
         return Outcome.committed("removed item id " + id + " name '" + name + "' from crush map");
     }

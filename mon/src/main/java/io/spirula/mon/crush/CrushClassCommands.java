@@ -1,14 +1,14 @@
 package io.spirula.mon.crush;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
-import io.spirula.common.control.Answers;
 import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.control.OsdIds;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The commands that manage device classes. Replies follow Ceph's mon/OSDMonitor.cc. */
-public record CrushClassCommands(OsdmapService osdmap, CrushEdits crush) {
+public record CrushClassCommands(OsdmapService osdmap, PendingCrushEditor crush) {
 
     public void register(CommandCatalog commands) {
         commands.on("osd crush class create", this::create);
@@ -77,7 +77,7 @@ public record CrushClassCommands(OsdmapService osdmap, CrushEdits crush) {
         String name = call.string("class");
         CrushMap map = crush.committed();
         List<Integer> osds = map.classId(name) < 0 ? List.of() : List.copyOf(map.devicesOfClass(name));
-        return Answers.lines(call, osds);
+        return CommandOutputs.lines(call, osds);
     }
 
     private Outcome get(CommandCall call) {
@@ -97,7 +97,7 @@ public record CrushClassCommands(OsdmapService osdmap, CrushEdits crush) {
             }
             list.add(Json.object().put("osd", osd).put("device_class", name == null ? "" : name));
         }
-        return Answers.of(call, out::toString, () -> list);
+        return CommandOutputs.of(call, out::toString, () -> list);
     }
 
     /**
@@ -127,7 +127,7 @@ public record CrushClassCommands(OsdmapService osdmap, CrushEdits crush) {
             for (int osd : wanted) {
                 String had = editor.itemClass(osd);
                 if (had != null && !had.equals(name)) {
-                    throw new Refusal(
+                    throw new CommandException(
                             Errno.EBUSY,
                             text + "osd." + osd + " has already bound to class '" + had
                                     + "', can not reset class to '" + name

@@ -1,16 +1,16 @@
 package io.spirula.mon.crush;
 
 import static io.spirula.common.config.OsdConf.OSD_CRUSH_UPDATE_WEIGHT_SET;
-import static io.spirula.common.control.Refusals.orMissing;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.Answers;
 import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.control.OsdIds;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushEditor;
@@ -18,7 +18,7 @@ import io.spirula.mon.osdmap.OsdmapService;
 import java.util.Map;
 
 /** The commands that add OSDs to the CRUSH map and change weights. Replies follow Ceph's mon/OSDMonitor.cc. */
-public record CrushDeviceCommands(OsdmapService osdmap, CrushEdits crush, Config config) {
+public record CrushDeviceCommands(OsdmapService osdmap, PendingCrushEditor crush, Config config) {
 
     public void register(CommandCatalog commands) {
         commands.on("osd crush set", this::set);
@@ -46,9 +46,10 @@ public record CrushDeviceCommands(OsdmapService osdmap, CrushEdits crush, Config
         call.require("id");
         int osd = device(call, "Create");
         double weight = call.real("weight", 0);
-        Map<String, String> location = CrushEdits.location(call);
+        Map<String, String> location = PendingCrushEditor.location(call);
         if (crush.pending().itemName(osd) == null) { // Only add and create-or-move place a new device.
-            throw new Refusal(Errno.ENOENT, "unable to set" + placed(osd, weight, location) + ": does not exist");
+            throw new CommandException(
+                    Errno.ENOENT, "unable to set" + placed(osd, weight, location) + ": does not exist");
         }
         boolean changed = crush.changeIf(e -> e.updateItem(osd, (float) weight, "osd." + osd, location));
         String what = "set" + placed(osd, weight, location);
@@ -63,7 +64,7 @@ public record CrushDeviceCommands(OsdmapService osdmap, CrushEdits crush, Config
         call.require("id");
         int osd = device(call, "Create");
         double weight = call.real("weight", 0);
-        Map<String, String> location = CrushEdits.location(call);
+        Map<String, String> location = PendingCrushEditor.location(call);
         if (new CrushEditor(crush.pending()).isAt(osd, location)) {
             return set(call);
         }
@@ -73,17 +74,17 @@ public record CrushDeviceCommands(OsdmapService osdmap, CrushEdits crush, Config
 
     private static String placed(int osd, double weight, Map<String, String> location) {
         return " item id " + osd + " name 'osd." + osd + "' weight " + Json.number(weight, 6) + " at location "
-                + Answers.braced(location);
+                + CommandOutputs.braced(location);
     }
 
     private Outcome createOrMove(CommandCall call) {
         int osd = device(call, " create");
         double weight = call.real("weight", 0);
-        Map<String, String> location = CrushEdits.location(call);
+        Map<String, String> location = PendingCrushEditor.location(call);
         boolean changed = crush.changeIf(
                 e -> e.createOrMoveItem(osd, (float) weight, "osd." + osd, location, updateWeightSets()));
         String what = " item name 'osd." + osd + "' weight " + Json.number(weight, 6) + " at location "
-                + Answers.braced(location) + " to crush map";
+                + CommandOutputs.braced(location) + " to crush map";
         return changed
                 ? Outcome.committed("create-or-move updating" + what)
                 : Outcome.text("create-or-move updated" + what);

@@ -1,6 +1,6 @@
 package io.spirula.mon.crush;
 
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
@@ -11,7 +11,7 @@ import io.spirula.crush.MalformedCrushMap;
 import io.spirula.mon.osdmap.OsdmapService;
 
 /** The commands that replace the whole CRUSH map. Replies follow Ceph's mon/OSDMonitor.cc. */
-public record CrushMapCommands(OsdmapService osdmap, CrushEdits crush) {
+public record CrushMapCommands(OsdmapService osdmap, PendingCrushEditor crush) {
 
     public Outcome handle(CommandCall call) {
         OsdMap pending = osdmap.pendingMap();
@@ -29,7 +29,7 @@ public record CrushMapCommands(OsdmapService osdmap, CrushEdits crush) {
                 prior >= 0 && prior != osdmap.map().crushVersion(),
                 Errno.EPERM,
                 "prior_version " + prior + " != crush version " + osdmap.map().crushVersion());
-        PoolRules.requireForAll(map, pending);
+        PoolCrushRuleValidator.requireForAll(map, pending);
         crush.put(map);
         return Outcome.committed(Integer.toString(osdmap.map().crushVersion() + 1));
     }

@@ -1,16 +1,16 @@
 package io.spirula.mon.crush;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.Answers;
+import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.MapPrinting;
-import io.spirula.common.maps.FormatterSink;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.maps.CrushDumpSink;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushDump;
@@ -22,12 +22,12 @@ import io.spirula.mon.osdmap.OsdmapService;
 import java.util.NavigableMap;
 
 /** The commands that manage CRUSH rules. Replies follow Ceph's mon/OSDMonitor.cc. */
-public record CrushRuleCommands(OsdmapService osdmap, CrushEdits crush, Config config) {
+public record CrushRuleCommands(OsdmapService osdmap, PendingCrushEditor crush, Config config) {
 
     public void register(CommandCatalog commands) {
         commands.on(
                 "osd crush rule ls",
-                c -> Answers.lines(c, crush.committed().ruleNames().values()));
+                c -> CommandOutputs.lines(c, crush.committed().ruleNames().values()));
         commands.on("osd crush rule ls-by-class", this::listByClass);
         commands.on("osd crush rule dump", this::dump);
         commands.on("osd crush rule create-simple", c -> create(c, c.string("mode", "firstn"), ""));
@@ -43,7 +43,7 @@ public record CrushRuleCommands(OsdmapService osdmap, CrushEdits crush, Config c
         CrushMap map = crush.committed();
         int id = map.classId(name);
         refuseIf(id < 0, Errno.ENOENT, "failed to get rules by class '" + name + "'");
-        return Answers.lines(call, new CrushEditor(map).rulesUsingClass(id));
+        return CommandOutputs.lines(call, new CrushEditor(map).rulesUsingClass(id));
     }
 
     private Outcome dump(CommandCall call) {
@@ -58,7 +58,7 @@ public record CrushRuleCommands(OsdmapService osdmap, CrushEdits crush, Config c
     }
 
     private static Object rule(CrushMap map, int number) {
-        return MapPrinting.written(f -> new CrushDump(map, new FormatterSink(f)).rule(number));
+        return ClusterMapJson.written(f -> new CrushDump(map, new CrushDumpSink(f)).rule(number));
     }
 
     private Outcome create(CommandCall call, String mode, String deviceClass) {
@@ -69,7 +69,7 @@ public record CrushRuleCommands(OsdmapService osdmap, CrushEdits crush, Config c
         crush.change(
                 e -> e.addSimpleRule(
                         name, call.string("root"), call.string("type"), deviceClass, mode, Rule.REPLICATED),
-                CrushEdits::explained);
+                PendingCrushEditor::explained);
         return Outcome.committed("");
     }
 
@@ -81,7 +81,7 @@ public record CrushRuleCommands(OsdmapService osdmap, CrushEdits crush, Config c
         if (crush.pending().ruleId(name) >= 0) {
             return Outcome.text("rule " + name + " already exists");
         }
-        int number = crush.change(e -> ErasureCodeProfile.of(profile).addRule(e, name), CrushEdits::explained);
+        int number = crush.change(e -> ErasureCodeProfile.of(profile).addRule(e, name), PendingCrushEditor::explained);
         return Outcome.committed("created rule " + name + " at " + number);
     }
 
@@ -106,7 +106,7 @@ public record CrushRuleCommands(OsdmapService osdmap, CrushEdits crush, Config c
         if (map.ruleId(from) < 0 && map.ruleId(to) >= 0) {
             return Outcome.text("already renamed to '" + to + "'");
         }
-        crush.apply(e -> e.renameRule(from, to), CrushEdits::explained);
+        crush.apply(e -> e.renameRule(from, to), PendingCrushEditor::explained);
         return Outcome.committed("");
     }
 }

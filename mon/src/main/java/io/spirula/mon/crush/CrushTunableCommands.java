@@ -1,27 +1,27 @@
 package io.spirula.mon.crush;
 
-import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
-import io.spirula.common.control.Answers;
+import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.MapPrinting;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushDump;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.Tunables;
 
 /** The commands that show and change the CRUSH map's tunables. Replies follow Ceph's mon/OSDMonitor.cc. */
-public record CrushTunableCommands(CrushEdits crush) {
+public record CrushTunableCommands(PendingCrushEditor crush) {
     public void register(CommandCatalog commands) {
         commands.on("osd crush set-all-straw-buckets-to-straw2", this::convert);
         commands.on("osd crush tunables", this::choose);
         commands.on("osd crush set-tunable", this::set);
         commands.on("osd crush get-tunable", this::get);
-        commands.json("osd crush show-tunables", c -> MapPrinting.crushMap(crush.committed(), CrushDump::tunables));
+        commands.json("osd crush show-tunables", c -> ClusterMapJson.crushMap(crush.committed(), CrushDump::tunables));
     }
 
     private Outcome convert(CommandCall call) {
@@ -32,7 +32,7 @@ public record CrushTunableCommands(CrushEdits crush) {
     private Outcome choose(CommandCall call) {
         String name = call.string("profile");
         Tunables.Profile profile = Tunables.Profile.ofLabel(name)
-                .orElseThrow(() -> new Refusal(Errno.EINVAL, "unrecognized profile '" + name + "'"));
+                .orElseThrow(() -> new CommandException(Errno.EINVAL, "unrecognized profile '" + name + "'"));
         crush.apply(e -> e.setTunables(profile));
         return Outcome.committed("adjusted tunables profile to " + name);
     }
@@ -48,6 +48,6 @@ public record CrushTunableCommands(CrushEdits crush) {
         String tunable = call.string("tunable");
         invalidIf(!tunable.equals("straw_calc_version"), "unrecognized tunable '" + CommandCall.shown(tunable) + "'");
         int version = crush.committed().tunables().strawCalcVersion();
-        return Answers.of(call, () -> version + "\n", () -> Json.object().put("straw_calc_version", version));
+        return CommandOutputs.of(call, () -> version + "\n", () -> Json.object().put("straw_calc_version", version));
     }
 }

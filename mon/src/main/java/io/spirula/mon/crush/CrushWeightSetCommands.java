@@ -1,12 +1,12 @@
 package io.spirula.mon.crush;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.orMissing;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
@@ -23,7 +23,7 @@ import java.util.function.LongSupplier;
  * The commands that manage weight sets. A weight set replaces the weights of the hierarchy for one pool, or for all
  * pools without one. Replies follow Ceph's mon/OSDMonitor.cc.
  */
-public record CrushWeightSetCommands(OsdmapService osdmap, CrushEdits crush) {
+public record CrushWeightSetCommands(OsdmapService osdmap, PendingCrushEditor crush) {
 
     public void register(CommandCatalog commands) {
         commands.on("osd crush weight-set create-compat", c -> create(ChooseArgs.DEFAULT, 1));
@@ -57,7 +57,7 @@ public record CrushWeightSetCommands(OsdmapService osdmap, CrushEdits crush) {
 
     private void requireStraw2() {
         if (crush.pending().buckets().stream().anyMatch(b -> b.algorithm() != BucketAlgorithm.STRAW2)) {
-            throw new Refusal(Errno.EPERM, "crush map contains one or more bucket(s) that are not straw2");
+            throw new CommandException(Errno.EPERM, "crush map contains one or more bucket(s) that are not straw2");
         }
     }
 
@@ -99,7 +99,7 @@ public record CrushWeightSetCommands(OsdmapService osdmap, CrushEdits crush) {
         for (int i = 0; i < weights.length; i++) {
             weights[i] = (int) (Float.parseFloat(words.get(i)) * 0x10000);
         }
-        crush.apply(e -> e.adjustChooseArgsWeight(pool, item, weights), CrushEdits::explained);
+        crush.apply(e -> e.adjustChooseArgsWeight(pool, item, weights), PendingCrushEditor::explained);
         return Outcome.committed("");
     }
 }

@@ -16,11 +16,11 @@ import java.util.function.Consumer;
  * callbacks. If a write fails, the process stops, because nothing may continue without the data.
  */
 final class CommitThread implements Committer {
-    private record Work(StoreTransaction transaction, Runnable whenDurable) {}
+    private record QueuedTransaction(StoreTransaction transaction, Runnable whenDurable) {}
 
-    private static final Work STOP = new Work(new StoreTransaction(), () -> {});
+    private static final QueuedTransaction STOP = new QueuedTransaction(new StoreTransaction(), () -> {});
 
-    private final BlockingQueue<Work> queue = new LinkedBlockingQueue<>();
+    private final BlockingQueue<QueuedTransaction> queue = new LinkedBlockingQueue<>();
     private final KeyValueStore store;
     private final Reactor reactor;
     private final Consumer<RuntimeException> onFailure;
@@ -36,13 +36,13 @@ final class CommitThread implements Committer {
 
     @Override
     public void commit(StoreTransaction transaction, Runnable whenDurable) {
-        queue.add(new Work(transaction, whenDurable));
+        queue.add(new QueuedTransaction(transaction, whenDurable));
     }
 
     private void run() {
         boolean stopping = false;
         while (!stopping) {
-            List<Work> batch = new ArrayList<>();
+            List<QueuedTransaction> batch = new ArrayList<>();
             try {
                 batch.add(queue.take());
             } catch (InterruptedException e) {

@@ -1,8 +1,8 @@
 package io.spirula.mon.daemon;
 
-import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.control.FsMapText;
-import io.spirula.common.control.Stamps;
+import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.mgr.MgrMap;
@@ -13,7 +13,7 @@ import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.Proposals;
+import io.spirula.mon.service.PaxosProposalQueue;
 import java.time.Duration;
 import java.util.stream.Collectors;
 
@@ -28,7 +28,7 @@ final class MapLogger {
     private final MgrmapService mgrmap;
     private final LogService log;
     private final HealthService health;
-    private final Proposals proposals;
+    private final PaxosProposalQueue proposals;
 
     MapLogger(
             MonmapService monmap,
@@ -37,7 +37,7 @@ final class MapLogger {
             MgrmapService mgrmap,
             LogService log,
             HealthService health,
-            Proposals proposals) {
+            PaxosProposalQueue proposals) {
         this.monmap = monmap;
         this.osdmap = osdmap;
         this.mdsmap = mdsmap;
@@ -68,7 +68,7 @@ final class MapLogger {
         String mons = map.ranks().stream()
                 .map(name -> name + "=" + map.addrs(name))
                 .collect(Collectors.joining(",", "{", "}"));
-        String removed = "{" + Answers.joined(map.removedRanks()) + "}";
+        String removed = "{" + CommandOutputs.joined(map.removedRanks()) + "}";
         log.debug("monmap e" + map.epoch() + ": " + map.size() + " mons at " + mons + " removed_ranks: " + removed);
     }
 
@@ -82,7 +82,7 @@ final class MapLogger {
     }
 
     private void mgrmap(MgrMap map) {
-        String since = "since " + Stamps.span(Duration.between(map.activeChange(), health.now()));
+        String since = "since " + TimestampFormat.span(Duration.between(map.activeChange(), health.now()));
         String active = map.activeGid() == 0
                 ? "no daemons active (" + since + ")"
                 : map.activeName() + "(active, " + (map.available() ? "" : "starting, ") + since + ")";

@@ -12,20 +12,20 @@ import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.auth.MonAuthClient;
 import io.spirula.common.auth.MonAuthServer;
-import io.spirula.common.auth.TicketTimes;
+import io.spirula.common.auth.TicketLifetimes;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigReport;
-import io.spirula.common.config.Live;
-import io.spirula.common.control.Alarm;
-import io.spirula.common.control.Answers;
+import io.spirula.common.config.LiveSettings;
+import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.DaemonConfigs;
-import io.spirula.common.control.Permit;
-import io.spirula.common.control.RequestQueue;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.FairRequestQueue;
+import io.spirula.common.control.ReportedDaemonConfigs;
+import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
@@ -42,7 +42,7 @@ import io.spirula.common.msgr.LocalAddresses;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.MessengerOptions;
-import io.spirula.common.msgr.Traffic;
+import io.spirula.common.msgr.TrafficCounters;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -50,8 +50,8 @@ import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.mon.CommandRunner;
-import io.spirula.mon.MonPeers;
 import io.spirula.mon.Monitor;
+import io.spirula.mon.PeerMonitorDispatcher;
 import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.backup.BackupCommand;
 import io.spirula.mon.config.ConfigKeyService;
@@ -60,34 +60,34 @@ import io.spirula.mon.health.HealthMutes;
 import io.spirula.mon.health.HealthService;
 import io.spirula.mon.log.LogService;
 import io.spirula.mon.mdsmap.FsHealth;
-import io.spirula.mon.mdsmap.MdsBeacons;
+import io.spirula.mon.mdsmap.MdsBeaconHandler;
+import io.spirula.mon.mdsmap.MdsRankAssigner;
 import io.spirula.mon.mdsmap.MdsmapService;
-import io.spirula.mon.mdsmap.Ranks;
 import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.mgrmap.MgrmapService;
-import io.spirula.mon.monitors.ElectionAdmin;
-import io.spirula.mon.monitors.MonitorAdmin;
+import io.spirula.mon.monitors.ElectionAdminCommands;
+import io.spirula.mon.monitors.MonAdminSocketCommands;
 import io.spirula.mon.monitors.QuorumCommands;
 import io.spirula.mon.monitors.StoreScrub;
 import io.spirula.mon.monmap.MonmapService;
-import io.spirula.mon.osdmap.OsdReports;
+import io.spirula.mon.osdmap.OsdMessageHandler;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.paxos.PaxosSettings;
-import io.spirula.mon.pool.PoolQuotas;
-import io.spirula.mon.pool.PoolRequests;
-import io.spirula.mon.pool.RemovedSnaps;
-import io.spirula.mon.quorum.Membership;
+import io.spirula.mon.pool.PoolQuotaEnforcer;
+import io.spirula.mon.pool.PoolRequestHandler;
+import io.spirula.mon.pool.RemovedSnapsPruner;
 import io.spirula.mon.quorum.MonState;
-import io.spirula.mon.quorum.Peers;
+import io.spirula.mon.quorum.PeerMonitorConnections;
+import io.spirula.mon.quorum.QuorumMembership;
 import io.spirula.mon.quorum.QuorumStatus;
-import io.spirula.mon.quorum.SeedMap;
+import io.spirula.mon.quorum.SeedMonMap;
 import io.spirula.mon.quorum.StoreSync;
 import io.spirula.mon.quorum.TimeCheck;
+import io.spirula.mon.service.PaxosProposalQueue;
 import io.spirula.mon.service.PaxosService;
-import io.spirula.mon.service.Proposals;
-import io.spirula.mon.session.MonOps;
-import io.spirula.mon.session.Sessions;
+import io.spirula.mon.session.MonOpTracker;
+import io.spirula.mon.session.MonSessionMap;
 import io.spirula.mon.store.Committer;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
@@ -109,7 +109,7 @@ import java.util.stream.Stream;
  */
 public final class MonDaemon {
     private static final Duration TICK = Duration.ofSeconds(5);
-    private static final Duration FAREWELL = Duration.ofSeconds(1);
+    private static final Duration SHUTDOWN_DELAY = Duration.ofSeconds(1);
 
     /**
      * The throttles of the monitor's messenger. Only bytes are limited, not the message count, because every queued
@@ -134,7 +134,7 @@ public final class MonDaemon {
 
     private final Env env;
     private final String name;
-    private final OwnAddresses addresses;
+    private final LocalMonAddresses addresses;
     private final MonmapService monmap;
     private final OsdmapService osdmap;
     private final AuthService auth;
@@ -144,27 +144,27 @@ public final class MonDaemon {
     private final LogService log;
     private final HealthService health;
     private final ManagerReportCache reports;
-    private final Sessions sessions;
-    private final Proposals proposals;
+    private final MonSessionMap sessions;
+    private final PaxosProposalQueue proposals;
     private final PaxosDriver paxos;
     private final List<PaxosService> all;
-    private final OsdReports osdReports;
-    private final PoolQuotas poolQuotas;
-    private final RemovedSnaps removedSnaps;
-    private final Ranks ranks;
-    private final ManagerHost manager;
+    private final OsdMessageHandler osdReports;
+    private final PoolQuotaEnforcer poolQuotas;
+    private final RemovedSnapsPruner removedSnaps;
+    private final MdsRankAssigner ranks;
+    private final EmbeddedManagerHost manager;
     private final Monitor monitor;
-    private final MonPeers peers;
-    private final Membership membership;
+    private final PeerMonitorDispatcher peers;
+    private final QuorumMembership membership;
     private final TimeCheck timeCheck;
     private final CommandTable adminTable;
     private final Messenger messenger;
     private final ConfigReport configReport;
     private final MapLogger mapLogger;
-    private final MonitorAdmin.Elections elections;
+    private final MonAdminSocketCommands.ElectionCounters elections;
 
     private Consumer<String> whenOut = why -> stop();
-    private final Alarm timer;
+    private final SingleTaskTimer timer;
     private long leftNanos;
     private long askedForIdsNanos = Long.MIN_VALUE;
     private boolean stopped;
@@ -183,14 +183,15 @@ public final class MonDaemon {
                 config.as(new EntityName(EntityType.MGR, config.ifSet(MGR_NAME).orElse("x")));
         Clock clock = env.clock();
         Reactor reactor = env.reactor();
-        timer = new Alarm(reactor);
-        MonMap stored = NewStore.map(store);
-        Keyring initialKeyring = NewStore.keyring(store);
-        addresses = OwnAddresses.of(name, stored, config);
+        timer = new SingleTaskTimer(reactor);
+        MonMap stored = MkfsStoreData.map(store);
+        Keyring initialKeyring = MkfsStoreData.keyring(store);
+        addresses = LocalMonAddresses.of(name, stored, config);
         EntityAddrs addrs = addresses.announced();
-        MonMap initialMap = stored.epoch() == 0 ? SeedMap.expecting(stored, firstMembers(config), name, addrs) : stored;
+        MonMap initialMap =
+                stored.epoch() == 0 ? SeedMonMap.expecting(stored, firstMembers(config), name, addrs) : stored;
         Uuid fsid = initialMap.fsid();
-        sessions = new Sessions();
+        sessions = new MonSessionMap();
         EntityName self = new EntityName(EntityType.MON, name);
 
         monmap = new MonmapService(store, clock, sessions, initialMap);
@@ -200,7 +201,7 @@ public final class MonDaemon {
                 store,
                 clock,
                 env.random(),
-                Live.of(config, TicketTimes::of),
+                LiveSettings.of(config, TicketLifetimes::of),
                 () -> monmap.map().keyPolicy(),
                 initialKeyring);
         mgrmap = new MgrmapService(store, clock, sessions);
@@ -213,12 +214,12 @@ public final class MonDaemon {
         HealthMutes healthMutes = new HealthMutes(store, clock, log);
         all = List.of(monmap, osdmap, auth, mgrmap, mdsmap, options, configKeys, healthMutes, log);
         paxos = new PaxosDriver(store, env.committer(), reactor, PaxosSettings.of(config));
-        proposals = new Proposals(paxos, reactor, all);
+        proposals = new PaxosProposalQueue(paxos, reactor, all);
         reports = new ManagerReportCache(reactor, this::requestReport, osdmap::created);
         health = new HealthService(osdmap, mgrmap, reports, log, healthMutes, config, clock);
-        poolQuotas = new PoolQuotas(osdmap, reports, log);
-        removedSnaps = new RemovedSnaps(osdmap, reports, config);
-        osdReports = new OsdReports(osdmap, proposals, log, clock, config);
+        poolQuotas = new PoolQuotaEnforcer(osdmap, reports, log);
+        removedSnaps = new RemovedSnapsPruner(osdmap, reports, config);
+        osdReports = new OsdMessageHandler(osdmap, proposals, log, clock, config);
 
         AuthSettings settings = AuthSettings.configured(EntityType.MON, config);
         MonAuthServer authServer = new MonAuthServer(
@@ -231,8 +232,8 @@ public final class MonDaemon {
                 new MonAuthClient(settings, new EntityName(EntityType.MON, ""), auth.keyServer(), env.random());
         EntityId id = new EntityId(EntityType.MON, initialMap.rank(name));
         messenger = env.messengers().make(id, MESSENGERS, authClient, authServer);
-        Peers reach = new Peers(messenger, monmap::map);
-        membership = new Membership(
+        PeerMonitorConnections reach = new PeerMonitorConnections(messenger, monmap::map);
+        membership = new QuorumMembership(
                 name,
                 addrs,
                 env.metadata(),
@@ -255,7 +256,7 @@ public final class MonDaemon {
         paxos.listen(proposals, membership::bootstrap);
         Supplier<QuorumStatus> quorum = membership::status;
         Supplier<TimeCheck.Status> clocks = timeCheck::status;
-        DaemonConfigs monitorConfigs = new DaemonConfigs();
+        ReportedDaemonConfigs monitorConfigs = new ReportedDaemonConfigs();
 
         CommandTable table = new CommandTable();
         adminTable = new CommandTable();
@@ -266,14 +267,14 @@ public final class MonDaemon {
                 this::runInManager,
                 reports,
                 this::auditManager,
-                new RequestQueue(reactor, sessions::count, paxos::lastCommitted),
+                new FairRequestQueue(reactor, sessions::count, paxos::lastCommitted),
                 clock);
-        peers = new MonPeers(membership, reach, timeCheck, monmap, auth, log, monitorConfigs, proposals);
-        MonOps ops = new MonOps(config, clock);
-        ranks = new Ranks(mdsmap, proposals, log, config, reactor);
-        MdsBeacons beacons = new MdsBeacons(mdsmap, proposals, ranks, log, fsid);
+        peers = new PeerMonitorDispatcher(membership, reach, timeCheck, monmap, auth, log, monitorConfigs, proposals);
+        MonOpTracker ops = new MonOpTracker(config, clock);
+        ranks = new MdsRankAssigner(mdsmap, proposals, log, config, reactor);
+        MdsBeaconHandler beacons = new MdsBeaconHandler(mdsmap, proposals, ranks, log, fsid);
         health.addChecks(add -> FsHealth.check(mdsmap.map(), beacons, add));
-        PoolRequests poolRequests = new PoolRequests(
+        PoolRequestHandler poolRequests = new PoolRequestHandler(
                 osdmap,
                 mdsmap,
                 auth,
@@ -281,7 +282,7 @@ public final class MonDaemon {
                 reports,
                 store,
                 clock,
-                (call, reply) -> commands.run(call, Permit.EVERYTHING, reply),
+                (call, reply) -> commands.run(call, CommandAuthorizer.EVERYTHING, reply),
                 commands::denied);
         monitor = new Monitor(
                 monmap,
@@ -307,9 +308,9 @@ public final class MonDaemon {
                 clock);
         messenger.setDispatcher(monitor);
 
-        Traffic traffic = new Traffic();
+        TrafficCounters traffic = new TrafficCounters();
         messenger.countIn(traffic);
-        MonitorAdmin admin = new MonitorAdmin(
+        MonAdminSocketCommands admin = new MonAdminSocketCommands(
                 monmap,
                 osdmap,
                 reports,
@@ -317,11 +318,11 @@ public final class MonDaemon {
                 table,
                 ops,
                 config,
-                List.of(paxos.counters().group(), traffic.group()));
+                List.of(paxos.counters().group(), traffic.perfCounters()));
         admin.register(adminTable);
-        new ElectionAdmin(membership.connectivity(), membership).register(adminTable);
+        new ElectionAdminCommands(membership.connectivity(), membership).register(adminTable);
         elections = admin.elections();
-        manager = new ManagerHost(
+        manager = new EmbeddedManagerHost(
                 name,
                 env,
                 managerConfig,
@@ -331,13 +332,13 @@ public final class MonDaemon {
                 reports,
                 monitorConfigs,
                 proposals,
-                new MonitorStates(
+                new MonitorStateSnapshotter(
                         monmap, osdmap, mdsmap, mgrmap, auth, options, configKeys, health, monitorConfigs, quorum),
-                new ManagerChanges(osdmap, mdsmap, mgrmap, auth, options, configKeys, proposals, commands),
+                new ManagerChangeApplier(osdmap, mdsmap, mgrmap, auth, options, configKeys, proposals, commands),
                 admin.counters(),
                 new QuorumCommands(name, monmap, sessions, quorum, clocks)::monStatus);
         CommandCatalog catalog = new CommandCatalog(MonDaemon.class);
-        new MonitorCommands(
+        new MonCommandRegistrar(
                         name,
                         monmap,
                         osdmap,
@@ -363,7 +364,7 @@ public final class MonDaemon {
         catalog.addTo(table);
         proposals.listen(manager::committed);
         osdmap.listen(map -> messenger.requireFeatures(map.requiredFeatures()));
-        osdmap.listen(map -> options.placesChanged());
+        osdmap.listen(map -> options.crushMapChanged());
 
         osdmap.trimUpTo(() -> reports.digest().minLastEpochClean(), () -> config.get(MON_MIN_OSDMAP_EPOCHS));
         log.joins(() -> membership.state().isInQuorum(), this::submitLog);
@@ -388,7 +389,7 @@ public final class MonDaemon {
 
     /** Returns whether the monitor map in a store contains the address of this monitor. */
     static boolean isPlaced(KeyValueStore store, String name) {
-        MonInfo self = NewStore.map(store).monitors().get(name);
+        MonInfo self = MkfsStoreData.map(store).monitors().get(name);
         return self != null && self.isPlaced();
     }
 
@@ -398,7 +399,7 @@ public final class MonDaemon {
      * @param keyring the keys that a new cluster starts with, including {@code mon.}
      */
     public static void makeStore(KeyValueStore store, MonMap map, Keyring keyring) {
-        store.apply(NewStore.contents(map, keyring));
+        store.apply(MkfsStoreData.contents(map, keyring));
     }
 
     /**
@@ -449,13 +450,13 @@ public final class MonDaemon {
     }
 
     /** Notifies the other parts of this monitor when it joins or leaves the quorum. */
-    private final class QuorumListener implements Membership.Listener {
+    private final class QuorumListener implements QuorumMembership.Listener {
         @Override
         public void leads(int epoch, SortedSet<Integer> quorum) {
             elections.all().increment();
             elections.won().increment();
             proposals.lead();
-            sessions.forgetElsewhere();
+            sessions.clearPeonReports();
             osdReports.begin();
             ranks.begin();
             manager.elected();
@@ -477,14 +478,14 @@ public final class MonDaemon {
                     monmap.rememberMetadata(monmap.map().ranks().get(rank), m, metadata);
                 }
             });
-            proposals.commitBeside(metadata);
+            proposals.commitUnversioned(metadata);
             auth.tick();
             List<String> names = QuorumCommands.names(monmap.map(), quorum);
             log.info("mon." + name + " is new leader, mons " + String.join(",", names) + " in quorum (ranks "
-                    + Answers.joined(quorum) + ")");
+                    + CommandOutputs.joined(quorum) + ")");
             mapLogger.begin();
             if (quorum.size() > 1) {
-                reports.refresh(false, nanos -> health.sayOverall());
+                reports.refresh(false, nanos -> health.logOverallHealth());
             }
         }
 
@@ -548,7 +549,7 @@ public final class MonDaemon {
          * command's sender its reply.
          */
         private void leave(String why) {
-            env.reactor().schedule(FAREWELL, () -> whenOut.accept(why));
+            env.reactor().schedule(SHUTDOWN_DELAY, () -> whenOut.accept(why));
         }
 
         @Override
@@ -557,7 +558,7 @@ public final class MonDaemon {
                     + there + " now: start it again, and it listens there";
             // The map may have come from another monitor. It must be in the store, because the next start may find no
             // other monitor.
-            env.committer().commit(NewStore.seen(monmap.map()), () -> leave(why));
+            env.committer().commit(MkfsStoreData.seen(monmap.map()), () -> leave(why));
         }
     }
 
@@ -641,7 +642,7 @@ public final class MonDaemon {
                         manager.sendState();
                     }));
         } else if (membership.state() == MonState.PEON) {
-            reportConfig(configReport.news());
+            reportConfig(configReport.changes());
             if (auth.needsGlobalIds()) {
                 askForGlobalIds();
             }
@@ -715,7 +716,7 @@ public final class MonDaemon {
         return health;
     }
 
-    public Sessions sessions() {
+    public MonSessionMap sessions() {
         return sessions;
     }
 }

@@ -2,16 +2,16 @@ package io.spirula.mon.daemon;
 
 import static io.spirula.common.config.MonConf.MON_DATA;
 
-import io.spirula.common.admin.AdminDesk;
+import io.spirula.common.admin.AdminSocketService;
 import io.spirula.common.admin.CephRelease;
 import io.spirula.common.admin.DaemonLog;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
-import io.spirula.common.config.SystemNames;
+import io.spirula.common.config.SystemNameService;
+import io.spirula.common.daemon.BindAddressPicker;
 import io.spirula.common.daemon.DaemonOptions;
 import io.spirula.common.daemon.DaemonProgram;
-import io.spirula.common.daemon.HostAddresses;
-import io.spirula.common.daemon.HostFacts;
+import io.spirula.common.daemon.HostMetadata;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.mgrlink.ManagerLink;
 import io.spirula.common.msgr.MessengerFactory;
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MonMain {
     private static final Logger LOG = LoggerFactory.getLogger(MonMain.class);
-    private static final Duration LOOKUP_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration DNS_TIMEOUT = Duration.ofSeconds(10);
     private static final String EXTRACT = "--extract-monmap";
     private static final String INJECT = "--inject-monmap";
     private static final Set<String> OWN_OPTIONS = Set.of("--monmap", EXTRACT, INJECT);
@@ -66,15 +66,15 @@ public final class MonMain {
             if (name.isEmpty() || options.config().name().type() != EntityType.MON) {
                 throw new ConfigException("the monitor's name is missing: use -i NAME");
             }
-            Path folder = Path.of(options.config().get(MON_DATA));
+            Path directory = Path.of(options.config().get(MON_DATA));
             if (options.mkfs()) {
-                return new MonCreation(options, name, folder, new SystemNames(LOOKUP_PATIENCE)).make();
+                return new MonMkfs(options, name, directory, new SystemNameService(DNS_TIMEOUT)).make();
             }
-            requireStore(folder);
+            requireStore(directory);
             String inject = options.values().get(INJECT);
             String extract = options.values().get(EXTRACT);
             if (inject != null || extract != null) {
-                try (RocksKeyValueStore store = RocksKeyValueStore.open(folder.resolve("store.db"))) {
+                try (RocksKeyValueStore store = RocksKeyValueStore.open(directory.resolve("store.db"))) {
                     if (inject != null) {
                         new MonMapFile(Path.of(inject)).inject(store, name);
                     } else {
@@ -83,23 +83,24 @@ public final class MonMain {
                 }
                 return 0;
             }
-            return serve(program, options.config(), folder, log, managers);
+            return serve(program, options.config(), directory, log, managers);
         });
     }
 
-    private static void requireStore(Path folder) {
-        if (!Files.isDirectory(folder)) {
+    private static void requireStore(Path directory) {
+        if (!Files.isDirectory(directory)) {
             throw new ConfigException(
-                    "monitor data directory at '" + folder + "' does not exist: have you run 'mkfs'?");
+                    "monitor data directory at '" + directory + "' does not exist: have you run 'mkfs'?");
         }
     }
 
-    private static int serve(DaemonProgram program, Config given, Path folder, DaemonLog log, ManagerProvider managers)
+    private static int serve(
+            DaemonProgram program, Config given, Path directory, DaemonLog log, ManagerProvider managers)
             throws InterruptedException {
         String name = given.name().id();
-        program.heedSignals(log);
-        RocksKeyValueStore store = RocksKeyValueStore.open(folder.resolve("store.db"));
-        Config config = MonDaemon.isPlaced(store, name) ? given : HostAddresses.withPublic(given);
+        program.installSignalHandlers(log);
+        RocksKeyValueStore store = RocksKeyValueStore.open(directory.resolve("store.db"));
+        Config config = MonDaemon.isPlaced(store, name) ? given : BindAddressPicker.withPublic(given);
         NettyReactor reactor = NettyReactor.start("mon", program::die);
         NettyReactor managerReactor = NettyReactor.start("mgr", program::die);
         CommitThread commits = new CommitThread(store, reactor, program::failed);
@@ -122,10 +123,10 @@ public final class MonMain {
                 return d;
             });
             LOG.info("mon.{} listens on {}", name, daemon.addrs());
-            AdminDesk desk =
-                    DaemonProgram.on(reactor, () -> AdminDesk.open(config, daemon.adminCommands(), reactor, log));
+            AdminSocketService adminSocket = DaemonProgram.on(
+                    reactor, () -> AdminSocketService.open(config, daemon.adminCommands(), reactor, log));
             program.awaitStop();
-            desk.close();
+            adminSocket.close();
             DaemonProgram.on(reactor, () -> {
                 daemon.stop();
                 return daemon;
@@ -145,17 +146,17 @@ public final class MonMain {
 
     private static MessengerFactory messengers(NettyReactor reactor, RandomGenerator random, Config config) {
         return NettyMessenger.factory(reactor, random, DaemonMessages.REGISTRY)
-                .adjusted(o -> o.withHeap(Runtime.getRuntime().maxMemory()).withPorts(HostAddresses.ports(config)));
+                .adjusted(o -> o.withHeap(Runtime.getRuntime().maxMemory()).withPorts(BindAddressPicker.ports(config)));
     }
 
     /** Returns the properties of the monitor and its host, as {@code ceph mon metadata} shows them. */
     public static Map<String, String> metadata() {
-        Map<String, String> facts = HostFacts.collect();
-        facts.putAll(CephRelease.METADATA);
-        facts.put("compression_algorithms", "none");
-        facts.put("device_ids", "");
-        facts.put("device_paths", "");
-        facts.put("devices", "");
-        return facts;
+        Map<String, String> metadata = HostMetadata.collect();
+        metadata.putAll(CephRelease.METADATA);
+        metadata.put("compression_algorithms", "none");
+        metadata.put("device_ids", "");
+        metadata.put("device_paths", "");
+        metadata.put("devices", "");
+        return metadata;
     }
 }

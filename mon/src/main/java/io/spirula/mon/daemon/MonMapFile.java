@@ -6,7 +6,7 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.mon.monmap.MonmapService;
-import io.spirula.mon.paxos.PaxosRecord;
+import io.spirula.mon.paxos.PersistentPaxosState;
 import io.spirula.mon.quorum.StoreSync;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
@@ -42,7 +42,7 @@ record MonMapFile(Path file) {
     /** Writes the newest map of a store to the file. */
     void extract(KeyValueStore store) {
         try {
-            Files.write(file, NewStore.map(store).encoded().toArray());
+            Files.write(file, MkfsStoreData.map(store).encoded().toArray());
         } catch (IOException e) {
             throw new ConfigException("error writing monmap to " + file + ": " + reason(e), e);
         }
@@ -57,7 +57,7 @@ record MonMapFile(Path file) {
      */
     void inject(KeyValueStore store, String name) {
         MonMap map = read("unable to read monmap from");
-        MonMap before = NewStore.map(store);
+        MonMap before = MkfsStoreData.map(store);
         MonInfo self = map.monitors().get(name);
         if (StoreSync.isUnfinished(store)) {
             throw new ConfigException("the store of mon." + name
@@ -84,14 +84,18 @@ record MonMapFile(Path file) {
      * that value, which must not replace the imported map.
      */
     private static StoreTransaction withoutPendingMap(KeyValueStore store) {
-        PaxosRecord.Uncommitted pending = PaxosRecord.load(store).uncommitted();
+        PersistentPaxosState.Uncommitted pending =
+                PersistentPaxosState.load(store).uncommitted();
         StoreTransaction change = new StoreTransaction();
         if (pending != null) {
             StoreTransaction kept = new StoreTransaction();
             StoreTransaction.CODEC.fromBytes(pending.value()).changes().stream()
                     .filter(c -> !c.prefix().equals(MonmapService.PREFIX))
                     .forEach(kept::add);
-            change.put(PaxosRecord.PREFIX, Long.toString(pending.version()), StoreTransaction.CODEC.toBytes(kept));
+            change.put(
+                    PersistentPaxosState.PREFIX,
+                    Long.toString(pending.version()),
+                    StoreTransaction.CODEC.toBytes(kept));
         }
         return change;
     }

@@ -6,8 +6,8 @@ import static io.spirula.common.config.MonConf.MON_WARN_ON_INSECURE_GLOBAL_ID_RE
 import static io.spirula.common.config.MonConf.MON_WARN_ON_OSD_DOWN_OUT_INTERVAL_ZERO;
 
 import io.spirula.common.config.Config;
-import io.spirula.common.control.DaemonConfigs;
-import io.spirula.common.control.Warnings;
+import io.spirula.common.control.HealthWarnings;
+import io.spirula.common.control.ReportedDaemonConfigs;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.mon.monitors.QuorumCommands;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 record QuorumHealth(
         String name,
         MonmapService monmap,
-        DaemonConfigs monitorConfigs,
+        ReportedDaemonConfigs monitorConfigs,
         Supplier<QuorumStatus> quorum,
         Supplier<TimeCheck.Status> clocks,
         Config config) {
@@ -48,7 +48,7 @@ record QuorumHealth(
                 .toList();
         if (config.get(MON_WARN_ON_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED)) {
             String summary = (who.size() == 1 ? "mon is" : "mons are") + " allowing insecure global_id reclaim";
-            Warnings.ifAny(checks, "AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED", summary, who);
+            HealthWarnings.ifAny(checks, "AUTH_INSECURE_GLOBAL_ID_RECLAIM_ALLOWED", summary, who);
         }
     }
 
@@ -57,7 +57,7 @@ record QuorumHealth(
         if (monitor.equals(name)) {
             return config.get(AUTH_ALLOW_INSECURE_GLOBAL_ID_RECLAIM);
         }
-        DaemonConfigs.State reported = monitorConfigs.of("mon." + monitor);
+        ReportedDaemonConfigs.ReportedConfig reported = monitorConfigs.of("mon." + monitor);
         // Daemons do not report options at their defaults. The default forbids it.
         return reported != null
                 && reported.values().containsKey(option)
@@ -71,7 +71,8 @@ record QuorumHealth(
         if (config.get(MON_OSD_DOWN_OUT_INTERVAL).toSeconds() == 0
                 && config.get(MON_WARN_ON_OSD_DOWN_OUT_INTERVAL_ZERO)) {
             String what = " has mon_osd_down_out_interval set to 0";
-            Warnings.ifAny(checks, "OSD_NO_DOWN_OUT_INTERVAL", "mon " + name + what, List.of("mon." + name + what));
+            HealthWarnings.ifAny(
+                    checks, "OSD_NO_DOWN_OUT_INTERVAL", "mon " + name + what, List.of("mon." + name + what));
         }
     }
 
@@ -88,7 +89,7 @@ record QuorumHealth(
         }
         if (!in.isEmpty()) {
             String summary = detail.size() + "/" + map.size() + " mons down, quorum " + String.join(",", in);
-            Warnings.ifAny(checks, "MON_DOWN", summary, detail);
+            HealthWarnings.ifAny(checks, "MON_DOWN", summary, detail);
         }
     }
 
@@ -106,6 +107,6 @@ record QuorumHealth(
                         + TimeCheck.text(status.allowedSeconds()) + "s (latency " + TimeCheck.text(latency) + "s)");
             }
         });
-        Warnings.ifAny(checks, "MON_CLOCK_SKEW", "clock skew detected on " + String.join(", ", names), detail);
+        HealthWarnings.ifAny(checks, "MON_CLOCK_SKEW", "clock skew detected on " + String.join(", ", names), detail);
     }
 }

@@ -15,7 +15,7 @@ public sealed interface ElectionEffect {
     record SendPropose(int epoch) implements ElectionEffect {}
 
     /** Proposes this monitor as the leader to one monitor that has proposed itself in an older epoch. */
-    record Remind(int to, int epoch) implements ElectionEffect {}
+    record ResendPropose(int to, int epoch) implements ElectionEffect {}
 
     record SendAck(int to, int epoch) implements ElectionEffect {}
 
@@ -29,9 +29,9 @@ public sealed interface ElectionEffect {
     record Lose(int epoch, int leader, SortedSet<Integer> quorum) implements ElectionEffect {}
 
     /** Starts the election timer, replacing a running one. */
-    record Arm(Duration after) implements ElectionEffect {}
+    record StartTimer(Duration after) implements ElectionEffect {}
 
-    record Disarm() implements ElectionEffect {}
+    record CancelTimer() implements ElectionEffect {}
 
     /** Announces that the election cannot be won. The monitor then probes its peers again. */
     record Bootstrap() implements ElectionEffect {}

@@ -15,7 +15,7 @@ public sealed interface ElectionEvent {
      * The epoch of a proposal from outside of this leader's quorum has been persisted. The leader then calls the quorum
      * to the election.
      */
-    record Invite(Propose outsider) implements ElectionEvent {}
+    record OutsiderProposalPersisted(Propose outsider) implements ElectionEvent {}
 
     /** Another monitor votes for this one. */
     record Ack(int from, int epoch) implements ElectionEvent {}
@@ -24,7 +24,7 @@ public sealed interface ElectionEvent {
     record Victory(int from, int epoch, SortedSet<Integer> quorum) implements ElectionEvent {}
 
     /** A monitor's address refuses connections. The monitor's process has ended, so it has no lease. */
-    record Refused(int rank) implements ElectionEvent {}
+    record ConnectionRefused(int rank) implements ElectionEvent {}
 
     record TimedOut() implements ElectionEvent {}
 
@@ -32,11 +32,11 @@ public sealed interface ElectionEvent {
     record EpochStored(int epoch, Optional<ElectionEvent> then) implements ElectionEvent {}
 
     /** The epoch of this monitor's candidature has been persisted, so it may propose itself. */
-    record Stand() implements ElectionEvent {}
+    record CandidacyPersisted() implements ElectionEvent {}
 
     /** The epoch of another monitor's victory has been persisted. */
-    record Defeat(int leader, SortedSet<Integer> quorum) implements ElectionEvent {}
+    record DefeatPersisted(int leader, SortedSet<Integer> quorum) implements ElectionEvent {}
 
     /** The epoch of this monitor's victory has been persisted. */
-    record Declare(SortedSet<Integer> quorum) implements ElectionEvent {}
+    record VictoryPersisted(SortedSet<Integer> quorum) implements ElectionEvent {}
 }

@@ -27,19 +27,19 @@ import org.jspecify.annotations.Nullable;
  * for a fraction of a second, and the failure of a host for the election timeout.
  */
 public final class ElectionLogic {
-    private sealed interface Ballot {
+    private sealed interface VoteState {
         /** The state of a monitor that neither is a candidate nor has voted. */
-        record Open() implements Ballot {}
+        record NotVoted() implements VoteState {}
 
         /**
          * The state of a monitor that is a candidate.
          *
          * @param acked the arrival time of each vote by rank, including this monitor's own, in monotonic nanoseconds
          */
-        record Standing(long since, SortedMap<Integer, Long> acked) implements Ballot {}
+        record Candidate(long since, SortedMap<Integer, Long> acked) implements VoteState {}
 
         /** The state of a monitor that has voted for another one. Ceph: leader_acked. */
-        record Deferring(int to) implements Ballot {}
+        record Deferring(int to) implements VoteState {}
     }
 
     private final Clock clock;
@@ -49,10 +49,10 @@ public final class ElectionLogic {
     /** True if this monitor has voted in the current epoch, for itself or another monitor. */
     private boolean voted;
 
-    private Ballot ballot = new Ballot.Open();
+    private VoteState ballot = new VoteState.NotVoted();
     private final SortedMap<Integer, Long> refused = new TreeMap<>();
     /** An ignored proposal from outside of the quorum. It counts if this monitor later joins that election. */
-    private ElectionEvent.@Nullable Propose passedOver;
+    private ElectionEvent.@Nullable Propose ignoredProposal;
 
     /**
      * @param epoch the persisted epoch, or 0 for a new monitor
@@ -76,22 +76,22 @@ public final class ElectionLogic {
     public List<ElectionEffect> on(ElectionEvent event, Electorate us) {
         return switch (event) {
             case ElectionEvent.Start e -> start();
-            case ElectionEvent.Stand e -> stand(us);
+            case ElectionEvent.CandidacyPersisted e -> stand(us);
             case ElectionEvent.Propose e -> proposed(e, us);
-            case ElectionEvent.Invite e -> invited(e, us);
+            case ElectionEvent.OutsiderProposalPersisted e -> invited(e, us);
             case ElectionEvent.Ack e -> acknowledged(e, us);
             case ElectionEvent.Victory e -> claimed(e);
-            case ElectionEvent.Defeat e -> defeated(e);
-            case ElectionEvent.Refused e -> refused(e.rank(), us);
+            case ElectionEvent.DefeatPersisted e -> defeated(e);
+            case ElectionEvent.ConnectionRefused e -> refused(e.rank(), us);
             case ElectionEvent.TimedOut e -> timedOut(us);
-            case ElectionEvent.Declare e -> declared(e.quorum());
+            case ElectionEvent.VictoryPersisted e -> declared(e.quorum());
             case ElectionEvent.EpochStored e -> stored(e, us);
         };
     }
 
     /** Resets the election after the quorum has ended for another reason. */
     public void reset() {
-        ballot = new Ballot.Open();
+        ballot = new VoteState.NotVoted();
     }
 
     private List<ElectionEffect> bump(int newEpoch, Optional<ElectionEvent> then) {
@@ -104,15 +104,15 @@ public final class ElectionLogic {
     private List<ElectionEffect> stored(ElectionEvent.EpochStored e, Electorate us) {
         voted &= epoch == e.epoch();
         epoch = e.epoch();
-        ballot = new Ballot.Open();
+        ballot = new VoteState.NotVoted();
         List<ElectionEffect> effects = new ArrayList<>();
         if (epoch % 2 == 1) {
             effects.add(new ElectionEffect.Join());
         }
         e.then().ifPresent(next -> effects.addAll(on(next, us)));
-        ElectionEvent.Propose heard = passedOver;
+        ElectionEvent.Propose heard = ignoredProposal;
         if (heard != null && heard.epoch() <= epoch) {
-            passedOver = null;
+            ignoredProposal = null;
             if (heard.epoch() == epoch) {
                 effects.addAll(on(heard, us));
             }
@@ -122,16 +122,16 @@ public final class ElectionLogic {
 
     private List<ElectionEffect> start() {
         int next = epoch % 2 == 0 ? epoch + 1 : voted ? epoch + 2 : epoch;
-        return bump(next, Optional.of(new ElectionEvent.Stand()));
+        return bump(next, Optional.of(new ElectionEvent.CandidacyPersisted()));
     }
 
     private List<ElectionEffect> stand(Electorate us) {
         long now = clock.nanoTime();
-        ballot = new Ballot.Standing(now, new TreeMap<>(Map.of(us.rank(), now)));
+        ballot = new VoteState.Candidate(now, new TreeMap<>(Map.of(us.rank(), now)));
         voted = true;
         List<ElectionEffect> effects = new ArrayList<>();
         effects.add(new ElectionEffect.SendPropose(epoch));
-        effects.add(new ElectionEffect.Arm(timeout));
+        effects.add(new ElectionEffect.StartTimer(timeout));
         effects.addAll(decide(us));
         return effects;
     }
@@ -141,53 +141,53 @@ public final class ElectionLogic {
             return List.of();
         }
         refused.remove(e.from());
-        if (epoch % 2 == 0 && us.passesOver(e.from())) {
-            passedOver = e;
+        if (epoch % 2 == 0 && us.ignoresProposalFrom(e.from())) {
+            ignoredProposal = e;
             return List.of();
         }
         if (e.epoch() > epoch) {
             boolean toldByUs = us.links().isPresent() && us.leader() == us.rank() && us.isOutsider(e.from());
-            return bump(e.epoch(), Optional.of(toldByUs ? new ElectionEvent.Invite(e) : e));
+            return bump(e.epoch(), Optional.of(toldByUs ? new ElectionEvent.OutsiderProposalPersisted(e) : e));
         }
         if (e.epoch() < epoch) {
-            if (ballot instanceof Ballot.Standing) {
-                return List.of(new ElectionEffect.Remind(e.from(), epoch));
+            if (ballot instanceof VoteState.Candidate) {
+                return List.of(new ElectionEffect.ResendPropose(e.from(), epoch));
             }
             // A monitor outside of the quorum proposes itself, which lets it join.
             return epoch % 2 == 0 && us.isOutsider(e.from()) ? start() : List.of();
         }
         if (us.prefers(us.rank(), e.from())) {
-            return ballot instanceof Ballot.Open ? start() : List.of();
+            return ballot instanceof VoteState.NotVoted ? start() : List.of();
         }
         if (!us.mayLead(e.from())) {
             // Neither of the two monitors may lead, so wait for one that may.
-            return ballot instanceof Ballot.Open ? List.of(patience()) : List.of();
+            return ballot instanceof VoteState.NotVoted ? List.of(victoryTimeout()) : List.of();
         }
         return switch (ballot) {
             // This monitor stops being a candidate, so its vote for itself does not count any more.
-            case Ballot.Standing b -> defer(e.from());
-            case Ballot.Deferring b when b.to() == e.from() -> defer(e.from());
-            case Ballot.Deferring b -> us.prefers(b.to(), e.from()) ? List.of() : askAgain(e.from());
-            case Ballot.Open b -> voted ? askAgain(e.from()) : defer(e.from());
+            case VoteState.Candidate b -> defer(e.from());
+            case VoteState.Deferring b when b.to() == e.from() -> defer(e.from());
+            case VoteState.Deferring b -> us.prefers(b.to(), e.from()) ? List.of() : askAgain(e.from());
+            case VoteState.NotVoted b -> voted ? askAgain(e.from()) : defer(e.from());
         };
     }
 
     /** Starts an election with a monitor from outside of the quorum, whose proposal the members have ignored. */
-    private List<ElectionEffect> invited(ElectionEvent.Invite e, Electorate us) {
+    private List<ElectionEffect> invited(ElectionEvent.OutsiderProposalPersisted e, Electorate us) {
         List<ElectionEffect> effects = new ArrayList<>(stand(us));
         effects.addAll(proposed(e.outsider(), us));
         return effects;
     }
 
     private List<ElectionEffect> defer(int to) {
-        ballot = new Ballot.Deferring(to);
+        ballot = new VoteState.Deferring(to);
         voted = true;
-        return List.of(new ElectionEffect.SendAck(to, epoch), patience());
+        return List.of(new ElectionEffect.SendAck(to, epoch), victoryTimeout());
     }
 
     /** Starts the timeout after a vote for a candidate, with extra time for its victory to arrive. */
-    private ElectionEffect patience() {
-        return new ElectionEffect.Arm(timeout.plus(Duration.ofSeconds(1)));
+    private ElectionEffect victoryTimeout() {
+        return new ElectionEffect.StartTimer(timeout.plus(Duration.ofSeconds(1)));
     }
 
     /**
@@ -203,12 +203,12 @@ public final class ElectionLogic {
         if (e.epoch() > epoch) {
             return bump(e.epoch() | 1, Optional.of(new ElectionEvent.Start()));
         }
-        if (e.epoch() < epoch || !(ballot instanceof Ballot.Standing s)) {
+        if (e.epoch() < epoch || !(ballot instanceof VoteState.Candidate s)) {
             return List.of();
         }
         TreeMap<Integer, Long> acked = new TreeMap<>(s.acked());
         acked.putIfAbsent(e.from(), clock.nanoTime());
-        ballot = new Ballot.Standing(s.since(), Collections.unmodifiableSortedMap(acked));
+        ballot = new VoteState.Candidate(s.since(), Collections.unmodifiableSortedMap(acked));
         return decide(us);
     }
 
@@ -218,27 +218,29 @@ public final class ElectionLogic {
     }
 
     private List<ElectionEffect> timedOut(Electorate us) {
-        if (!(ballot instanceof Ballot.Standing s) || !us.isMajority(s.acked().size()) || !us.mayLead(us.rank())) {
+        if (!(ballot instanceof VoteState.Candidate s)
+                || !us.isMajority(s.acked().size())
+                || !us.mayLead(us.rank())) {
             return List.of(new ElectionEffect.Bootstrap());
         }
         List<ElectionEffect> decision = decide(us);
-        long left = Math.max(1_000_000, lastCameOver(s) + lease.toNanos() - clock.nanoTime());
-        return decision.isEmpty() ? List.of(new ElectionEffect.Arm(Duration.ofNanos(left))) : decision;
+        long left = Math.max(1_000_000, lastVoteNanos(s) + lease.toNanos() - clock.nanoTime());
+        return decision.isEmpty() ? List.of(new ElectionEffect.StartTimer(Duration.ofNanos(left))) : decision;
     }
 
-    private static long lastCameOver(Ballot.Standing s) {
+    private static long lastVoteNanos(VoteState.Candidate s) {
         return Collections.max(s.acked().values());
     }
 
     /** Declares victory if there are enough votes. */
     private List<ElectionEffect> decide(Electorate us) {
-        if (!(ballot instanceof Ballot.Standing s)
+        if (!(ballot instanceof VoteState.Candidate s)
                 || epoch % 2 == 0
                 || !us.mayLead(us.rank())
                 || !us.isMajority(s.acked().size())) {
             return List.of();
         }
-        long last = lastCameOver(s);
+        long last = lastVoteNanos(s);
         long now = clock.nanoTime();
         boolean timeIsUp = now - s.since() >= timeout.toNanos() && now - last >= lease.toNanos();
         for (int rank = 0; rank < us.size() && !timeIsUp; rank++) {
@@ -249,12 +251,12 @@ public final class ElectionLogic {
         }
         SortedSet<Integer> quorum =
                 Collections.unmodifiableSortedSet(new TreeSet<>(s.acked().keySet()));
-        return bump(epoch + 1, Optional.of(new ElectionEvent.Declare(quorum)));
+        return bump(epoch + 1, Optional.of(new ElectionEvent.VictoryPersisted(quorum)));
     }
 
     private List<ElectionEffect> declared(SortedSet<Integer> quorum) {
         return List.of(
-                new ElectionEffect.Disarm(),
+                new ElectionEffect.CancelTimer(),
                 new ElectionEffect.SendVictory(epoch, quorum),
                 new ElectionEffect.Win(epoch, quorum));
     }
@@ -263,13 +265,13 @@ public final class ElectionLogic {
         if (e.epoch() <= epoch || e.epoch() % 2 == 1) {
             return List.of();
         }
-        boolean ours = e.epoch() == epoch + 1 && ballot instanceof Ballot.Deferring d && d.to() == e.from();
+        boolean ours = e.epoch() == epoch + 1 && ballot instanceof VoteState.Deferring d && d.to() == e.from();
         // If the election took place without this monitor, it adopts the epoch and calls another election.
-        ElectionEvent then = ours ? new ElectionEvent.Defeat(e.from(), e.quorum()) : new ElectionEvent.Start();
+        ElectionEvent then = ours ? new ElectionEvent.DefeatPersisted(e.from(), e.quorum()) : new ElectionEvent.Start();
         return bump(e.epoch(), Optional.of(then));
     }
 
-    private List<ElectionEffect> defeated(ElectionEvent.Defeat e) {
-        return List.of(new ElectionEffect.Disarm(), new ElectionEffect.Lose(epoch, e.leader(), e.quorum()));
+    private List<ElectionEffect> defeated(ElectionEvent.DefeatPersisted e) {
+        return List.of(new ElectionEffect.CancelTimer(), new ElectionEffect.Lose(epoch, e.leader(), e.quorum()));
     }
 }

@@ -1,6 +1,6 @@
 package io.spirula.mon.election;
 
-import io.spirula.common.control.Alarm;
+import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.CephRelease;
@@ -64,12 +64,12 @@ public final class Elector {
     private final Listener listener;
     private final Supplier<MonMap> map;
     private final Supplier<Electorate> electorate;
-    private final Connectivity connectivity;
+    private final ConnectivityScoreStore connectivity;
     private final Map<String, String> metadata;
     private final ArrayDeque<ElectionEvent> queue = new ArrayDeque<>();
     private final SortedMap<Integer, Map<String, String>> peerMetadata = new TreeMap<>();
     private final SortedMap<Integer, MonFeatures> peerFeatures = new TreeMap<>();
-    private final Alarm timer;
+    private final SingleTaskTimer timer;
     private boolean persisting;
     private boolean busy;
 
@@ -81,11 +81,11 @@ public final class Elector {
             Listener listener,
             Supplier<MonMap> map,
             Supplier<Electorate> electorate,
-            Connectivity connectivity,
+            ConnectivityScoreStore connectivity,
             Map<String, String> metadata) {
         this.logic = logic;
         this.committer = committer;
-        timer = new Alarm(reactor);
+        timer = new SingleTaskTimer(reactor);
         this.network = network;
         this.listener = listener;
         this.map = map;
@@ -141,7 +141,7 @@ public final class Elector {
 
     /** Records that a monitor's address refuses connections. */
     public void refused(int rank) {
-        on(new ElectionEvent.Refused(rank));
+        on(new ElectionEvent.ConnectionRefused(rank));
     }
 
     private void on(ElectionEvent event) {
@@ -160,14 +160,14 @@ public final class Elector {
                 Electorate us = electorate.get();
                 List<ElectionEffect> effects = logic.on(event, us);
                 LOG.debug("rank {}: {} -> {}", us.rank(), event, effects);
-                effects.forEach(this::carryOut);
+                effects.forEach(this::execute);
             }
         } finally {
             busy = false;
         }
     }
 
-    private void carryOut(ElectionEffect effect) {
+    private void execute(ElectionEffect effect) {
         switch (effect) {
             case ElectionEffect.PersistEpoch p -> {
                 persisting = true;
@@ -181,7 +181,8 @@ public final class Elector {
             }
             case ElectionEffect.Join j -> listener.electing();
             case ElectionEffect.SendPropose s -> propose(s.epoch());
-            case ElectionEffect.Remind r -> network.send(r.to(), message(MonElection.PROPOSE, r.epoch(), List.of()));
+            case ElectionEffect.ResendPropose r ->
+                network.send(r.to(), message(MonElection.PROPOSE, r.epoch(), List.of()));
             case ElectionEffect.SendAck s -> network.send(s.to(), message(MonElection.ACK, s.epoch(), List.of()));
             case ElectionEffect.SendVictory s -> {
                 MonElection victory = message(MonElection.VICTORY, s.epoch(), List.copyOf(s.quorum()));
@@ -190,8 +191,8 @@ public final class Elector {
             }
             case ElectionEffect.Win w -> listener.won(w.epoch(), w.quorum());
             case ElectionEffect.Lose l -> listener.lost(l.epoch(), l.leader(), l.quorum());
-            case ElectionEffect.Arm a -> timer.set(a.after(), () -> on(new ElectionEvent.TimedOut()));
-            case ElectionEffect.Disarm d -> timer.cancel();
+            case ElectionEffect.StartTimer a -> timer.set(a.after(), () -> on(new ElectionEvent.TimedOut()));
+            case ElectionEffect.CancelTimer d -> timer.cancel();
             case ElectionEffect.Bootstrap b -> {
                 timer.cancel();
                 listener.bootstrap("the election failed");

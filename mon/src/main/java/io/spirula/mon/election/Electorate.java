@@ -18,13 +18,18 @@ import java.util.stream.IntStream;
  * @param links the monitors' connectivity if the strategy is connectivity, otherwise null
  */
 public record Electorate(
-        int rank, int size, Set<Integer> disallowed, Set<Integer> quorum, int leader, Optional<Links> links) {
+        int rank,
+        int size,
+        Set<Integer> disallowed,
+        Set<Integer> quorum,
+        int leader,
+        Optional<ConnectivityScores> links) {
     /**
      * The connectivity of the monitors.
      *
      * @param margin how much better connected than the leader a monitor must be to justify an election
      */
-    public record Links(ConnectionTracker tracker, double margin) {}
+    public record ConnectivityScores(ConnectionTracker tracker, double margin) {}
 
     public Electorate {
         disallowed = Collections.unmodifiableSet(new TreeSet<>(disallowed));
@@ -72,7 +77,7 @@ public record Electorate(
      * the strategy connectivity, the leader decides whether a monitor joins, unless the two have no link. The other
      * members ignore monitors that the leader cannot reach, unless one is so much better connected that it should lead.
      */
-    boolean passesOver(int outsider) {
+    boolean ignoresProposalFrom(int outsider) {
         if (links.isEmpty() || quorum.isEmpty() || !isOutsider(outsider)) {
             return false;
         }

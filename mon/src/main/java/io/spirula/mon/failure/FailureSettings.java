@@ -38,18 +38,18 @@ public record FailureSettings(
         double minUpRatio,
         double minInRatio,
         Duration reportTimeout,
-        Out out,
-        In in) {
+        MarkOut out,
+        MarkIn in) {
     /** The settings of the history of laggy OSDs. */
     public record Laggy(Duration halflife, double weight, int maxIntervalSeconds) {}
 
     /** The settings for marking OSDs out. */
-    public record Out(Duration downInterval, boolean adjust, String subtreeLimit, Duration destroyedInterval) {}
+    public record MarkOut(Duration downInterval, boolean adjust, String subtreeLimit, Duration destroyedInterval) {}
 
     /**
      * The settings for marking OSDs in when they boot: all OSDs, those that were marked out automatically, or new ones.
      */
-    public record In(boolean any, boolean autoOut, boolean fresh) {}
+    public record MarkIn(boolean any, boolean autoOut, boolean fresh) {}
 
     public static FailureSettings of(Config config) {
         return new FailureSettings(
@@ -65,12 +65,12 @@ public record FailureSettings(
                 config.get(MON_OSD_MIN_UP_RATIO),
                 config.get(MON_OSD_MIN_IN_RATIO),
                 config.get(MON_OSD_REPORT_TIMEOUT),
-                new Out(
+                new MarkOut(
                         config.get(MON_OSD_DOWN_OUT_INTERVAL),
                         config.get(MON_OSD_ADJUST_DOWN_OUT_INTERVAL),
                         config.get(MON_OSD_DOWN_OUT_SUBTREE_LIMIT),
                         config.get(MON_OSD_DESTROYED_OUT_INTERVAL)),
-                new In(
+                new MarkIn(
                         config.get(MON_OSD_AUTO_MARK_IN),
                         config.get(MON_OSD_AUTO_MARK_AUTO_OUT_IN),
                         config.get(MON_OSD_AUTO_MARK_NEW_IN)));

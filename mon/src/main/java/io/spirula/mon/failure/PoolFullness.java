@@ -1,7 +1,7 @@
 package io.spirula.mon.failure;
 
-import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
@@ -28,7 +28,7 @@ public final class PoolFullness {
     private PoolFullness(OsdMap map) {
         this.map = map;
         for (int osd = 0; osd < map.maxOsd(); osd++) {
-            Osd row = map.osd(osd);
+            OsdMapEntry row = map.osd(osd);
             for (int state : WORST_FIRST) {
                 if (row.isUp() && row.isIn() && row.has(state)) {
                     osdsByState.computeIfAbsent(state, s -> new ArrayList<>()).add(osd);

@@ -1,17 +1,17 @@
 package io.spirula.mon.fs;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.orMissing;
-import static io.spirula.common.control.Refusals.refuseIf;
-import static io.spirula.common.control.Refusals.requireSure;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.requireSure;
 
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.PgDigest;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.control.PgMapDigest;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsCompat;
@@ -24,7 +24,7 @@ import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.config.ConfigKeyService;
 import io.spirula.mon.config.ConfigService;
 import io.spirula.mon.health.HealthService;
-import io.spirula.mon.mdsmap.FsRestoration;
+import io.spirula.mon.mdsmap.FsMapRestorer;
 import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.osdmap.OsdmapService;
@@ -49,7 +49,7 @@ public record FsCommands(
     private static final String APPLICATION = "cephfs";
     private static final String SURE = "Add --yes-i-really-mean-it if you are sure you wish to continue.";
 
-    private enum Use {
+    private enum PoolRole {
         METADATA,
         FIRST_DATA,
         MORE_DATA
@@ -114,7 +114,7 @@ public record FsCommands(
         boolean force = call.flag("force");
         invalidIf(metadata == data, "the metadata pool and the data pool must be different pools");
         if (!force && reports.digest().pool(metadata).objects() > 0) {
-            throw new Refusal(
+            throw new CommandException(
                     Errno.EINVAL,
                     "pool '" + call.string("metadata") + "' already contains some objects. Use an empty pool instead.");
         }
@@ -123,7 +123,7 @@ public record FsCommands(
                 "Creation of multiple filesystems is disabled.  To enable this experimental feature, use"
                         + " 'ceph fs flag set enable_multiple true'");
         if ((map.usesPool(data) || map.usesPool(metadata)) && !call.flag("allow_dangerous_metadata_overlay")) {
-            throw new Refusal(
+            throw new CommandException(
                     Errno.EEXIST,
                     "Filesystem '" + call.string("fs_name") + "' is already using one of the specified RADOS pools."
                             + " This should ONLY be done in emergencies and after careful reading of the documentation."
@@ -140,8 +140,8 @@ public record FsCommands(
             invalidIf(!FsLookup.isNumber(Long.toString(id)), "the ID of a file system has at most 9 digits");
             invalidIf(map.fileSystems().containsKey((int) id), "filesystem already exists with id '" + id + "'");
         }
-        checkPool(data, Use.FIRST_DATA, force);
-        checkPool(metadata, Use.METADATA, force);
+        checkPool(data, PoolRole.FIRST_DATA, force);
+        checkPool(metadata, PoolRole.METADATA, force);
     }
 
     /**
@@ -149,10 +149,10 @@ public record FsCommands(
      */
     private boolean mayHoldFileSystem(long id) {
         OsdMap map = osdmap.pendingMap();
-        if (FsRestoration.tag(map, id, "metadata") == null) {
+        if (FsMapRestorer.tag(map, id, "metadata") == null) {
             return false;
         }
-        PgDigest.Pool pool = reports.digest().pool(id);
+        PgMapDigest.PoolSummary pool = reports.digest().pool(id);
         return pool.objects() > 0 || !pool.isComplete();
     }
 
@@ -168,24 +168,24 @@ public record FsCommands(
         });
     }
 
-    private void checkPool(long id, Use use, boolean force) {
+    private void checkPool(long id, PoolRole use, boolean force) {
         OsdMap map = osdmap.pendingMap();
         PgPool pool = orMissing(map.pool(id), "pool id '" + id + "' does not exist");
         String it = "pool '" + map.poolName(id) + "' (id '" + id + "')";
         String erasure = it + " is an erasure-coded pool";
         invalidIf(
-                pool.isErasure() && use == Use.METADATA,
+                pool.isErasure() && use == PoolRole.METADATA,
                 erasure + ".  Use of erasure-coded pools for CephFS metadata is not permitted");
         invalidIf(
-                pool.isErasure() && use == Use.FIRST_DATA && !force,
+                pool.isErasure() && use == PoolRole.FIRST_DATA && !force,
                 erasure + ". Use of an EC pool for the default data pool is discouraged;"
                         + " see the online CephFS documentation for more information. Use --force to override.");
         invalidIf(pool.isErasure() && !pool.has(PoolFlag.EC_OVERWRITES), erasure + ", with no overwrite support");
         if (!force && !pool.applications().isEmpty() && !pool.applications().containsKey(APPLICATION)) {
-            throw new Refusal(Errno.EINVAL, " " + it + " has a non-CephFS application enabled.");
+            throw new CommandException(Errno.EINVAL, " " + it + " has a non-CephFS application enabled.");
         }
         refuseIf(
-                use != Use.METADATA && pool.isPoolSnapsMode(),
+                use != PoolRole.METADATA && pool.isPoolSnapsMode(),
                 Errno.EOPNOTSUPP,
                 "pool(" + id + ") already has mon-managed snaps; can't attach pool to fs");
     }
@@ -206,9 +206,9 @@ public record FsCommands(
     private PgPool.Builder tagged(long id, String key, String name) {
         PgPool pool = Objects.requireNonNull(osdmap.pendingMap().pool(id));
         TreeMap<String, NavigableMap<String, String>> applications = new TreeMap<>(pool.applications());
-        TreeMap<String, String> keys = new TreeMap<>(applications.getOrDefault(APPLICATION, Sorted.none()));
+        TreeMap<String, String> keys = new TreeMap<>(applications.getOrDefault(APPLICATION, SortedCollections.none()));
         keys.put(key, name);
-        applications.put(APPLICATION, Sorted.copy(keys));
+        applications.put(APPLICATION, SortedCollections.copy(keys));
         return pool.toBuilder().applications(applications);
     }
 
@@ -332,7 +332,7 @@ public record FsCommands(
     private Outcome addDataPool(CommandCall call) {
         int id = lookup.toChange(call);
         long pool = poolNamedOrNumbered(call.string("pool"));
-        checkPool(pool, Use.MORE_DATA, false);
+        checkPool(pool, PoolRole.MORE_DATA, false);
         MdsMap fs = mdsmap.pending().fileSystem(id);
         if (fs.dataPools().contains(pool)) {
             return Outcome.committed("data pool " + pool + " is already on fs " + fs.name());

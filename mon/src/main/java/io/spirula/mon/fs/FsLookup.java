@@ -1,10 +1,10 @@
 package io.spirula.mon.fs;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Refusal;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.types.Errno;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the file systems, ranks and daemons that a command names, among those that its sender may see. */
 public record FsLookup(MdsmapService mdsmap) {
     /** A rank of a file system. Ceph: mds_role_t. */
-    record Role(int id, int rank) {
+    record MdsRole(int id, int rank) {
         @Override
         public String toString() {
             return id + ":" + rank;
@@ -66,7 +66,7 @@ public record FsLookup(MdsmapService mdsmap) {
      * Parses {@code RANK} or {@code FILESYSTEM:RANK}. Throws a Refusal if there is no such rank. Ceph:
      * FSMap::parse_role.
      */
-    static Role role(FsMap map, String text) {
+    static MdsRole role(FsMap map, String text) {
         int colon = text.indexOf(':');
         refuseIf(colon < 0 && map.defaultId() == FsMap.NONE, Errno.ENOENT, "No filesystem selected");
         String name = colon < 0 ? Integer.toString(map.defaultId()) : text.substring(0, colon);
@@ -80,7 +80,7 @@ public record FsLookup(MdsmapService mdsmap) {
                 !map.fileSystem(id).in().contains(Integer.parseInt(rank)),
                 Errno.ENOENT,
                 "Rank '" + rank + "' not found");
-        return new Role(id, Integer.parseInt(rank));
+        return new MdsRole(id, Integer.parseInt(rank));
     }
 
     static boolean isNumber(String text) {
@@ -91,9 +91,9 @@ public record FsLookup(MdsmapService mdsmap) {
     public static @Nullable MdsInfo daemon(FsMap map, String text) {
         MdsInfo holder;
         try {
-            Role role = role(map, text);
+            MdsRole role = role(map, text);
             holder = map.fileSystem(role.id).holder(role.rank);
-        } catch (Refusal notARole) {
+        } catch (CommandException notARole) {
             holder = null;
         }
         return holder != null
@@ -115,7 +115,7 @@ public record FsLookup(MdsmapService mdsmap) {
         return switch (text) {
             case "true", "yes", "1" -> true;
             case "false", "no", "0" -> false;
-            default -> throw new Refusal(Errno.EINVAL, "value must be false|no|0 or true|yes|1");
+            default -> throw new CommandException(Errno.EINVAL, "value must be false|no|0 or true|yes|1");
         };
     }
 }

@@ -1,12 +1,12 @@
 package io.spirula.mon.fs;
 
-import static io.spirula.common.control.Refusals.orInvalid;
-import static io.spirula.common.control.Refusals.refuseIf;
-import static io.spirula.common.control.Refusals.requireSure;
+import static io.spirula.common.control.CommandPreconditions.orInvalid;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.requireSure;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.control.FsMapText;
 import io.spirula.common.maps.fs.FsMap;
@@ -14,8 +14,8 @@ import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.message.CompatSet;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.log.LogService;
+import io.spirula.mon.mdsmap.MdsRoleTransitions;
 import io.spirula.mon.mdsmap.MdsmapService;
-import io.spirula.mon.mdsmap.Roles;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that change the roles of metadata servers. Replies follow Ceph's mon/MDSMonitor.cc. */
@@ -47,9 +47,9 @@ public record MdsCommands(MdsmapService mdsmap, LogService log, FsLookup lookup)
         return daemon;
     }
 
-    private FsLookup.Role toChange(CommandCall call) {
+    private FsLookup.MdsRole toChange(CommandCall call) {
         FsMap map = lookup.pending(call);
-        FsLookup.Role role = FsLookup.role(map, call.string("role"));
+        FsLookup.MdsRole role = FsLookup.role(map, call.string("role"));
         lookup.checkChange(call, map.fileSystem(role.id()).name());
         return role;
     }
@@ -58,7 +58,7 @@ public record MdsCommands(MdsmapService mdsmap, LogService log, FsLookup lookup)
         MdsInfo daemon =
                 orInvalid(toChange(call, call.string("role_or_gid")), FsLookup.noDaemon(call.string("role_or_gid")));
         boolean frozen = FsLookup.bool(call.string("val"));
-        mdsmap.change(map -> Roles.put(map, daemon.with(d -> d.frozen = frozen)));
+        mdsmap.change(map -> MdsRoleTransitions.put(map, daemon.with(d -> d.frozen = frozen)));
         return Outcome.committed((frozen ? "freezing" : "unfreezing") + " mds." + daemon.gid());
     }
 
@@ -91,7 +91,7 @@ public record MdsCommands(MdsmapService mdsmap, LogService log, FsLookup lookup)
     }
 
     private Outcome repaired(CommandCall call) {
-        FsLookup.Role role = toChange(call);
+        FsLookup.MdsRole role = toChange(call);
         if (!mdsmap.pending().fileSystem(role.id()).damaged().contains(role.rank())) {
             return Outcome.text("nothing to do: rank is not damaged");
         }
@@ -107,10 +107,10 @@ public record MdsCommands(MdsmapService mdsmap, LogService log, FsLookup lookup)
                 call,
                 "WARNING: this can make your filesystem inaccessible! "
                         + "Add --yes-i-really-mean-it if you are sure you wish to continue.");
-        FsLookup.Role role;
+        FsLookup.MdsRole role;
         try {
             role = toChange(call);
-        } catch (Refusal r) {
+        } catch (CommandException r) {
             return Outcome.refused(Errno.EINVAL, r.text() + "invalid role '" + call.string("role") + "'");
         }
         mdsmap.change(role.id(), fs -> fs.failed.remove(role.rank()));
@@ -121,7 +121,7 @@ public record MdsCommands(MdsmapService mdsmap, LogService log, FsLookup lookup)
         lookup.checkChange(call, "");
         long feature = call.integer("feature", 0);
         CompatSet before = mdsmap.pending().defaultCompat();
-        CompatSet after = FsSettings.withFeature(before, incompatible, feature, null);
+        CompatSet after = FsSettingCommands.withFeature(before, incompatible, feature, null);
         String what = (incompatible ? "incompat" : "compat") + " feature " + feature;
         if (after.equals(before)) {
             return Outcome.text(what + " not present in " + FsMapText.of(before));

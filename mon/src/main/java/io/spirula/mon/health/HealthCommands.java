@@ -1,16 +1,16 @@
 package io.spirula.mon.health;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.config.InvalidValue;
+import io.spirula.common.config.InvalidOptionValue;
 import io.spirula.common.config.OptionType;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.control.HealthMute;
-import io.spirula.common.control.Stamps;
+import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.types.Errno;
@@ -55,13 +55,13 @@ public record HealthCommands(HealthService health, Clock clock) {
     }
 
     private String left(HealthMute mute) {
-        return Stamps.span(Duration.between(clock.now(), mute.until()));
+        return TimestampFormat.span(Duration.between(clock.now(), mute.until()));
     }
 
     /** Returns the summaries of the checks that are not muted, and a line about the muted ones. */
     public List<String> summaries() {
         List<String> all = new ArrayList<>();
-        health.audible().values().forEach(c -> all.add(c.summary()));
+        health.unmutedChecks().values().forEach(c -> all.add(c.summary()));
         if (!health.mutes().all().isEmpty()) {
             List<String> mutes = new ArrayList<>();
             health.mutes().all().values().forEach(m -> mutes.add(m.code() + (m.ends() ? "(" + left(m) + ")" : "")));
@@ -83,7 +83,7 @@ public record HealthCommands(HealthService health, Clock clock) {
             invalidIf(ttl.isEmpty(), "invalid duration:  (timespan = 0)");
             try {
                 until = clock.now().plusSeconds(Long.parseLong(OptionType.SECS.normalized(ttl)));
-            } catch (InvalidValue e) {
+            } catch (InvalidOptionValue e) {
                 return Outcome.refused(Errno.EINVAL, "invalid duration: " + ttl + " (" + e.text() + ")");
             }
         }

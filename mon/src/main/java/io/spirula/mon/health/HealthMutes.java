@@ -1,7 +1,7 @@
 package io.spirula.mon.health;
 
 import io.spirula.common.control.HealthMute;
-import io.spirula.common.control.Stamps;
+import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
@@ -84,7 +84,7 @@ public final class HealthMutes extends PaxosService {
         for (HealthMute mute : new TreeMap<>(pending).values()) {
             HealthCheck check = checks.get(mute.code());
             if (mute.ends() && !clock.now().isBefore(mute.until())) {
-                end(mute, "passed TTL " + Stamps.iso(mute.until()));
+                end(mute, "passed TTL " + TimestampFormat.iso(mute.until()));
             } else if (!mute.sticky() && check == null) {
                 end(mute, "health alert cleared");
             } else if (!mute.sticky() && check != null && check.count() > mute.count()) {

@@ -55,8 +55,8 @@ public final class HealthService {
 
     private final Clock clock;
     private SortedMap<String, HealthCheck> before = Collections.emptySortedMap();
-    private OsdMap looked;
-    private long saidNanos;
+    private OsdMap checkedMap;
+    private long lastLoggedNanos;
     private NavigableMap<String, HealthCheck> ofMap = Collections.emptyNavigableMap();
     private final List<Consumer<Consumer<HealthCheck>>> sources = new ArrayList<>();
 
@@ -75,8 +75,8 @@ public final class HealthService {
         this.mutes = mutes;
         this.config = config;
         this.clock = clock;
-        looked = osdmap.map();
-        saidNanos = clock.nanoTime();
+        checkedMap = osdmap.map();
+        lastLoggedNanos = clock.nanoTime();
     }
 
     /** Adds a source of further checks, such as those of the quorum or of file systems. */
@@ -89,11 +89,11 @@ public final class HealthService {
     }
 
     /** Returns the failed checks that are not muted, by their codes. */
-    Map<String, HealthCheck> audible() {
-        return audible(checks());
+    Map<String, HealthCheck> unmutedChecks() {
+        return unmutedChecks(checks());
     }
 
-    private Map<String, HealthCheck> audible(SortedMap<String, HealthCheck> all) {
+    private Map<String, HealthCheck> unmutedChecks(SortedMap<String, HealthCheck> all) {
         Map<String, HealthCheck> rest = new TreeMap<>(all);
         rest.keySet().removeAll(mutes.all().keySet());
         return rest;
@@ -105,7 +105,7 @@ public final class HealthService {
     }
 
     private String statusOf(SortedMap<String, HealthCheck> all) {
-        return status(audible(all));
+        return status(unmutedChecks(all));
     }
 
     /** Returns the cluster's health as of the last {@link #tick}. */
@@ -139,10 +139,10 @@ public final class HealthService {
 
     /** Returns the checks that depend only on the OSD map. They are computed once for each map. */
     private NavigableMap<String, HealthCheck> ofMap(OsdMap map) {
-        if (map.epoch() != looked.epoch()) {
+        if (map.epoch() != checkedMap.epoch()) {
             ofMap = OsdMapHealth.of(map);
-            PlacementHealth.check(map, check -> ofMap.put(check.code(), check));
-            looked = map;
+            UnplacedOsdHealthCheck.check(map, check -> ofMap.put(check.code(), check));
+            checkedMap = map;
         }
         return ofMap;
     }
@@ -161,8 +161,8 @@ public final class HealthService {
     }
 
     /** Writes a summary of the health to the cluster log. A new leader does this. Ceph: Monitor::do_health_to_clog. */
-    public void sayOverall() {
-        Map<String, HealthCheck> all = audible();
+    public void logOverallHealth() {
+        Map<String, HealthCheck> all = unmutedChecks();
         String status = status(all);
         LogEntry.Level level = switch (status) {
             case HealthCheck.ERR -> LogEntry.Level.ERROR;
@@ -171,7 +171,7 @@ public final class HealthService {
         };
         String summary = all.values().stream().map(HealthCheck::summary).collect(Collectors.joining("; "));
         log.log(level, "overall " + status + (summary.isEmpty() ? "" : " " + summary));
-        saidNanos = clock.nanoTime();
+        lastLoggedNanos = clock.nanoTime();
     }
 
     /** Writes changes of the health since the last call to the cluster log. */
@@ -198,8 +198,10 @@ public final class HealthService {
         before = now;
         mutes.tick(now);
         Duration again = config.get(MON_HEALTH_TO_CLOG_INTERVAL);
-        if (config.get(MON_HEALTH_TO_CLOG) && !again.isZero() && clock.nanoTime() - saidNanos >= again.toNanos()) {
-            sayOverall();
+        if (config.get(MON_HEALTH_TO_CLOG)
+                && !again.isZero()
+                && clock.nanoTime() - lastLoggedNanos >= again.toNanos()) {
+            logOverallHealth();
         }
     }
 }

@@ -23,8 +23,8 @@ import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.mon.service.PaxosService;
-import io.spirula.mon.session.Session;
-import io.spirula.mon.session.Sessions;
+import io.spirula.mon.session.MonSession;
+import io.spirula.mon.session.MonSessionMap;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import java.time.Duration;
@@ -70,14 +70,14 @@ public final class LogService extends PaxosService implements ClusterLog {
     private final Config config;
     private final Clock clock;
     private final Uuid fsid;
-    private final Sessions sessions;
+    private final MonSessionMap sessions;
     private final ClusterLogClient own;
     private final ArrayDeque<LogEntry> entries = new ArrayDeque<>();
     /**
      * The keys of all entries in {@link #entries} and {@link #pending}. Used to drop duplicates that are resent after a
      * lost acknowledgement.
      */
-    private final Set<Key> known = new HashSet<>();
+    private final Set<LogEntryKey> known = new HashSet<>();
 
     private List<LogEntry> pending = new ArrayList<>();
     private long loadedTo;
@@ -86,9 +86,9 @@ public final class LogService extends PaxosService implements ClusterLog {
     private BiConsumer<LogMessage, Consumer<LogAck>> toLeader = (lines, acknowledge) -> {};
 
     /** The identity of a log entry. Ceph: LogEntryKey. */
-    private record Key(EntityId rank, Instant stamp, long sequence) {
-        static Key of(LogEntry e) {
-            return new Key(e.rank(), e.stamp(), e.sequence());
+    private record LogEntryKey(EntityId rank, Instant stamp, long sequence) {
+        static LogEntryKey of(LogEntry e) {
+            return new LogEntryKey(e.rank(), e.stamp(), e.sequence());
         }
     }
 
@@ -96,7 +96,7 @@ public final class LogService extends PaxosService implements ClusterLog {
             KeyValueStore store,
             Reactor reactor,
             Uuid fsid,
-            Sessions sessions,
+            MonSessionMap sessions,
             EntityName self,
             IntSupplier rank,
             EntityAddrs addrs,
@@ -114,7 +114,7 @@ public final class LogService extends PaxosService implements ClusterLog {
             EntityName name, Supplier<EntityId> rank, Supplier<EntityAddrs> addrs, Reactor reactor) {
         AtomicReference<ClusterLogClient> self = new AtomicReference<>();
         ClusterLogClient client =
-                new ClusterLogClient(name, rank, addrs, reactor, Duration.ZERO, new ClusterLogClient.Monitors() {
+                new ClusterLogClient(name, rank, addrs, reactor, Duration.ZERO, new ClusterLogClient.MonChannel() {
                     @Override
                     public boolean hasSession() {
                         return inQuorum.getAsBoolean();
@@ -160,11 +160,11 @@ public final class LogService extends PaxosService implements ClusterLog {
 
     private void append(LogEntry entry) {
         entries.addLast(entry);
-        known.add(Key.of(entry));
+        known.add(LogEntryKey.of(entry));
         characters += entry.text().length();
         while (entries.size() > MAX_ENTRIES || characters > MAX_CHARACTERS) {
             characters -= entries.getFirst().text().length();
-            known.remove(Key.of(entries.removeFirst()));
+            known.remove(LogEntryKey.of(entries.removeFirst()));
         }
     }
 
@@ -181,7 +181,7 @@ public final class LogService extends PaxosService implements ClusterLog {
     @Override
     public void forget() {
         super.forget();
-        pending.forEach(e -> known.remove(Key.of(e)));
+        pending.forEach(e -> known.remove(LogEntryKey.of(e)));
         pending = new ArrayList<>();
     }
 
@@ -214,7 +214,7 @@ public final class LogService extends PaxosService implements ClusterLog {
         }));
     }
 
-    private void send(Session session, LogEntry.Level level, List<LogEntry> fresh) {
+    private void send(MonSession session, LogEntry.Level level, List<LogEntry> fresh) {
         List<LogEntry> wanted = fresh.stream()
                 .filter(e -> e.level().code() >= level.code() && isReadable(e.channel(), session.caps()))
                 .toList();
@@ -229,7 +229,7 @@ public final class LogService extends PaxosService implements ClusterLog {
     }
 
     /** Subscribes a session to the cluster log. It receives only future entries. */
-    public void subscribed(Session session, String what) {
+    public void subscribed(MonSession session, String what) {
         session.subscribe(what, version() + 1, false);
     }
 
@@ -249,7 +249,7 @@ public final class LogService extends PaxosService implements ClusterLog {
     }
 
     /** Adds an entry of an administrator ({@code ceph log}). */
-    public void say(CommandCall.Caller who, String text) {
+    public void addClientEntry(CommandCall.Caller who, String text) {
         add(new LogEntry(
                 who.name(), who.id(), who.addrs(), clock.now(), 0, LogEntry.Level.INFO, text, LogEntry.CLUSTER));
     }
@@ -269,9 +269,9 @@ public final class LogService extends PaxosService implements ClusterLog {
     }
 
     private void add(LogEntry entry) {
-        if (!known.contains(Key.of(entry))) {
+        if (!known.contains(LogEntryKey.of(entry))) {
             proposeSoon();
-            known.add(Key.of(entry));
+            known.add(LogEntryKey.of(entry));
             pending.add(entry.withText(oneLine(entry.text(), MAX_TEXT)));
             long most = config.get(MON_MAX_LOG_ENTRIES_PER_EVENT);
             if (most > 0 && pending.size() >= most) {
@@ -290,7 +290,7 @@ public final class LogService extends PaxosService implements ClusterLog {
      * Returns a copy of a log message whose entries carry the authenticated sender's name and address, so that they
      * cannot be forged.
      */
-    public static LogMessage attributed(LogMessage m, Session sender) {
+    public static LogMessage attributed(LogMessage m, MonSession sender) {
         List<LogEntry> entries = m.entries().stream()
                 .limit(MAX_ENTRIES_A_MESSAGE)
                 .map(e -> new LogEntry(

@@ -18,7 +18,7 @@ public final class FsHealth {
     /**
      * The health check code and summary for each MDS health metric, in the order of the metric types, which start at 1.
      */
-    private static final List<String> COMPLAINTS = List.of(
+    private static final List<String> METRIC_CHECKS = List.of(
             "MDS_TRIM MDSs behind on trimming",
             "MDS_CLIENT_RECALL clients failing to respond to cache pressure",
             "MDS_CLIENT_LATE_RELEASE clients failing to respond to capability release",
@@ -34,15 +34,15 @@ public final class FsHealth {
             "MDS_CLIENTS_LAGGY client(s) laggy due to laggy OSDs");
 
     /** A raised health check, with the singular and plural forms of its summary. */
-    private record Raised(String severity, String one, String several, List<String> details) {}
+    private record RaisedCheck(String severity, String one, String several, List<String> details) {}
 
-    private final Map<String, Raised> raised = new TreeMap<>();
+    private final Map<String, RaisedCheck> raised = new TreeMap<>();
 
     private FsHealth() {}
 
-    public static void check(FsMap map, MdsBeacons beacons, Consumer<HealthCheck> checks) {
+    public static void check(FsMap map, MdsBeaconHandler beacons, Consumer<HealthCheck> checks) {
         FsHealth health = new FsHealth();
-        map.daemons().forEach((gid, daemon) -> beacons.health(gid).forEach(m -> health.complaint(daemon, m)));
+        map.daemons().forEach((gid, daemon) -> beacons.health(gid).forEach(m -> health.addMetric(daemon, m)));
         int missing = 0;
         for (int id : map.fileSystems().keySet()) {
             health.fileSystem(map, id);
@@ -69,16 +69,16 @@ public final class FsHealth {
     }
 
     private void raise(String code, String severity, String one, String several, String detail) {
-        raised.computeIfAbsent(code, c -> new Raised(severity, one, several, new ArrayList<>()))
+        raised.computeIfAbsent(code, c -> new RaisedCheck(severity, one, several, new ArrayList<>()))
                 .details
                 .add(detail);
     }
 
-    private void complaint(MdsInfo daemon, MdsHealthMetric m) {
-        if (m.kind() < 1 || m.kind() > COMPLAINTS.size()) {
+    private void addMetric(MdsInfo daemon, MdsHealthMetric m) {
+        if (m.kind() < 1 || m.kind() > METRIC_CHECKS.size()) {
             return;
         }
-        String[] check = COMPLAINTS.get(m.kind() - 1).split(" ", 2);
+        String[] check = METRIC_CHECKS.get(m.kind() - 1).split(" ", 2);
         String facts = m.metadata().entrySet().stream()
                 .map(e -> e.getKey() + ": " + e.getValue())
                 .collect(Collectors.joining(", "));
@@ -125,7 +125,7 @@ public final class FsHealth {
                     name + " has deprecated feature inline_data enabled.");
         }
         long stuck = fs.failed().stream()
-                .filter(rank -> Roles.replacement(map, id, rank) == null)
+                .filter(rank -> MdsRoleTransitions.replacement(map, id, rank) == null)
                 .count();
         if (stuck > 0) {
             raise(

@@ -19,8 +19,8 @@ import io.spirula.common.types.EntityType;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.service.DaemonMetadata;
 import io.spirula.mon.service.PaxosService;
-import io.spirula.mon.session.Session;
-import io.spirula.mon.session.Sessions;
+import io.spirula.mon.session.MonSession;
+import io.spirula.mon.session.MonSessionMap;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import java.time.Instant;
@@ -45,14 +45,15 @@ public final class MdsmapService extends PaxosService {
 
     private final Clock clock;
     private final Config config;
-    private final Sessions sessions;
+    private final MonSessionMap sessions;
     private final OsdmapService osdmap;
     private final Map<Long, Map<String, String>> pendingMetadata = new TreeMap<>();
     private final List<Consumer<FsMap>> listeners = new ArrayList<>();
     private FsMap map = FsMap.FIRST;
     private FsMap pending = FsMap.FIRST;
 
-    public MdsmapService(KeyValueStore store, Clock clock, Config config, Sessions sessions, OsdmapService osdmap) {
+    public MdsmapService(
+            KeyValueStore store, Clock clock, Config config, MonSessionMap sessions, OsdmapService osdmap) {
         super(PREFIX, store);
         this.clock = clock;
         this.config = config;
@@ -89,7 +90,7 @@ public final class MdsmapService extends PaxosService {
 
     /** Changes one file system in the pending map. */
     public void change(int id, Consumer<MdsMap.Builder> change) {
-        change(next -> Roles.change(next, id, change));
+        change(next -> MdsRoleTransitions.change(next, id, change));
     }
 
     /** Removes a daemon. If it holds a rank, the same commit blocklists it, so that the OSDs refuse its writes. */
@@ -99,7 +100,7 @@ public final class MdsmapService extends PaxosService {
                     .plusSeconds(config.get(MON_MDS_BLOCKLIST_INTERVAL).longValue());
             osdmap.change(inc -> daemon.addrs().list().forEach(a -> inc.block(a.withKind(EntityAddr.Kind.ANY), until)));
         }
-        change(next -> Roles.remove(next, daemon, osdmap.map().epoch() + 1));
+        change(next -> MdsRoleTransitions.remove(next, daemon, osdmap.map().epoch() + 1));
     }
 
     /** Returns whether a daemon reports a long journal or a large cache, so that its successor would start slowly. */
@@ -164,7 +165,7 @@ public final class MdsmapService extends PaxosService {
     }
 
     /** Sends a subscriber its map if that is newer than the last one it received. */
-    public void send(Session session, String what) {
+    public void send(MonSession session, String what) {
         FsMap seen = map.limitedTo(session.caps()::seesFileSystem);
         switch (what) {
             case "fsmap" ->

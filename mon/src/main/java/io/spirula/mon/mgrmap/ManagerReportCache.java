@@ -1,8 +1,8 @@
 package io.spirula.mon.mgrmap;
 
 import io.spirula.common.command.Json;
-import io.spirula.common.control.Alarm;
-import io.spirula.common.control.PgDigest;
+import io.spirula.common.control.PgMapDigest;
+import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.mgrlink.ManagerReport;
 import io.spirula.common.types.PgId;
@@ -19,7 +19,7 @@ import java.util.function.LongConsumer;
  */
 public final class ManagerReportCache {
     /** The time after which requests go on with an older report, so that a busy manager cannot block the monitor. */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
     /** The time without a reply after which the manager counts as down. Ceph: mon_mgr_beacon_grace. */
     private static final Duration GRACE = Duration.ofSeconds(30);
@@ -34,7 +34,7 @@ public final class ManagerReportCache {
     private final Reactor reactor;
     private final Source source;
     private final Consumer<PgId> created;
-    private final Alarm deadline;
+    private final SingleTaskTimer deadline;
     private ManagerReport latest = ManagerReport.EMPTY;
     private Json pgDump = Json.object();
     private boolean active;
@@ -55,14 +55,14 @@ public final class ManagerReportCache {
         this.reactor = reactor;
         this.source = source;
         this.created = created;
-        deadline = new Alarm(reactor);
+        deadline = new SingleTaskTimer(reactor);
     }
 
     public ManagerReport latest() {
         return latest;
     }
 
-    public PgDigest digest() {
+    public PgMapDigest digest() {
         return latest.digest();
     }
 
@@ -120,11 +120,11 @@ public final class ManagerReportCache {
         nextWithPgDump = false;
         inFlight = true;
         requestedNanos = reactor.clock().nanoTime();
-        deadline.set(PATIENCE, this::giveUp);
+        deadline.set(REPORT_TIMEOUT, this::timedOut);
         source.request(withPgDump, this::answered);
     }
 
-    private void giveUp() {
+    private void timedOut() {
         late = true;
         waiting.addAll(next);
         next = new ArrayList<>();

@@ -9,8 +9,8 @@ import io.spirula.common.maps.mgr.MgrModule;
 import io.spirula.common.message.mon.MgrMapMessage;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.mon.service.PaxosService;
-import io.spirula.mon.session.Session;
-import io.spirula.mon.session.Sessions;
+import io.spirula.mon.session.MonSession;
+import io.spirula.mon.session.MonSessionMap;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import java.util.Collections;
@@ -33,12 +33,12 @@ public final class MgrmapService extends PaxosService {
     private static final String PREFIX = "mgr";
 
     private final Clock clock;
-    private final Sessions sessions;
+    private final MonSessionMap sessions;
     private Consumer<MgrMap> listener = map -> {};
     private MgrMap map = MgrMap.EMPTY;
     private @Nullable MgrMap pending;
 
-    public MgrmapService(KeyValueStore store, Clock clock, Sessions sessions) {
+    public MgrmapService(KeyValueStore store, Clock clock, MonSessionMap sessions) {
         super(PREFIX, store);
         this.clock = clock;
         this.sessions = sessions;
@@ -143,7 +143,7 @@ public final class MgrmapService extends PaxosService {
     /**
      * Restarts the active manager as far as clients can see: they connect to it again because of a new activation time.
      */
-    public void beginAnew() {
+    public void reactivate() {
         propose();
         pending = latest().with(map.epoch() + 1, b -> b.activeChange = clock.now());
     }
@@ -176,7 +176,7 @@ public final class MgrmapService extends PaxosService {
     }
 
     /** Sends a subscriber the map if it is newer than the last one it received. */
-    public void sendMap(Session session) {
+    public void sendMap(MonSession session) {
         session.sendIfNewer("mgrmap", map.epoch(), () -> new MgrMapMessage(map.encoded()));
     }
 }

@@ -1,17 +1,17 @@
 package io.spirula.mon.monitors;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.orInvalid;
-import static io.spirula.common.control.Refusals.orMissing;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.orInvalid;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.ConfigException;
-import io.spirula.common.config.MonHosts;
-import io.spirula.common.control.Answers;
+import io.spirula.common.config.MonHostParser;
+import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.MapPrinting;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityAddr;
@@ -67,9 +67,9 @@ public record MonmapCommands(MonmapService monmap, Supplier<QuorumStatus> quorum
         MonInfo info = map().monitors().get(monitor);
         Map<String, String> all = new TreeMap<>(metadata(monitor));
         if (info != null && !all.isEmpty()) {
-            all.put("addrs", "[" + Answers.joined(info.addrs().list()) + "]");
+            all.put("addrs", "[" + CommandOutputs.joined(info.addrs().list()) + "]");
         }
-        return Answers.object(all);
+        return CommandOutputs.object(all);
     }
 
     private Json namedMetadata(String monitor) {
@@ -92,7 +92,7 @@ public record MonmapCommands(MonmapService monmap, Supplier<QuorumStatus> quorum
         if (call.format().equals("plain")) {
             return Outcome.output(map.print()).withText(text);
         }
-        Object json = MapPrinting.dumped(f -> {
+        Object json = ClusterMapJson.dumped(f -> {
             map.dumpWithNewerMembers(f);
             f.array("quorum", () -> quorum.get().quorum().forEach(rank -> f.put("mon", rank)));
         });
@@ -106,7 +106,7 @@ public record MonmapCommands(MonmapService monmap, Supplier<QuorumStatus> quorum
 
     /** Returns the map of the epoch that a command names, or the newest. */
     private MonMap map(CommandCall call) {
-        long epoch = MapPrinting.epoch(call, 0);
+        long epoch = ClusterMapJson.epoch(call, 0);
         return epoch > 0 ? orMissing(monmap.mapOf(epoch), "there is no map for epoch " + epoch) : map();
     }
 
@@ -116,7 +116,7 @@ public record MonmapCommands(MonmapService monmap, Supplier<QuorumStatus> quorum
      */
     static List<EntityAddrs> literals(String text) {
         try {
-            return ADDRESSES.matcher(text).matches() ? MonHosts.parse(text) : List.of();
+            return ADDRESSES.matcher(text).matches() ? MonHostParser.parse(text) : List.of();
         } catch (ConfigException e) {
             return List.of();
         }
@@ -144,7 +144,7 @@ public record MonmapCommands(MonmapService monmap, Supplier<QuorumStatus> quorum
         }
         MonInfo added = MonInfo.of(name, addrs);
         if (call.has("location")) {
-            added = added.withLocation(MonmapSettings.location(call, "location"));
+            added = added.withLocation(MonmapSettingCommands.location(call, "location"));
         }
         monmap.change(map.with(added));
         return Outcome.committed("adding mon." + name + " at " + addrs);

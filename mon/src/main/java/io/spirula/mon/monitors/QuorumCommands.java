@@ -3,17 +3,17 @@ package io.spirula.mon.monitors;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.control.Answers;
+import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.MapPrinting;
-import io.spirula.common.control.Stamps;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.cluster.FeatureMap;
 import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.quorum.TimeCheck;
-import io.spirula.mon.session.Sessions;
+import io.spirula.mon.session.MonSessionMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 public record QuorumCommands(
         String name,
         MonmapService monmap,
-        Sessions sessions,
+        MonSessionMap sessions,
         Supplier<QuorumStatus> quorum,
         Supplier<TimeCheck.Status> clocks) {
     private static final String FEATURES = "4540138314316775423";
@@ -80,13 +80,17 @@ public record QuorumCommands(
      * Returns the line of {@code ceph -s} about the monitors: {@code 3 daemons, quorum a,b (age 5m), out of quorum: c}.
      */
     public static String summary(
-            MonmapService monmap, Sessions sessions, Supplier<QuorumStatus> quorum, Supplier<TimeCheck.Status> clocks) {
+            MonmapService monmap,
+            MonSessionMap sessions,
+            Supplier<QuorumStatus> quorum,
+            Supplier<TimeCheck.Status> clocks) {
         MonMap map = monmap.map();
         QuorumStatus status = quorum.get();
         List<String> out = new ArrayList<>(map.ranks());
         out.removeAll(names(map, status.quorum()));
         return map.size() + " daemons, quorum " + String.join(",", names(map, status.quorum())) + " (age "
-                + Stamps.span(status.age()) + ")" + (out.isEmpty() ? "" : ", out of quorum: " + String.join(", ", out));
+                + TimestampFormat.span(status.age()) + ")"
+                + (out.isEmpty() ? "" : ", out of quorum: " + String.join(", ", out));
     }
 
     private Object timeSync(CommandCall call) {
@@ -129,8 +133,8 @@ public record QuorumCommands(
                 .put("quorum_leader_name", leader(map, status))
                 .put("quorum_age", status.age().toSeconds())
                 .put("features", Json.object().put("quorum_con", FEATURES).put("quorum_mon", MonMap.FEATURE_NAMES))
-                .put("monmap", MapPrinting.dumped(map::dumpWithNewerMembers));
-        return Answers.of(call, () -> Json.render(json, "json").utf8() + "\n", () -> json);
+                .put("monmap", ClusterMapJson.dumped(map::dumpWithNewerMembers));
+        return CommandOutputs.of(call, () -> Json.render(json, "json").utf8() + "\n", () -> json);
     }
 
     /** Returns the answer to {@code mon_status}. */
@@ -153,7 +157,7 @@ public record QuorumCommands(
                 .put("outside_quorum", status.state().isInQuorum() ? List.of() : List.copyOf(status.outside()))
                 .put("extra_probe_peers", List.of())
                 .put("sync_provider", List.of())
-                .put("monmap", MapPrinting.dumped(map()::dumpWithNewerMembers))
+                .put("monmap", ClusterMapJson.dumped(map()::dumpWithNewerMembers))
                 .put("feature_map", FeatureMap.of(sessions, quorum))
                 .put("stretch_mode", map().stretchMode());
     }
@@ -162,12 +166,12 @@ public record QuorumCommands(
         MonMap map = map();
         QuorumStatus status = quorum.get();
         if (call.format().equals("plain")) {
-            String mons = Answers.joined(Json.list(
+            String mons = CommandOutputs.joined(Json.list(
                     map.monitors().entrySet(),
                     e -> e.getKey() + "=" + e.getValue().addrs()));
             return Outcome.output("e" + map.epoch() + ": " + map.size() + " mons at {" + mons
                     + "} removed_ranks: {}, election epoch " + status.electionEpoch() + ", leader " + status.leader()
-                    + " " + leader(map, status) + ", quorum " + Answers.joined(status.quorum()) + " "
+                    + " " + leader(map, status) + ", quorum " + CommandOutputs.joined(status.quorum()) + " "
                     + String.join(",", names(map, status.quorum())) + "\n");
         }
         List<Object> members = Json.list(

@@ -19,18 +19,18 @@ public final class StoreScrub {
     private final KeyValueStore store;
     private final Executor reactor;
     private final BiConsumer<LogEntry.Level, String> log;
-    private final int keysAtOnce;
+    private final int keysPerBatch;
     private final TreeMap<String, Long> keys = new TreeMap<>();
     private String nextPrefix = "";
     private String nextKey = "";
     private boolean running;
 
-    /** @param keysAtOnce the number of keys to read in a turn of the reactor. Ceph: mon_scrub_max_keys */
-    public StoreScrub(KeyValueStore store, Executor reactor, BiConsumer<LogEntry.Level, String> log, int keysAtOnce) {
+    /** @param keysPerBatch the number of keys to read in a turn of the reactor. Ceph: mon_scrub_max_keys */
+    public StoreScrub(KeyValueStore store, Executor reactor, BiConsumer<LogEntry.Level, String> log, int keysPerBatch) {
         this.store = store;
         this.reactor = reactor;
         this.log = log;
-        this.keysAtOnce = Math.max(1, keysAtOnce);
+        this.keysPerBatch = Math.max(1, keysPerBatch);
     }
 
     public void register(CommandCatalog commands) {
@@ -58,7 +58,7 @@ public final class StoreScrub {
             log.accept(LogEntry.Level.ERROR, "scrub: " + e.getMessage());
             return;
         }
-        if (read[0] > keysAtOnce) {
+        if (read[0] > keysPerBatch) {
             reactor.execute(this::step);
             return;
         }
@@ -68,7 +68,7 @@ public final class StoreScrub {
 
     /** Counts a store key. Returns false if the batch is full, and remembers the key as the start of the next batch. */
     private boolean visit(String prefix, String key, int[] read) {
-        if (++read[0] > keysAtOnce) {
+        if (++read[0] > keysPerBatch) {
             nextPrefix = prefix;
             nextKey = key;
             return false;

@@ -6,8 +6,8 @@ import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.mon.MonMapMessage;
 import io.spirula.mon.service.DaemonMetadata;
 import io.spirula.mon.service.PaxosService;
-import io.spirula.mon.session.Session;
-import io.spirula.mon.session.Sessions;
+import io.spirula.mon.session.MonSession;
+import io.spirula.mon.session.MonSessionMap;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import java.util.Map;
@@ -22,13 +22,13 @@ public final class MonmapService extends PaxosService {
     private static final String METADATA = "mon_metadata";
 
     private final Clock clock;
-    private final Sessions sessions;
+    private final MonSessionMap sessions;
     private MonMap map;
     private @Nullable MonMap pending;
     private Runnable whenChanged = () -> {};
 
     /** @param initial the map of a new cluster; ignored if the store has a map */
-    public MonmapService(KeyValueStore store, Clock clock, Sessions sessions, MonMap initial) {
+    public MonmapService(KeyValueStore store, Clock clock, MonSessionMap sessions, MonMap initial) {
         super(PREFIX, store);
         this.clock = clock;
         this.sessions = sessions;
@@ -154,7 +154,7 @@ public final class MonmapService extends PaxosService {
     }
 
     /** Sends a subscriber the map if it is newer than the last one it received. */
-    public void sendMap(Session session) {
+    public void sendMap(MonSession session) {
         session.sendIfNewer("monmap", map.epoch(), () -> new MonMapMessage(map.encoded()));
     }
 }

@@ -1,16 +1,16 @@
 package io.spirula.mon.osd;
 
 import static io.spirula.common.config.MonConf.MON_OSD_BLOCKLIST_DEFAULT_EXPIRE;
-import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
 import io.spirula.common.auth.caps.BlocklistAddress;
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.Stamps;
+import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
@@ -19,7 +19,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.session.Sessions;
+import io.spirula.mon.session.MonSessionMap;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class BlocklistCommands {
     private static final Instant LAST_TIME = Instant.ofEpochSecond(0xffff_ffffL);
 
     private final OsdmapService osdmap;
-    private final ClientFencing fencing;
+    private final BlocklistFencingPolicy fencing;
     private final Config config;
     private final Clock clock;
 
@@ -42,11 +42,11 @@ public final class BlocklistCommands {
             OsdmapService osdmap,
             AuthService auth,
             ManagerReportCache reports,
-            Sessions sessions,
+            MonSessionMap sessions,
             Config config,
             Clock clock) {
         this.osdmap = osdmap;
-        fencing = new ClientFencing(auth, reports, sessions);
+        fencing = new BlocklistFencingPolicy(auth, reports, sessions);
         this.config = config;
         this.clock = clock;
     }
@@ -63,7 +63,7 @@ public final class BlocklistCommands {
         try {
             return BlocklistAddress.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new Refusal(Errno.EINVAL, "unable to parse address " + text);
+            throw new CommandException(Errno.EINVAL, "unable to parse address " + text);
         }
     }
 
@@ -73,7 +73,7 @@ public final class BlocklistCommands {
                 text.indexOf('/') < 0,
                 "You specified a range command, but v2:" + network.hostPortNonce() + " does not parse as a CIDR range");
         if (Integer.compareUnsigned(network.nonce(), network.host().contains(":") ? 128 : 32) > 0) {
-            throw new Refusal(Errno.EINVAL, "Too many bits in range for that protocol!");
+            throw new CommandException(Errno.EINVAL, "Too many bits in range for that protocol!");
         }
         return network.withKind(EntityAddr.Kind.CIDR);
     }
@@ -91,14 +91,14 @@ public final class BlocklistCommands {
             }
             double seconds = given == 0 ? config.get(MON_OSD_BLOCKLIST_DEFAULT_EXPIRE) : given;
             Instant wanted = Collections.min(List.of(LAST_TIME, clock.now().plusNanos((long) (seconds * 1e9))));
-            Instant before = osdmap.blocklistEnds()
+            Instant before = osdmap.blocklistExpiryTimes()
                     .of(addr, (range ? map.rangeBlocklist() : map.blocklist()).getOrDefault(addr, wanted));
             // An earlier expiry amounts to a removal, which the profiles of clients do not permit.
             Instant until = before.isAfter(wanted) && !call.sender().caps().allows("osd", "w") ? before : wanted;
             osdmap.change(range ? inc -> inc.blockRange(addr, until) : inc -> inc.block(addr, until));
-            osdmap.blocklistEnds().set(addr, until);
-            return Outcome.committed(
-                    "blocklisting " + shown + " until " + Stamps.iso(until) + " (" + Json.number(seconds, 6) + " sec)");
+            osdmap.blocklistExpiryTimes().set(addr, until);
+            return Outcome.committed("blocklisting " + shown + " until " + TimestampFormat.iso(until) + " ("
+                    + Json.number(seconds, 6) + " sec)");
         }
         if (!(range ? map.rangeBlocklist() : map.blocklist()).containsKey(addr)) {
             return Outcome.text(shown + " isn't blocklisted");
@@ -134,7 +134,7 @@ public final class BlocklistCommands {
     }
 
     private String end(EntityAddr addr, Instant mapped) {
-        return Stamps.iso(osdmap.blocklistEnds().of(addr, mapped));
+        return TimestampFormat.iso(osdmap.blocklistExpiryTimes().of(addr, mapped));
     }
 
     private Outcome clear(CommandCall call) {

@@ -1,7 +1,7 @@
 package io.spirula.mon.osd;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.orInvalid;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.orInvalid;
 
 import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandCatalog;

@@ -1,11 +1,11 @@
 package io.spirula.mon.osd;
 
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
@@ -15,7 +15,7 @@ import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.session.ConnectedFeatures;
-import io.spirula.mon.session.Sessions;
+import io.spirula.mon.session.MonSessionMap;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +25,7 @@ import java.util.function.BiConsumer;
  * The commands that set the full ratios and the minimum releases of OSDs and clients. Replies follow Ceph's
  * mon/OSDMonitor.cc.
  */
-public record OsdLimitCommands(OsdmapService osdmap, Sessions sessions) {
+public record OsdLimitCommands(OsdmapService osdmap, MonSessionMap sessions) {
     private static final String SURE = "yes_i_really_mean_it";
 
     /** The types of entities whose features count as clients' features. */
@@ -70,7 +70,7 @@ public record OsdLimitCommands(OsdmapService osdmap, Sessions sessions) {
         CephRelease release = Arrays.stream(CephRelease.values())
                 .filter(r -> r.toString().equals(name) && isKnownClient(r))
                 .findFirst()
-                .orElseThrow(() -> new Refusal(Errno.EINVAL, "version " + name + " is not recognized"));
+                .orElseThrow(() -> new CommandException(Errno.EINVAL, "version " + name + " is not recognized"));
         OsdMap map = osdmap.pendingMap();
         CephRelease needed = map.minCompatClient();
         refuseIf(

@@ -1,13 +1,13 @@
 package io.spirula.mon.osd;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.UnknownKeyType;
-import io.spirula.common.command.Refusal;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.control.OsdIds;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
@@ -30,16 +30,16 @@ public record OsdSecrets(AuthService auth, ConfigKeyService values) {
      *
      * @param lockbox the key of the client that may read {@code dmcrypt}, the key of the OSD's disk
      */
-    record Given(CryptoKey cephx, CryptoKey lockbox, Bytes dmcrypt) {
-        Given {
+    record SuppliedSecrets(CryptoKey cephx, CryptoKey lockbox, Bytes dmcrypt) {
+        SuppliedSecrets {
             invalidIf(
                     lockbox.isEmpty() != dmcrypt.isEmpty(),
                     "give both cephx_lockbox_secret and dmcrypt_key, or neither");
             invalidIf(dmcrypt.size() > DMCRYPT_BYTES_MAX, "dmcrypt_key has more than " + DMCRYPT_BYTES_MAX + " bytes");
         }
 
-        static Given of(JsonNode input) {
-            return new Given(
+        static SuppliedSecrets of(JsonNode input) {
+            return new SuppliedSecrets(
                     key(input.path("cephx_secret").asText("")),
                     key(input.path("cephx_lockbox_secret").asText("")),
                     Bytes.of(input.path("dmcrypt_key").asText("")));
@@ -50,9 +50,9 @@ public record OsdSecrets(AuthService auth, ConfigKeyService values) {
         try {
             return secret.isEmpty() ? CryptoKey.EMPTY : CryptoKey.parse(secret);
         } catch (UnknownKeyType e) {
-            throw new Refusal(Errno.EINVAL, "invalid cephx secret: " + e.getMessage());
+            throw new CommandException(Errno.EINVAL, "invalid cephx secret: " + e.getMessage());
         } catch (MalformedInput e) {
-            throw new Refusal(Errno.EINVAL, "invalid cephx secret.");
+            throw new CommandException(Errno.EINVAL, "invalid cephx secret.");
         }
     }
 
@@ -68,7 +68,7 @@ public record OsdSecrets(AuthService auth, ConfigKeyService values) {
      * Throws a Refusal if the secrets of {@code osd new} differ from stored ones. For an existing OSD, every given
      * secret must already be stored.
      */
-    void check(int osd, Uuid uuid, Given given, boolean isNew) {
+    void check(int osd, Uuid uuid, SuppliedSecrets given, boolean isNew) {
         check(OsdIds.name(osd), given.cephx, isNew);
         check(lockbox(uuid), given.lockbox, isNew);
         Bytes stored = values.latest(dmcrypt(uuid));
@@ -86,7 +86,7 @@ public record OsdSecrets(AuthService auth, ConfigKeyService values) {
         }
     }
 
-    void store(int osd, Uuid uuid, Given given) {
+    void store(int osd, Uuid uuid, SuppliedSecrets given) {
         if (!given.cephx.isEmpty()) {
             auth.put(OsdIds.name(osd), new EntityAuth(given.cephx, CAPS));
         }

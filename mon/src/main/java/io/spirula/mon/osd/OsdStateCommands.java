@@ -1,16 +1,16 @@
 package io.spirula.mon.osd;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.refuseIf;
-import static io.spirula.common.control.Refusals.requireSure;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.requireSure;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.control.OsdIds;
-import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.monclient.ClusterLog;
@@ -100,9 +100,9 @@ public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
     private Outcome out(CommandCall call) {
         OsdMap map = osdmap.pendingMap();
         return mark(call, "out", map::isIn, osd -> !map.isIn(osd), "marked out", osd -> {
-            Osd before = map.osd(osd);
+            OsdMapEntry before = map.osd(osd);
             osdmap.change(inc -> {
-                inc.putWeight(osd, Osd.OUT);
+                inc.putWeight(osd, OsdMapEntry.OUT);
                 inc.putXinfo(osd, before.xinfo().withOldWeight(before.weight()));
             });
             if (map.isUp(osd)) {
@@ -122,9 +122,9 @@ public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
      * Marks an OSD in with the weight that it had before it was marked out. Setting a weight also clears the bits NEW
      * and AUTOOUT.
      */
-    static void markIn(OsdMapIncremental.Builder inc, int osd, Osd row) {
+    static void markIn(OsdMapIncremental.Builder inc, int osd, OsdMapEntry row) {
         int old = row.xinfo().oldWeight();
-        inc.putWeight(osd, old > 0 ? old : Osd.IN);
+        inc.putWeight(osd, old > 0 ? old : OsdMapEntry.IN);
         if (old > 0) {
             inc.putXinfo(osd, row.xinfo().withOldWeight(0));
         }
@@ -146,7 +146,7 @@ public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
     private Outcome reweight(CommandCall call) {
         double weight = weight(call);
         int osd = existing(call);
-        int fixed = (int) (Osd.IN * weight);
+        int fixed = (int) (OsdMapEntry.IN * weight);
         osdmap.change(inc -> inc.putWeight(osd, fixed));
         return Outcome.committed(
                 "reweighted osd." + osd + " to " + Json.number(weight, 6) + " (" + Integer.toHexString(fixed) + ")");
@@ -178,7 +178,7 @@ public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
     private Outcome primaryAffinity(CommandCall call) {
         double weight = weight(call);
         int osd = existing(call);
-        int fixed = (int) (Osd.DEFAULT_AFFINITY * weight);
+        int fixed = (int) (OsdMapEntry.DEFAULT_AFFINITY * weight);
         // Pacific prints the values of two C++ stream flags around the number, instead of setting the flags.
         osdmap.change(inc -> inc.putPrimaryAffinity(osd, fixed));
         return Outcome.committed(

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * The placement groups that are being created: no OSD has reported them as created yet. Immutable. Ceph:
  * creating_pgs_t.
  */
-public record CreatingPgs(SortedMap<PgId, Creating> pgs) {
+public record CreatingPgs(SortedMap<PgId, PgCreateInfo> pgs) {
     public static final CreatingPgs NONE = new CreatingPgs(new TreeMap<>());
     public static final Codec<CreatingPgs> CODEC = Codec.struct(1, 1, CreatingPgs::encode, CreatingPgs::decode);
 
@@ -28,7 +28,7 @@ public record CreatingPgs(SortedMap<PgId, Creating> pgs) {
      * @param primary the OSD that creates it, or -1 if there is none
      * @param sinceEpoch the epoch since which this OSD is the primary
      */
-    public record Creating(int createdEpoch, Instant stamp, int primary, int sinceEpoch) {}
+    public record PgCreateInfo(int createdEpoch, Instant stamp, int primary, int sinceEpoch) {}
 
     public CreatingPgs {
         pgs = Collections.unmodifiableSortedMap(pgs);
@@ -43,7 +43,7 @@ public record CreatingPgs(SortedMap<PgId, Creating> pgs) {
 
     private static CreatingPgs decode(Decoder in) {
         return new CreatingPgs(
-                new TreeMap<>(in.map(d -> d.get(PgId.CODEC), d -> new Creating(d.i32(), d.time(), -1, 0))));
+                new TreeMap<>(in.map(d -> d.get(PgId.CODEC), d -> new PgCreateInfo(d.i32(), d.time(), -1, 0))));
     }
 
     boolean isEmpty() {
@@ -51,15 +51,15 @@ public record CreatingPgs(SortedMap<PgId, Creating> pgs) {
     }
 
     CreatingPgs with(long pool, int from, int to, int epoch, Instant stamp) {
-        TreeMap<PgId, Creating> more = new TreeMap<>(pgs);
+        TreeMap<PgId, PgCreateInfo> more = new TreeMap<>(pgs);
         for (int seed = from; seed < to; seed++) {
-            more.put(new PgId(pool, seed), new Creating(epoch, stamp, -1, 0));
+            more.put(new PgId(pool, seed), new PgCreateInfo(epoch, stamp, -1, 0));
         }
         return new CreatingPgs(more);
     }
 
     CreatingPgs withoutPool(long pool) {
-        TreeMap<PgId, Creating> less = new TreeMap<>(pgs);
+        TreeMap<PgId, PgCreateInfo> less = new TreeMap<>(pgs);
         return less.keySet().removeIf(pg -> pg.pool() == pool) ? new CreatingPgs(less) : this;
     }
 
@@ -67,7 +67,7 @@ public record CreatingPgs(SortedMap<PgId, Creating> pgs) {
         if (some.isEmpty()) {
             return this;
         }
-        TreeMap<PgId, Creating> less = new TreeMap<>(pgs);
+        TreeMap<PgId, PgCreateInfo> less = new TreeMap<>(pgs);
         less.keySet().removeAll(some);
         return new CreatingPgs(less);
     }
@@ -80,11 +80,11 @@ public record CreatingPgs(SortedMap<PgId, Creating> pgs) {
     }
 
     /** Returns the placement groups that each OSD has to create. */
-    Map<Integer, SortedMap<PgId, Creating>> byPrimary() {
-        Map<Integer, SortedMap<PgId, Creating>> groups = new TreeMap<>();
+    Map<Integer, SortedMap<PgId, PgCreateInfo>> byPrimary() {
+        Map<Integer, SortedMap<PgId, PgCreateInfo>> byOsd = new TreeMap<>();
         pgs.forEach((pg, c) ->
-                groups.computeIfAbsent(c.primary, p -> new TreeMap<>()).put(pg, c));
-        return groups;
+                byOsd.computeIfAbsent(c.primary, p -> new TreeMap<>()).put(pg, c));
+        return byOsd;
     }
 
     /**
@@ -95,17 +95,17 @@ public record CreatingPgs(SortedMap<PgId, Creating> pgs) {
         if (isEmpty()) {
             return this;
         }
-        TreeMap<PgId, Creating> mapped = new TreeMap<>();
-        for (Map.Entry<PgId, Creating> e : pgs.entrySet()) {
-            Creating c = e.getValue();
+        TreeMap<PgId, PgCreateInfo> mapped = new TreeMap<>();
+        for (Map.Entry<PgId, PgCreateInfo> e : pgs.entrySet()) {
+            PgCreateInfo c = e.getValue();
             if (map.pool(e.getKey().pool()) == null) {
                 continue;
             }
             UpActing upActing = map.pgToUpActing(e.getKey());
-            Creating known = before.pgs.get(e.getKey());
+            PgCreateInfo known = before.pgs.get(e.getKey());
             int primary = upActing.actingPrimary();
             int since = known != null && known.primary == primary ? known.sinceEpoch : map.epoch();
-            mapped.put(e.getKey(), new Creating(c.createdEpoch, c.stamp, primary, since));
+            mapped.put(e.getKey(), new PgCreateInfo(c.createdEpoch, c.stamp, primary, since));
         }
         return new CreatingPgs(mapped);
     }

@@ -1,12 +1,12 @@
 package io.spirula.mon.osdmap;
 
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_ERASURE_CODE_PROFILE;
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.orInvalid;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.orInvalid;
 
-import io.spirula.common.command.Refusal;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushEditException;
@@ -14,11 +14,11 @@ import io.spirula.crush.CrushEditor;
 import io.spirula.crush.Rule;
 import io.spirula.crush.RuleStep;
 import io.spirula.crush.SimpleRule;
-import io.spirula.erasure.CheckedProfile;
-import io.spirula.erasure.CrushStep;
 import io.spirula.erasure.ErasureCode;
 import io.spirula.erasure.InvalidProfileException;
-import io.spirula.mon.service.StrictNumbers;
+import io.spirula.erasure.LrcCrushStep;
+import io.spirula.erasure.ValidatedProfile;
+import io.spirula.mon.service.StrictNumberParser;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,26 +64,26 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
     /**
      * Completes an erasure code profile with its plugin's defaults.
      *
-     * @throws Refusal if the plugin does not accept the profile
+     * @throws CommandException if the plugin does not accept the profile
      */
     public static ErasureCodeProfile of(Map<String, String> given) {
         String plugin = orInvalid(
                 given.get("plugin"),
                 "cannot determine the erasure code plugin because there is no 'plugin' entry in the"
-                        + " erasure_code_profile " + Answers.braced(given));
+                        + " erasure_code_profile " + CommandOutputs.braced(given));
         Map<String, String> settings = new TreeMap<>(given);
         String mapping = plugin.equals("jerasure") ? settings.remove("mapping") : null;
-        CheckedProfile checked;
+        ValidatedProfile checked;
         try {
-            checked = CheckedProfile.of(settings);
+            checked = ValidatedProfile.of(settings);
         } catch (InvalidProfileException e) {
-            throw new Refusal(e.errno(), status(plugin, e));
+            throw new CommandException(e.errno(), status(plugin, e));
         }
         int chunks = checked.code().chunks();
         if (mapping != null && !mapping.isEmpty()) {
             // Ceph initializes the plugin twice, and then finds each chunk twice in a mapping of the right length.
             int mapped = mapping.length() == chunks ? 2 * chunks : mapping.length();
-            throw new Refusal(
+            throw new CommandException(
                     Errno.EINVAL,
                     "mapping " + mapping + " maps " + mapped + " chunks instead of the expected " + chunks
                             + " and will be ignored");
@@ -141,10 +141,10 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
     public long stripeUnit() {
         String text = values.get("stripe_unit");
         try {
-            return text == null ? 0 : StrictNumbers.bytes(text, "stripe_unit");
-        } catch (Refusal e) {
+            return text == null ? 0 : StrictNumberParser.bytes(text, "stripe_unit");
+        } catch (CommandException e) {
             String reason = e.text().substring(e.text().indexOf("': ") + 3);
-            throw new Refusal(Errno.EINVAL, "could not parse stripe_unit '" + text + "': " + reason);
+            throw new CommandException(Errno.EINVAL, "could not parse stripe_unit '" + text + "': " + reason);
         }
     }
 
@@ -201,7 +201,7 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
         steps.add(RuleStep.set(RuleStep.SET_CHOOSELEAF_TRIES, 5));
         steps.add(RuleStep.set(RuleStep.SET_CHOOSE_TRIES, 100));
         steps.add(RuleStep.take(start));
-        for (CrushStep step : layeredSteps()) {
+        for (LrcCrushStep step : layeredSteps()) {
             int operation = step.leaves() ? RuleStep.CHOOSELEAF_INDEP : RuleStep.CHOOSE_INDEP;
             steps.add(RuleStep.choose(operation, step.count(), type(editor, step.type())));
         }
@@ -209,23 +209,23 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
         return editor.addRule(free, name, new Rule(free, Rule.ERASURE, 3, code.chunks(), steps));
     }
 
-    private List<CrushStep> layeredSteps() {
+    private List<LrcCrushStep> layeredSteps() {
         String steps = values.get("crush-steps");
         if (steps != null) {
-            return CrushStep.parse(steps);
+            return LrcCrushStep.parse(steps);
         }
         int local = Integer.parseInt(values.getOrDefault("l", "-1"));
         if (local < 0) {
             // Ceph ignores crush-failure-domain if the profile has layers.
-            return List.of(new CrushStep(true, "host", 0));
+            return List.of(new LrcCrushStep(true, "host", 0));
         }
         String domain = values.getOrDefault("crush-failure-domain", "host");
         String locality = values.getOrDefault("crush-locality", "");
         return locality.isEmpty()
-                ? List.of(new CrushStep(true, domain, 0))
+                ? List.of(new LrcCrushStep(true, domain, 0))
                 : List.of(
-                        new CrushStep(false, locality, code.chunks() / (local + 1)),
-                        new CrushStep(true, domain, local + 1));
+                        new LrcCrushStep(false, locality, code.chunks() / (local + 1)),
+                        new LrcCrushStep(true, domain, local + 1));
     }
 
     private static int type(CrushEditor editor, String name) {

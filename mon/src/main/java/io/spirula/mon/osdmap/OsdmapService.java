@@ -1,11 +1,11 @@
 package io.spirula.mon.osdmap;
 
 import io.spirula.common.control.OsdIds;
-import io.spirula.common.control.Pools;
+import io.spirula.common.control.PoolLookup;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
-import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.OsdXInfo;
@@ -24,8 +24,8 @@ import io.spirula.common.types.Uuid;
 import io.spirula.mon.failure.PoolFullness;
 import io.spirula.mon.service.DaemonMetadata;
 import io.spirula.mon.service.PaxosService;
-import io.spirula.mon.session.Session;
-import io.spirula.mon.session.Sessions;
+import io.spirula.mon.session.MonSession;
+import io.spirula.mon.session.MonSessionMap;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
 import java.time.Instant;
@@ -69,7 +69,7 @@ public final class OsdmapService extends PaxosService {
 
     private final Clock clock;
     private final Uuid fsid;
-    private final Sessions sessions;
+    private final MonSessionMap sessions;
     private final Supplier<OsdMapIncremental> firstIncrement;
     private OsdMap map;
     private CreatingPgs creating = CreatingPgs.NONE;
@@ -80,15 +80,15 @@ public final class OsdmapService extends PaxosService {
      * The PGs of {@link #creating} that OSDs have reported as created since it was read. {@link #leftByPool} counts the
      * remaining PGs, so that each report is handled quickly even with many PGs.
      */
-    private final TreeSet<PgId> made = new TreeSet<>();
+    private final TreeSet<PgId> createdPgs = new TreeSet<>();
     /** The placement groups whose creation the next epoch requests again. */
-    private final TreeSet<PgId> again = new TreeSet<>();
+    private final TreeSet<PgId> pgsToRecreate = new TreeSet<>();
 
     private Map<Long, Integer> leftByPool = new TreeMap<>();
-    private Map<Integer, SortedMap<PgId, CreatingPgs.Creating>> creatingByPrimary = Map.of();
+    private Map<Integer, SortedMap<PgId, CreatingPgs.PgCreateInfo>> creatingByPrimary = Map.of();
     private final Map<Integer, Map<String, String>> pendingMetadata = new TreeMap<>();
     private final PurgedSnaps purgedSnaps;
-    private final BlocklistEnds blocklistEnds;
+    private final BlocklistExpiryTimes blocklistExpiryTimes;
     /** The ids that {@link #skipSnap} adds to the purged snapshots with the next epoch, by pool. */
     private final TreeMap<Long, IntervalSet> skippedSnaps = new TreeMap<>();
 
@@ -101,7 +101,7 @@ public final class OsdmapService extends PaxosService {
             KeyValueStore store,
             Clock clock,
             Uuid fsid,
-            Sessions sessions,
+            MonSessionMap sessions,
             Supplier<OsdMapIncremental> firstIncrement) {
         super(PREFIX, store);
         this.clock = clock;
@@ -109,7 +109,7 @@ public final class OsdmapService extends PaxosService {
         this.sessions = sessions;
         this.firstIncrement = firstIncrement;
         purgedSnaps = new PurgedSnaps(store);
-        blocklistEnds = new BlocklistEnds(store);
+        blocklistExpiryTimes = new BlocklistExpiryTimes(store);
         map = OsdMap.empty(fsid);
         pending = OsdMapIncremental.after(map);
     }
@@ -140,8 +140,8 @@ public final class OsdmapService extends PaxosService {
         listeners.add(listener);
     }
 
-    public BlocklistEnds blocklistEnds() {
-        return blocklistEnds;
+    public BlocklistExpiryTimes blocklistExpiryTimes() {
+        return blocklistExpiryTimes;
     }
 
     /** Returns the committed OSD map. */
@@ -173,12 +173,12 @@ public final class OsdmapService extends PaxosService {
 
     /** Makes the primary of a placement group create it again. Returns false if it is already being created. */
     public boolean createAgain(PgId pg) {
-        boolean underWay = creating.pgs().containsKey(pg) && !made.contains(pg) || again.contains(pg);
-        if (!underWay) {
+        boolean inProgress = creating.pgs().containsKey(pg) && !createdPgs.contains(pg) || pgsToRecreate.contains(pg);
+        if (!inProgress) {
             propose();
-            again.add(pg);
+            pgsToRecreate.add(pg);
         }
-        return !underWay;
+        return !inProgress;
     }
 
     /** Returns whether a snapshot of a pool has been removed, or is removed by a pending change. */
@@ -220,10 +220,10 @@ public final class OsdmapService extends PaxosService {
             map = OsdMap.CODEC.fromBytes(full);
         }
         Bytes stored = store().get(CREATING, "creating");
-        CreatingPgs before = creating.without(made);
+        CreatingPgs before = creating.without(createdPgs);
         storedCreating = stored == null ? CreatingPgs.NONE : CreatingPgs.CODEC.fromBytes(stored);
-        creating = storedCreating.without(made).mapped(map, before);
-        made.retainAll(storedCreating.pgs().keySet());
+        creating = storedCreating.without(createdPgs).mapped(map, before);
+        createdPgs.retainAll(storedCreating.pgs().keySet());
         leftByPool = creating.countByPool();
         creatingByPrimary = creating.byPrimary();
         listeners.forEach(l -> l.accept(map));
@@ -233,10 +233,10 @@ public final class OsdmapService extends PaxosService {
     protected void createPending() {
         pending = OsdMapIncremental.after(map);
         pendingMap = null;
-        again.clear();
+        pgsToRecreate.clear();
         pendingMetadata.clear();
         skippedSnaps.clear();
-        blocklistEnds.createPending();
+        blocklistExpiryTimes.createPending();
     }
 
     @Override
@@ -254,7 +254,7 @@ public final class OsdmapService extends PaxosService {
         transaction.put(prefix(), FULL + version, next.encoded());
         encodeCreating(transaction, increment, next, now);
         encodePurgedSnaps(transaction, increment);
-        blocklistEnds.encodePending(transaction, map, next);
+        blocklistExpiryTimes.encodePending(transaction, map, next);
         pendingMetadata.forEach(
                 (osd, metadata) -> transaction.put(METADATA, osd.toString(), DaemonMetadata.encode(metadata)));
     }
@@ -274,8 +274,8 @@ public final class OsdmapService extends PaxosService {
         boolean upChange = !inc.newUpClient().isEmpty()
                 || inc.newState().values().stream().anyMatch(bits -> bits == 0 || (bits & OsdState.UP) != 0);
         boolean inChange = inc.newWeight().entrySet().stream().anyMatch(e -> {
-            Osd before = map.osd(e.getKey());
-            return (before.weight() == Osd.OUT) != (e.getValue() == Osd.OUT);
+            OsdMapEntry before = map.osd(e.getKey());
+            return (before.weight() == OsdMapEntry.OUT) != (e.getValue() == OsdMapEntry.OUT);
         });
         inc.newState().forEach((osd, bits) -> {
             if ((bits == 0 || (bits & OsdState.UP) != 0) && map.isUp(osd)) {
@@ -294,7 +294,7 @@ public final class OsdmapService extends PaxosService {
     /** Removes temporary acting sets of deleted pools, and those whose OSDs are all down. Ceph: OSDMap::clean_temps. */
     private void forgetTemporaryMappings(OsdMap next) {
         next.pgTemp().forEach((pg, acting) -> {
-            if (!Pools.contain(next, pg) || acting.stream().noneMatch(next::isUp)) {
+            if (!PoolLookup.containsPg(next, pg) || acting.stream().noneMatch(next::isUp)) {
                 pending.putPgTemp(pg, List.of());
             }
         });
@@ -315,7 +315,7 @@ public final class OsdmapService extends PaxosService {
     }
 
     private void encodeCreating(StoreTransaction transaction, OsdMapIncremental increment, OsdMap next, Instant now) {
-        CreatingPgs changed = creating.without(made);
+        CreatingPgs changed = creating.without(createdPgs);
         for (Map.Entry<Long, PgPool> e : increment.newPools().entrySet()) {
             if (map.pool(e.getKey()) == null) {
                 changed = changed.with(e.getKey(), 0, e.getValue().pgNum(), next.epoch(), now);
@@ -324,10 +324,10 @@ public final class OsdmapService extends PaxosService {
         for (long pool : increment.oldPools()) {
             changed = changed.withoutPool(pool);
         }
-        for (PgId pg : again) {
+        for (PgId pg : pgsToRecreate) {
             changed = changed.with(pg.pool(), pg.seed(), pg.seed() + 1, next.epoch(), now);
         }
-        made.removeAll(again);
+        createdPgs.removeAll(pgsToRecreate);
         if (!changed.pgs().keySet().equals(storedCreating.pgs().keySet())) {
             transaction.put(CREATING, "creating", CreatingPgs.CODEC.toBytes(changed));
         }
@@ -344,7 +344,7 @@ public final class OsdmapService extends PaxosService {
      * map; after a restart, an OSD may be asked once more without harm.
      */
     public void created(PgId pg) {
-        if (creating.pgs().containsKey(pg) && made.add(pg)) {
+        if (creating.pgs().containsKey(pg) && createdPgs.add(pg)) {
             leftByPool.merge(pg.pool(), -1, Integer::sum);
         }
     }
@@ -379,8 +379,8 @@ public final class OsdmapService extends PaxosService {
     }
 
     /** Sends a subscriber the maps that it does not have yet. A client that is far behind needs several calls. */
-    public void sendMaps(Session session) {
-        Session.Subscription s = session.subscriptions().get("osdmap");
+    public void sendMaps(MonSession session) {
+        MonSession.Subscription s = session.subscriptions().get("osdmap");
         if (s == null || Long.compareUnsigned(map.epoch(), s.next()) < 0 || map.epoch() == 0) {
             return;
         }
@@ -407,7 +407,7 @@ public final class OsdmapService extends PaxosService {
     }
 
     /** Sends all incrementals since {@code first}. If that epoch has been trimmed, begins with the oldest full map. */
-    public void sendIncrements(Session session, int first) {
+    public void sendIncrements(MonSession session, int first) {
         sendIncrements(session, first, Long.MAX_VALUE);
     }
 
@@ -415,15 +415,15 @@ public final class OsdmapService extends PaxosService {
      * Sends incremental OSD maps from epoch {@code first} until {@code undeliveredBytesMax} bytes are queued on the
      * connection. Returns the first epoch that was not sent.
      */
-    private int sendIncrements(Session session, int first, long undeliveredBytesMax) {
-        BooleanSupplier hasRoom = () -> session.connection().undeliveredBytes() < undeliveredBytesMax;
+    private int sendIncrements(MonSession session, int first, long undeliveredBytesMax) {
+        BooleanSupplier belowLimit = () -> session.connection().undeliveredBytes() < undeliveredBytesMax;
         int at = first;
         int oldest = (int) firstCommitted();
-        if (at < oldest && hasRoom.getAsBoolean()) {
+        if (at < oldest && belowLimit.getAsBoolean()) {
             session.send(fullMap(oldest));
             at = oldest + 1;
         }
-        while (at <= map.epoch() && hasRoom.getAsBoolean()) {
+        while (at <= map.epoch() && belowLimit.getAsBoolean()) {
             Map<Integer, Bytes> part = new TreeMap<>();
             for (; at <= map.epoch() && part.size() < MAX_MAPS_A_MESSAGE; at++) {
                 part.put(at, encodedIncrement(at));
@@ -434,7 +434,7 @@ public final class OsdmapService extends PaxosService {
     }
 
     /** Sends an OSD the maps after epoch {@code has}, except those that this session has already received. */
-    void sendNewerMaps(Session session, int has) {
+    void sendNewerMaps(MonSession session, int has) {
         int known = Math.max(has, session.osdEpoch());
         if (known < map.epoch()) {
             sendIncrements(session, known + 1);
@@ -443,7 +443,7 @@ public final class OsdmapService extends PaxosService {
     }
 
     /** Returns whether a session belongs to the process that the map shows as this OSD. */
-    boolean isUpInstance(Session session, int osd) {
+    boolean isUpInstance(MonSession session, int osd) {
         OsdMap pendingNow = pendingMap();
         return pendingNow.isUp(osd) && pendingNow.osd(osd).client().equals(session.addrs());
     }
@@ -485,16 +485,16 @@ public final class OsdmapService extends PaxosService {
     }
 
     /** Sends an OSD the placement groups that it must create. Ceph: send_pg_creates. */
-    public void sendCreates(Session session) {
-        Session.Subscription s = session.subscriptions().get("osd_pg_creates");
+    public void sendCreates(MonSession session) {
+        MonSession.Subscription s = session.subscriptions().get("osd_pg_creates");
         int osd = OsdIds.of(session.name());
         if (s == null || osd < 0) {
             return;
         }
-        Map<ShardPgId, OsdPgCreate2.Created> mine = new TreeMap<>();
+        Map<ShardPgId, OsdPgCreate2.CreationStamp> mine = new TreeMap<>();
         creatingByPrimary.getOrDefault(osd, Collections.emptySortedMap()).forEach((pg, c) -> {
-            if (!made.contains(pg) && c.sinceEpoch() >= s.next()) {
-                mine.put(map.primaryShard(pg), new OsdPgCreate2.Created(c.createdEpoch(), c.stamp()));
+            if (!createdPgs.contains(pg) && c.sinceEpoch() >= s.next()) {
+                mine.put(map.primaryShard(pg), new OsdPgCreate2.CreationStamp(c.createdEpoch(), c.stamp()));
             }
         });
         if (!mine.isEmpty()) {

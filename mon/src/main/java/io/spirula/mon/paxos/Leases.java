@@ -26,7 +26,7 @@ record Leases(int monitors, long leaseNanos, SortedMap<Integer, Long> heard, Sor
         return new Leases(monitors, leaseNanos, new TreeMap<>(), new TreeMap<>());
     }
 
-    Leases answered(int rank, Stamps stamps) {
+    Leases answered(int rank, LeaseTimestamps stamps) {
         TreeMap<Integer, Long> newHeard = new TreeMap<>(heard);
         TreeMap<Integer, Long> newStamps = new TreeMap<>(this.stamps);
         newHeard.merge(rank, stamps.echo(), Math::max);

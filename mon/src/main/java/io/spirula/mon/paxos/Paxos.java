@@ -18,34 +18,34 @@ import java.util.TreeSet;
  * it is committed. A value that any member has accepted is proposed again before new ones. While an effect persists
  * data, only its completion may be passed as an event. Source: Ceph's mon/Paxos.h.
  *
- * <p>{@link LeaderSteps} contains the leader's part and {@link PeonSteps} the peon's. This class contains what both
- * need.
+ * <p>{@link PaxosLeaderLogic} contains the leader's part and {@link PaxosPeonLogic} the peon's. This class contains
+ * what both need.
  */
 public final class Paxos {
     private final KeyValueStore store;
     private final Clock clock;
     private final PaxosSettings settings;
-    private PaxosRecord record;
-    private Phase phase = new Phase.Inactive();
+    private PersistentPaxosState record;
+    private PaxosPhase phase = new PaxosPhase.Inactive();
 
     public Paxos(KeyValueStore store, Clock clock, PaxosSettings settings) {
         this.store = store;
         this.clock = clock;
         this.settings = settings;
-        record = PaxosRecord.load(store);
+        record = PersistentPaxosState.load(store);
     }
 
-    public Phase phase() {
+    public PaxosPhase phase() {
         return phase;
     }
 
-    public PaxosRecord record() {
+    public PersistentPaxosState record() {
         return record;
     }
 
     /** Returns whether a value may be proposed. */
     public boolean isWriteable() {
-        return phase instanceof Phase.Active;
+        return phase instanceof PaxosPhase.Active;
     }
 
     /** Returns whether the committed data of this monitor is current, so that it may answer reads. */
@@ -53,16 +53,17 @@ public final class Paxos {
         long now = clock.nanoTime();
         return record.lastCommitted() > 0
                 && switch (phase) {
-                    case Phase.Inactive p -> false;
-                    case Phase.Recovering p -> false;
-                    case Phase.Active p -> leads(p, now);
-                    case Phase.Updating p -> !p.previous() && leads(p, now);
-                    case Phase.Writing p -> !p.previous() && leads(p, now);
-                    case Phase.Following p -> p.leaseUntil() != Phase.Following.NO_LEASE && now < p.leaseUntil();
+                    case PaxosPhase.Inactive p -> false;
+                    case PaxosPhase.Recovering p -> false;
+                    case PaxosPhase.Active p -> leads(p, now);
+                    case PaxosPhase.Updating p -> !p.previous() && leads(p, now);
+                    case PaxosPhase.Writing p -> !p.previous() && leads(p, now);
+                    case PaxosPhase.Following p ->
+                        p.leaseUntil() != PaxosPhase.Following.NO_LEASE && now < p.leaseUntil();
                 };
     }
 
-    private static boolean leads(Phase.Leading leading, long now) {
+    private static boolean leads(PaxosPhase.Leading leading, long now) {
         long until = leading.lead().leases().leadsUntil(now);
         return until != Long.MIN_VALUE && now < until;
     }
@@ -72,11 +73,11 @@ public final class Paxos {
         return switch (event) {
             case PaxosEvent.LeaderInit e -> {
                 Leases leases = Leases.none(e.monitors(), settings.lease().toNanos());
-                yield leader().collect(new Phase.Lead(e.rank(), 0, new TreeSet<>(e.quorum()), leases), 0);
+                yield leader().collect(new PaxosPhase.LeaderState(e.rank(), 0, new TreeSet<>(e.quorum()), leases), 0);
             }
             case PaxosEvent.PeonInit e -> {
-                phase = new Phase.Following(e.leader(), Phase.Following.NO_LEASE);
-                yield List.of(new PaxosEffect.Arm(PaxosEvent.Timeout.LEASE, settings.leaseTimeout()));
+                phase = new PaxosPhase.Following(e.leader(), PaxosPhase.Following.NO_LEASE);
+                yield List.of(new PaxosEffect.StartTimer(PaxosEvent.Timeout.LEASE, settings.leaseTimeout()));
             }
             case PaxosEvent.Restart e -> restart();
             case PaxosEvent.PnStored e -> leader().pnStored(e.pn());
@@ -114,38 +115,38 @@ public final class Paxos {
     }
 
     private List<PaxosEffect> restart() {
-        phase = new Phase.Inactive();
+        phase = new PaxosPhase.Inactive();
         List<PaxosEffect> effects = new ArrayList<>();
         for (PaxosEvent.Timeout which : PaxosEvent.Timeout.values()) {
-            effects.add(new PaxosEffect.Disarm(which));
+            effects.add(new PaxosEffect.CancelTimer(which));
         }
         return effects;
     }
 
-    private LeaderSteps leader() {
-        return new LeaderSteps(this, clock.nanoTime());
+    private PaxosLeaderLogic leader() {
+        return new PaxosLeaderLogic(this, clock.nanoTime());
     }
 
-    private PeonSteps peon() {
-        return new PeonSteps(this, clock.nanoTime());
+    private PaxosPeonLogic peon() {
+        return new PaxosPeonLogic(this, clock.nanoTime());
     }
 
     PaxosSettings settings() {
         return settings;
     }
 
-    void become(Phase next) {
+    void become(PaxosPhase next) {
         phase = next;
     }
 
-    void remember(PaxosRecord next) {
+    void remember(PersistentPaxosState next) {
         record = next;
     }
 
     /** Reads the persistent state of Paxos again after a commit. */
     void committed() {
-        PaxosRecord stored = PaxosRecord.load(store);
-        record = new PaxosRecord(
+        PersistentPaxosState stored = PersistentPaxosState.load(store);
+        record = new PersistentPaxosState(
                 stored.firstCommitted(),
                 stored.lastCommitted(),
                 record.acceptedPn(),
@@ -157,7 +158,7 @@ public final class Paxos {
     SortedMap<Long, Bytes> valuesAfter(long version) {
         TreeMap<Long, Bytes> values = new TreeMap<>();
         for (long v = Math.max(version + 1, record.firstCommitted()); v <= record.lastCommitted(); v++) {
-            Bytes value = store.get(PaxosRecord.PREFIX, Long.toString(v));
+            Bytes value = store.get(PersistentPaxosState.PREFIX, Long.toString(v));
             if (value == null) {
                 throw new IllegalStateException("the store lacks the committed version " + v);
             }
@@ -174,19 +175,19 @@ public final class Paxos {
             if (e.getKey() == last + 1) {
                 last++;
                 if (record.firstCommitted() == 0 && last == 1) {
-                    t.put(PaxosRecord.PREFIX, PaxosRecord.FIRST_COMMITTED, 1);
+                    t.put(PersistentPaxosState.PREFIX, PersistentPaxosState.FIRST_COMMITTED, 1);
                 }
-                t.put(PaxosRecord.PREFIX, Long.toString(last), e.getValue());
+                t.put(PersistentPaxosState.PREFIX, Long.toString(last), e.getValue());
                 t.append(StoreTransaction.CODEC.fromBytes(e.getValue()));
             }
         }
         if (t.isEmpty()) {
             return then.map(this::on).orElse(List.of());
         }
-        t.put(PaxosRecord.PREFIX, PaxosRecord.LAST_COMMITTED, last);
+        t.put(PersistentPaxosState.PREFIX, PersistentPaxosState.LAST_COMMITTED, last);
         if (record.uncommitted() != null) {
-            t.erase(PaxosRecord.PREFIX, PaxosRecord.PENDING_V);
-            t.erase(PaxosRecord.PREFIX, PaxosRecord.PENDING_PN);
+            t.erase(PersistentPaxosState.PREFIX, PersistentPaxosState.PENDING_V);
+            t.erase(PersistentPaxosState.PREFIX, PersistentPaxosState.PENDING_PN);
         }
         return List.of(new PaxosEffect.Persist(t, new PaxosEvent.ValuesStored(last, then)));
     }
@@ -210,8 +211,8 @@ public final class Paxos {
             return t;
         }
         for (long v = first; v < end; v++) {
-            t.erase(PaxosRecord.PREFIX, Long.toString(v));
+            t.erase(PersistentPaxosState.PREFIX, Long.toString(v));
         }
-        return t.put(PaxosRecord.PREFIX, PaxosRecord.FIRST_COMMITTED, end);
+        return t.put(PersistentPaxosState.PREFIX, PersistentPaxosState.FIRST_COMMITTED, end);
     }
 }

@@ -22,7 +22,7 @@ public final class PaxosDriver {
     /** The number of Paxos versions that are kept for members that lag behind. Ceph: paxos_min. */
     private static final int KEPT_VERSIONS = 500;
 
-    private static final int TRIMMED_AT_ONCE = 250;
+    private static final int TRIM_BATCH_SIZE = 250;
 
     /** Receives the events of the quorum. By default it ignores them. */
     public interface Listener {
@@ -139,7 +139,7 @@ public final class PaxosDriver {
             if (message.op() == MonPaxos.LEASE_ACK) {
                 heardFeatures.accept(from, message.featureMap());
             }
-            on(new PaxosEvent.Received(from, PaxosWire.fromWire(message), PaxosWire.stamps(message)));
+            on(new PaxosEvent.Received(from, PaxosMessageCodec.fromWire(message), PaxosMessageCodec.stamps(message)));
         }
     }
 
@@ -166,7 +166,7 @@ public final class PaxosDriver {
 
     /** Proposes a value. Allowed only while {@linkplain #isWriteable() writeable}. */
     public void propose(StoreTransaction value) {
-        value.append(paxos.trim(KEPT_VERSIONS, TRIMMED_AT_ONCE));
+        value.append(paxos.trim(KEPT_VERSIONS, TRIM_BATCH_SIZE));
         Bytes encoded = StoreTransaction.CODEC.toBytes(value);
         counters.begin.increment();
         counters.beginBytes.add(encoded.size());
@@ -214,7 +214,7 @@ public final class PaxosDriver {
                 case PaxosEffect.Persist p -> persist(p);
                 case PaxosEffect.Send s -> {
                     if (sendingEpoch != 0) {
-                        send(s.rank(), PaxosWire.toWire(sendingEpoch, s.message(), s.stamps()));
+                        send(s.rank(), PaxosMessageCodec.toWire(sendingEpoch, s.message(), s.stamps()));
                     }
                 }
                 case PaxosEffect.Committed c -> {
@@ -231,8 +231,8 @@ public final class PaxosDriver {
                         listener.readable();
                     }
                 }
-                case PaxosEffect.Arm a -> arm(a);
-                case PaxosEffect.Disarm d -> disarm(d.which());
+                case PaxosEffect.StartTimer a -> arm(a);
+                case PaxosEffect.CancelTimer d -> disarm(d.which());
                 case PaxosEffect.Bootstrap b -> whenFailed.accept(b.why());
             }
         }
@@ -255,7 +255,7 @@ public final class PaxosDriver {
         });
     }
 
-    private void arm(PaxosEffect.Arm a) {
+    private void arm(PaxosEffect.StartTimer a) {
         disarm(a.which());
         timers.put(a.which(), reactor.schedule(a.after(), () -> {
             timers.remove(a.which());

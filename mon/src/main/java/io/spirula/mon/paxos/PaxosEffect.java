@@ -8,7 +8,7 @@ public sealed interface PaxosEffect {
     /** Persists a transaction, then passes the event {@code then} to Paxos. No other event may be passed before. */
     record Persist(StoreTransaction transaction, PaxosEvent then) implements PaxosEffect {}
 
-    record Send(int rank, PaxosMessage message, Stamps stamps) implements PaxosEffect {}
+    record Send(int rank, PaxosMessage message, LeaseTimestamps stamps) implements PaxosEffect {}
 
     /**
      * Announces that the versions up to this one have been committed and stored, so that the services read their data
@@ -23,9 +23,9 @@ public sealed interface PaxosEffect {
     record MayRead() implements PaxosEffect {}
 
     /** Starts a Paxos timer, replacing a running one of the same kind. */
-    record Arm(PaxosEvent.Timeout which, Duration after) implements PaxosEffect {}
+    record StartTimer(PaxosEvent.Timeout which, Duration after) implements PaxosEffect {}
 
-    record Disarm(PaxosEvent.Timeout which) implements PaxosEffect {}
+    record CancelTimer(PaxosEvent.Timeout which) implements PaxosEffect {}
 
     /** Announces that the quorum has failed. The monitor then probes its peers again. */
     record Bootstrap(String why) implements PaxosEffect {}

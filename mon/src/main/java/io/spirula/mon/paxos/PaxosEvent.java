@@ -42,7 +42,7 @@ public sealed interface PaxosEvent {
      */
     record ValuesStored(long lastCommitted, java.util.Optional<PaxosEvent> then) implements PaxosEvent {}
 
-    record Received(int from, PaxosMessage message, Stamps stamps) implements PaxosEvent {}
+    record Received(int from, PaxosMessage message, LeaseTimestamps stamps) implements PaxosEvent {}
 
     record TimedOut(Timeout which) implements PaxosEvent {}
 

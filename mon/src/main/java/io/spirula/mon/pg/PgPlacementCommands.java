@@ -1,16 +1,16 @@
 package io.spirula.mon.pg;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.refuseIf;
-import static io.spirula.common.control.Refusals.requireSure;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.requireSure;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.control.Answers;
 import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.control.OsdIds;
-import io.spirula.common.control.Pools;
+import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdMapIncremental;
@@ -46,7 +46,7 @@ public record PgPlacementCommands(OsdmapService osdmap) {
 
     private PgId pg(CommandCall call) {
         PgId pg = PgId.parse(call.string("pgid"));
-        refuseIf(!Pools.contain(osdmap.pendingMap(), pg), Errno.ENOENT, "pg " + pg + " does not exist");
+        refuseIf(!PoolLookup.containsPg(osdmap.pendingMap(), pg), Errno.ENOENT, "pg " + pg + " does not exist");
         return pg;
     }
 
@@ -140,7 +140,7 @@ public record PgPlacementCommands(OsdmapService osdmap) {
         }
         invalidIf(items.isEmpty(), text + "no valid upmap items(pairs) is specified");
         osdmap.change(inc -> inc.putPgUpmapItems(pg, items));
-        String shown = Answers.joined(Json.list(items, i -> i.from() + "->" + i.to()));
+        String shown = CommandOutputs.joined(Json.list(items, i -> i.from() + "->" + i.to()));
         return Outcome.committed(text + "set " + pg + " pg_upmap_items mapping to [" + shown + "]");
     }
 
@@ -151,7 +151,7 @@ public record PgPlacementCommands(OsdmapService osdmap) {
 
     private Outcome forceCreate(CommandCall call) {
         PgId pg = PgId.parse(call.string("pgid"));
-        refuseIf(!Pools.contain(osdmap.pendingMap(), pg), Errno.ENOENT, "pg " + pg + " should not exist");
+        refuseIf(!PoolLookup.containsPg(osdmap.pendingMap(), pg), Errno.ENOENT, "pg " + pg + " should not exist");
         requireSure(
                 call,
                 "This command will recreate a lost (as in data lost) PG with data in it, such that the cluster will"
@@ -169,7 +169,7 @@ public record PgPlacementCommands(OsdmapService osdmap) {
     private Outcome repeer(CommandCall call) {
         PgId pg = PgId.parse(call.string("pgid"));
         OsdMap map = osdmap.pendingMap();
-        refuseIf(!Pools.contain(map, pg), Errno.ENOENT, "pg '" + pg + "' does not exist");
+        refuseIf(!PoolLookup.containsPg(map, pg), Errno.ENOENT, "pg '" + pg + "' does not exist");
         UpActing where = map.pgToUpActing(pg);
         if (where.acting().isEmpty() || where.acting().equals(map.pgTemp().get(pg))) {
             return Outcome.refused(Errno.EAGAIN, "pg '" + pg + "' is remapped already");

@@ -1,16 +1,16 @@
 package io.spirula.mon.pool;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.orMissing;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.NoEffect;
+import io.spirula.common.command.CommandException;
+import io.spirula.common.command.IgnoredArguments;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.Answers;
 import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.osdmap.ErasureCodeProfile;
@@ -34,7 +34,7 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
     }
 
     private Outcome list(CommandCall call) {
-        return Answers.lines(call, osdmap.map().erasureCodeProfiles().keySet());
+        return CommandOutputs.lines(call, osdmap.map().erasureCodeProfiles().keySet());
     }
 
     private Outcome get(CommandCall call) {
@@ -43,7 +43,7 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
                 orMissing(osdmap.map().erasureCodeProfiles().get(name), "unknown erasure code profile '" + name + "'");
         StringBuilder text = new StringBuilder();
         profile.forEach((k, v) -> text.append(k + "=" + v + "\n"));
-        return Answers.of(call, text::toString, () -> Answers.object(profile));
+        return CommandOutputs.of(call, text::toString, () -> CommandOutputs.object(profile));
     }
 
     private Outcome set(CommandCall call) {
@@ -74,14 +74,14 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
         NavigableMap<String, String> known = completed(name);
         List<String> idle = given.stream().filter(key -> !checked.uses(key)).toList();
         if (profile.equals(known)) {
-            return NoEffect.noted(Outcome.text(""), idle);
+            return IgnoredArguments.withNotice(Outcome.text(""), idle);
         }
         if (known != null && !force) {
             return Outcome.refused(
                     Errno.EPERM,
                     "will not override erasure code profile " + name + " because the existing profile "
-                            + Answers.braced(known) + " is different from the proposed profile "
-                            + Answers.braced(profile));
+                            + CommandOutputs.braced(known) + " is different from the proposed profile "
+                            + CommandOutputs.braced(profile));
         }
         String using = poolsUsing(name);
         refuseIf(
@@ -90,7 +90,7 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
                 using + " pool(s) are using the erasure code profile '" + name
                         + "' and could not be read with another code; only its crush-* settings can change");
         osdmap.change(inc -> inc.putErasureCodeProfile(name, profile));
-        return NoEffect.noted(Outcome.committed(""), idle);
+        return IgnoredArguments.withNotice(Outcome.committed(""), idle);
     }
 
     /** Returns the profile settings that may affect the encoding of chunks: all except {@code crush-*}. */
@@ -115,7 +115,7 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
                 osdmap.pendingMap().erasureCodeProfiles().get(name);
         try {
             return stored == null ? null : ErasureCodeProfile.of(stored).values();
-        } catch (Refusal e) {
+        } catch (CommandException e) {
             return stored; // The profile came from an invalid option, and must remain replaceable.
         }
     }
@@ -124,8 +124,8 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
         String domain = profile.getOrDefault("crush-failure-domain", "");
         invalidIf(
                 !domain.isEmpty() && osdmap.pendingMap().crushMap().typeId(domain) < 0,
-                "erasure-code-profile " + Answers.braced(profile) + " contains an invalid failure-domain \"" + domain
-                        + "\"");
+                "erasure-code-profile " + CommandOutputs.braced(profile) + " contains an invalid failure-domain \""
+                        + domain + "\"");
     }
 
     private Outcome remove(CommandCall call) {

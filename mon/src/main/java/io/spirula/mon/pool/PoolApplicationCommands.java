@@ -1,16 +1,16 @@
 package io.spirula.mon.pool;
 
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.orMissing;
-import static io.spirula.common.control.Refusals.refuseIf;
-import static io.spirula.common.control.Refusals.requireSure;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.requireSure;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.control.Answers;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.Pools;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.Errno;
@@ -36,7 +36,7 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
 
     private Outcome enableApplication(CommandCall call) {
         String name = call.string("pool");
-        PgPool pool = Pools.named(osdmap.pendingMap(), name).pool();
+        PgPool pool = PoolLookup.named(osdmap.pendingMap(), name).pool();
         String app = call.string("app");
         invalidIf(app.isEmpty(), "application name must be provided");
         if (pool.applications().containsKey(app)) {
@@ -53,7 +53,7 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
 
     private Outcome disableApplication(CommandCall call) {
         String name = call.string("pool");
-        PgPool pool = Pools.named(osdmap.pendingMap(), name).pool();
+        PgPool pool = PoolLookup.named(osdmap.pendingMap(), name).pool();
         String app = call.string("app");
         requireSure(
                 call,
@@ -73,7 +73,7 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
 
     private Outcome changeApplicationKey(CommandCall call, boolean set) {
         String name = call.string("pool");
-        PgPool pool = Pools.named(osdmap.pendingMap(), name).pool();
+        PgPool pool = PoolLookup.named(osdmap.pendingMap(), name).pool();
         String app = call.string("app");
         String key = call.string("key");
         String value = set ? call.string("value") : "";
@@ -102,14 +102,14 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
             return Json.answer(call, all);
         }
         String name = call.string("pool");
-        PgPool pool = Pools.named(osdmap.pendingMap(), name).pool();
+        PgPool pool = PoolLookup.named(osdmap.pendingMap(), name).pool();
         if (!call.has("app")) {
             return Json.answer(call, applications(pool));
         }
         NavigableMap<String, String> keys =
                 orMissing(pool.applications().get(app), "pool '" + name + "' has no application '" + app + "'");
         if (!call.has("key")) {
-            return Json.answer(call, Answers.object(keys));
+            return Json.answer(call, CommandOutputs.object(keys));
         }
         String missing = "application '" + app + "' on pool '" + name + "' does not have key '" + key + "'";
         return Outcome.output(orMissing(keys.get(key), missing) + "\n");
@@ -117,13 +117,13 @@ public record PoolApplicationCommands(OsdmapService osdmap) {
 
     private static Json applications(PgPool pool) {
         Json apps = Json.object();
-        pool.applications().forEach((app, keys) -> apps.put(app, Answers.object(keys)));
+        pool.applications().forEach((app, keys) -> apps.put(app, CommandOutputs.object(keys)));
         return apps;
     }
 
     /** Replaces the keys of a pool's application, or removes the application if {@code keys} is null. */
     private void put(String name, String app, @Nullable NavigableMap<String, String> keys) {
-        Pools.Named named = Pools.named(osdmap.pendingMap(), name);
+        PoolLookup.PoolWithId named = PoolLookup.named(osdmap.pendingMap(), name);
         TreeMap<String, NavigableMap<String, String>> apps =
                 new TreeMap<>(named.pool().applications());
         apps.compute(app, (_, _) -> keys);

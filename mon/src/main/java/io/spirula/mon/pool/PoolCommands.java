@@ -2,16 +2,16 @@ package io.spirula.mon.pool;
 
 import static io.spirula.common.config.MonConf.MON_ALLOW_POOL_DELETE;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_MIN_SIZE;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.Answers;
+import io.spirula.common.control.ClusterMapJson;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.MapPrinting;
-import io.spirula.common.control.Pools;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.PoolLookup;
 import io.spirula.common.control.ReadBalance;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
@@ -33,18 +33,18 @@ public record PoolCommands(OsdmapService osdmap, MdsmapService mdsmap, Config co
     private Outcome list(CommandCall call) {
         OsdMap map = osdmap.map();
         if (!call.string("detail", "").equals("detail")) {
-            return Answers.lines(call, Json.list(map.pools().keySet(), map::poolName));
+            return CommandOutputs.lines(call, Json.list(map.pools().keySet(), map::poolName));
         }
-        return Answers.of(
+        return CommandOutputs.of(
                 call, () -> map.printPools() + "\n", () -> Json.list(map.pools().keySet(), id -> json(map, id)));
     }
 
     private Object json(OsdMap map, long id) {
-        return MapPrinting.dumped(f -> {
+        return ClusterMapJson.dumped(f -> {
             f.put("pool_id", id).put("pool_name", String.valueOf(map.poolName(id)));
             PgPool pool = Objects.requireNonNull(map.pool(id));
             pool.dump(f);
-            MapPrinting.newerPoolMembers(pool, f);
+            ClusterMapJson.newerPoolMembers(pool, f);
             readBalance.dump(map, id, f);
         });
     }
@@ -52,9 +52,9 @@ public record PoolCommands(OsdmapService osdmap, MdsmapService mdsmap, Config co
     private Outcome listPools(CommandCall call) {
         OsdMap map = osdmap.map();
         if (call.format().equals("plain")) {
-            return Answers.lines(call, Json.list(map.poolNames().keySet(), id -> id + " " + map.poolName(id)));
+            return CommandOutputs.lines(call, Json.list(map.poolNames().keySet(), id -> id + " " + map.poolName(id)));
         }
-        return Json.answer(call, Answers.pairs(map.poolNames(), "poolnum", "poolname"));
+        return Json.answer(call, CommandOutputs.pairs(map.poolNames(), "poolnum", "poolname"));
     }
 
     private Outcome remove(CommandCall call) {
@@ -79,7 +79,7 @@ public record PoolCommands(OsdmapService osdmap, MdsmapService mdsmap, Config co
                 "pool deletion is disabled; you must first set the mon_allow_pool_delete config option to true"
                         + " before you can destroy a pool");
         refuseIf(
-                Pools.named(osdmap.pendingMap(), name).pool().has(PoolFlag.NODELETE),
+                PoolLookup.named(osdmap.pendingMap(), name).pool().has(PoolFlag.NODELETE),
                 Errno.EPERM,
                 "pool deletion is disabled; you must unset nodelete flag for the pool first");
         osdmap.change(inc -> inc.removePool(id));

@@ -13,13 +13,13 @@ import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_PG_AUTOSCALE_MOD
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_PG_NUM;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_SIZE;
 import static io.spirula.common.config.MonConf.OSD_POOL_DEFAULT_TYPE;
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.NoEffect;
+import io.spirula.common.command.CommandException;
+import io.spirula.common.command.IgnoredArguments;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
@@ -29,15 +29,15 @@ import io.spirula.common.maps.pool.PoolOptions;
 import io.spirula.common.types.Errno;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.Rule;
-import io.spirula.mon.crush.CrushEdits;
-import io.spirula.mon.crush.PoolRules;
+import io.spirula.mon.crush.PendingCrushEditor;
+import io.spirula.mon.crush.PoolCrushRuleValidator;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.StrictNumbers;
+import io.spirula.mon.service.StrictNumberParser;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The command {@code osd pool create}. Replies and limits follow Ceph's mon/OSDMonitor.cc, prepare_new_pool. */
-public record PoolCreateCommand(OsdmapService osdmap, CrushEdits crush, Config config, Clock clock) {
+public record PoolCreateCommand(OsdmapService osdmap, PendingCrushEditor crush, Config config, Clock clock) {
     private static final int MAX_NAME = 1024;
     private static final List<String> NUMBERS = List.of(
             "pg_num", "pg_num_min", "pg_num_max", "pgp_num", "expected_num_objects", "size", "target_size_bytes");
@@ -60,7 +60,7 @@ public record PoolCreateCommand(OsdmapService osdmap, CrushEdits crush, Config c
         invalidIf(!erasure && !type.equals("replicated"), "unknown pool type '" + CommandCall.shown(type) + "'");
         invalidIf(name.isEmpty(), "(22) Invalid argument");
         invalidIf(expectedObjects(call) < 0, "'expected_num_objects' must be non-negative");
-        ErasureCodedPool coded = erasure ? ErasureCodedPool.of(call, map, crush, config) : null;
+        ErasurePoolSettings coded = erasure ? ErasurePoolSettings.of(call, map, crush, config) : null;
         PgPool pool = newPool(call, coded, map);
         boolean printable = name.chars().noneMatch(c -> c < 0x20 || c == 0x7f);
         invalidIf(name.length() > MAX_NAME || !printable, "(22) Invalid argument");
@@ -73,7 +73,7 @@ public record PoolCreateCommand(OsdmapService osdmap, CrushEdits crush, Config c
         }
         osdmap.change(inc -> inc.createPool(map.poolMax() + 1L, name, complete));
         boolean otherSize = call.integer("size", 0) != 0 && call.integer("size", 0) != pool.size();
-        return NoEffect.noted(
+        return IgnoredArguments.withNotice(
                 Outcome.committed("pool '" + name + "' created"), otherSize ? List.of("size") : List.of());
     }
 
@@ -88,9 +88,9 @@ public record PoolCreateCommand(OsdmapService osdmap, CrushEdits crush, Config c
     private int size(CommandCall call, CrushMap crush, int rule) {
         long wanted = call.integer("size", 0);
         long size = wanted == 0 ? config.get(OSD_POOL_DEFAULT_SIZE) : wanted;
-        PoolRules.require(crush, PgPool.REPLICATED, rule, size);
+        PoolCrushRuleValidator.require(crush, PgPool.REPLICATED, rule, size);
         if (wanted == 1 && !config.get(MON_ALLOW_POOL_SIZE_ONE)) {
-            throw new Refusal(Errno.EPERM, "configuring pool size as 1 is disabled by default.");
+            throw new CommandException(Errno.EPERM, "configuring pool size as 1 is disabled by default.");
         }
         return (int) size;
     }
@@ -100,7 +100,7 @@ public record PoolCreateCommand(OsdmapService osdmap, CrushEdits crush, Config c
      *
      * @param coded the settings derived from the erasure code profile; null for a replicated pool
      */
-    private PgPool newPool(CommandCall call, @Nullable ErasureCodedPool coded, OsdMap map) {
+    private PgPool newPool(CommandCall call, @Nullable ErasurePoolSettings coded, OsdMap map) {
         int ruleId = coded == null ? rule(call, map) : 0;
         int pgNum = checkedPgNum(call, "pg_num", config.get(OSD_POOL_DEFAULT_PG_NUM));
         int pgpNum = checkedPgNum(call, "pgp_num", defaultPgpNum(pgNum));
@@ -109,7 +109,7 @@ public record PoolCreateCommand(OsdmapService osdmap, CrushEdits crush, Config c
                 Errno.ERANGE,
                 "'pgp_num' must be greater than 0 and lower or equal than 'pg_num', which in this case is " + pgNum);
         int size = coded == null ? size(call, map.crushMap(), ruleId) : coded.size();
-        new PoolPgNums(config).checkPgsPerOsd(map, -1, pgNum, size);
+        new PgNumChanges(config).checkPgsPerOsd(map, -1, pgNum, size);
         String mode = call.string("autoscale_mode", config.get(OSD_POOL_DEFAULT_PG_AUTOSCALE_MODE));
         PoolOptions options = PoolOptions.NONE;
         for (String key : new String[] {"pg_num_min", "pg_num_max", "target_size_bytes"}) {
@@ -155,14 +155,14 @@ public record PoolCreateCommand(OsdmapService osdmap, CrushEdits crush, Config c
         return call.has("erasure_code_profile")
                         && call.has("rule")
                         && !call.string("pool_type").equals("erasure")
-                ? StrictNumbers.integer(call.string("rule"))
+                ? StrictNumberParser.integer(call.string("rule"))
                 : call.integer("expected_num_objects", 0);
     }
 
     private int checkedPgNum(CommandCall call, String argument, long fallback) {
         long given = call.integer(argument, 0);
         long wanted = given == 0 ? fallback : given;
-        new PoolPgNums(config).checkRange(argument, wanted);
+        new PgNumChanges(config).checkRange(argument, wanted);
         return (int) wanted;
     }
 
@@ -190,7 +190,7 @@ public record PoolCreateCommand(OsdmapService osdmap, CrushEdits crush, Config c
                 return id;
             }
         }
-        throw new Refusal(
+        throw new CommandException(
                 Errno.ENOENT, "No suitable CRUSH rule exists, check 'osd pool default crush *' config options");
     }
 }

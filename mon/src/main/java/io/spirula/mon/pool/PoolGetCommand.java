@@ -3,8 +3,8 @@ package io.spirula.mon.pool;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.control.Answers;
-import io.spirula.common.control.Pools;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
@@ -41,7 +41,7 @@ public record PoolGetCommand(OsdmapService osdmap) {
     public Outcome handle(CommandCall call) {
         OsdMap map = osdmap.map();
         String name = call.string("pool");
-        Pools.Named named = Pools.named(map, name);
+        PoolLookup.PoolWithId named = PoolLookup.named(map, name);
         String variable = call.string("var");
         Map<String, Object> all = values(map, named.pool());
         Map<String, Object> shown = new LinkedHashMap<>();
@@ -71,7 +71,7 @@ public record PoolGetCommand(OsdmapService osdmap) {
             }
         }
         return Json.answer(
-                call, Json.object().put("pool", name).put("pool_id", named.id()).putAll(Answers.object(shown)));
+                call, Json.object().put("pool", name).put("pool_id", named.id()).putAll(CommandOutputs.object(shown)));
     }
 
     private static String plain(String key, Object value) {
@@ -103,7 +103,7 @@ public record PoolGetCommand(OsdmapService osdmap) {
         for (String key : PoolOptions.KEYS) {
             Object value = pool.options().value(key);
             if (value != null && !LAST.contains(key)) {
-                all.put(key, key.equals("csum_type") ? PoolOptionValue.checksum((Long) value) : value);
+                all.put(key, key.equals("csum_type") ? PoolOptionParser.checksum((Long) value) : value);
             }
         }
         all.put("pg_autoscale_mode", PgPool.AUTOSCALE_MODES.get(pool.autoscaleMode()));

@@ -4,12 +4,12 @@ import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.Pools;
-import io.spirula.common.format.Numbers;
+import io.spirula.common.control.PoolLookup;
+import io.spirula.common.format.NumberFormats;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.StrictNumbers;
+import io.spirula.mon.service.StrictNumberParser;
 
 /** The commands that set and show the quotas of pools. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record PoolQuotaCommands(OsdmapService osdmap, ManagerReportCache reports) {
@@ -20,19 +20,19 @@ public record PoolQuotaCommands(OsdmapService osdmap, ManagerReportCache reports
 
     private Outcome setQuota(CommandCall call) {
         String name = call.string("pool");
-        Pools.Named named = Pools.named(osdmap.pendingMap(), name);
+        PoolLookup.PoolWithId named = PoolLookup.named(osdmap.pendingMap(), name);
         String field = call.string("field");
         String text = call.string("val");
         PgPool.Builder changed = named.pool().toBuilder();
         boolean objects = field.equals("max_objects");
-        long value = objects ? StrictNumbers.count(text, "") : StrictNumbers.bytes(text, "");
+        long value = objects ? StrictNumberParser.count(text, "") : StrictNumberParser.bytes(text, "");
         osdmap.changePool(named.id(), objects ? changed.quotaMaxObjects(value) : changed.quotaMaxBytes(value));
         return Outcome.committed("set-quota " + field + " = " + value + " for pool " + name);
     }
 
     private Outcome getQuota(CommandCall call) {
         String name = call.string("pool");
-        Pools.Named named = Pools.named(osdmap.map(), name);
+        PoolLookup.PoolWithId named = PoolLookup.named(osdmap.map(), name);
         long id = named.id();
         PgPool pool = named.pool();
         long objects = reports.digest().pool(id).objects();
@@ -50,10 +50,11 @@ public record PoolQuotaCommands(OsdmapService osdmap, ManagerReportCache reports
         }
         String maxObjects = pool.quotaMaxObjects() == 0
                 ? "N/A"
-                : Numbers.count(pool.quotaMaxObjects()) + " objects  (current num objects: " + objects + " objects)";
+                : NumberFormats.count(pool.quotaMaxObjects()) + " objects  (current num objects: " + objects
+                        + " objects)";
         String maxBytes = pool.quotaMaxBytes() == 0
                 ? "N/A"
-                : Numbers.bytes(pool.quotaMaxBytes()) + "  (current num bytes: " + bytes + " bytes)";
+                : NumberFormats.bytes(pool.quotaMaxBytes()) + "  (current num bytes: " + bytes + " bytes)";
         return Outcome.output("quotas for pool '" + name + "':\n  max objects: " + maxObjects + "\n  max bytes  : "
                 + maxBytes + "\n");
     }

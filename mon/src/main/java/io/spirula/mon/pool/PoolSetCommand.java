@@ -1,23 +1,23 @@
 package io.spirula.mon.pool;
 
 import static io.spirula.common.config.MonConf.MON_ALLOW_POOL_SIZE_ONE;
-import static io.spirula.common.control.Refusals.invalidIf;
-import static io.spirula.common.control.Refusals.refuseIf;
-import static io.spirula.common.control.Refusals.requireSure;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.requireSure;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
-import io.spirula.common.control.Pools;
+import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.maps.pool.PoolOptions;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.crush.PoolRules;
+import io.spirula.mon.crush.PoolCrushRuleValidator;
 import io.spirula.mon.osdmap.OsdmapService;
-import io.spirula.mon.service.StrictNumbers;
+import io.spirula.mon.service.StrictNumberParser;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -51,7 +51,7 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
 
     public Outcome handle(CommandCall call) {
         OsdMap map = osdmap.pendingMap();
-        Pools.Named named = Pools.named(map, call.string("pool"));
+        PoolLookup.PoolWithId named = PoolLookup.named(map, call.string("pool"));
         long id = named.id();
         PgPool pool = named.pool();
         String variable = call.string("var");
@@ -59,7 +59,7 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
         refuseIf(TIERS.contains(variable) && !pool.isTier(), Errno.EACCES, "(13) Permission denied");
         int epoch = osdmap.map().epoch() + 1;
         PgPool.Builder changed = PG_NUMS.contains(variable)
-                ? new PoolPgNums(config).set(map, id, pool, variable, value, epoch)
+                ? new PgNumChanges(config).set(map, id, pool, variable, value, epoch)
                 : changed(call, map, id, pool, variable, value);
         if (variable.startsWith("pg_num") && changed.build().equals(pool)) {
             return Outcome.text("");
@@ -87,15 +87,15 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
             return b.flag(flag, onOrOff(value));
         }
         if (PoolOptions.KEYS.contains(variable)) {
-            return b.options(pool.options().with(variable, new PoolOptionValue(map, pool).of(variable, value)));
+            return b.options(pool.options().with(variable, new PoolOptionParser(map, pool).of(variable, value)));
         }
         return switch (variable) {
             case "size" -> size(call, map, id, pool, value);
-            case "min_size" -> minSize(map, pool, StrictNumbers.integer(value));
+            case "min_size" -> minSize(map, pool, StrictNumberParser.integer(value));
             case "crush_rule" -> {
                 int rule = map.crushMap().ruleId(value);
                 refuseIf(rule < 0, Errno.ENOENT, "crush rule " + value + " does not exist");
-                PoolRules.require(map.crushMap(), pool.type(), rule, pool.size());
+                PoolCrushRuleValidator.require(map.crushMap(), pool.type(), rule, pool.size());
                 yield b.crushRule(rule);
             }
             case "pg_autoscale_mode" -> {
@@ -112,7 +112,7 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
                 invalidIf(!onOrOff(value), "ec overwrites cannot be disabled once enabled");
                 yield b.flag(PoolFlag.EC_OVERWRITES, true);
             }
-            default -> throw new Refusal(Errno.EINVAL, "unrecognized variable '" + variable + "'");
+            default -> throw new CommandException(Errno.EINVAL, "unrecognized variable '" + variable + "'");
         };
     }
 
@@ -134,20 +134,20 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
                 Errno.EPERM,
                 "pool size change is disabled; you must unset nosizechange flag for the pool first");
         refuseIf(pool.isErasure(), Errno.EOPNOTSUPP, "can not change the size of an erasure-coded pool");
-        long wanted = StrictNumbers.integer(value);
+        long wanted = StrictNumberParser.integer(value);
         invalidIf(wanted <= 0 || wanted > 10, "pool size must be between 1 and 10");
         int size = (int) wanted;
         if (size == 1) {
             if (!config.get(MON_ALLOW_POOL_SIZE_ONE)) {
-                throw new Refusal(Errno.EPERM, "configuring pool size as 1 is disabled by default.");
+                throw new CommandException(Errno.EPERM, "configuring pool size as 1 is disabled by default.");
             }
             requireSure(
                     call,
                     "WARNING: setting pool size 1 could lead to data loss without recovery. If you are *ABSOLUTELY"
                             + " CERTAIN* that is what you want, pass the flag --yes-i-really-mean-it.");
         }
-        PoolRules.require(map.crushMap(), pool.type(), pool.crushRule(), size);
-        new PoolPgNums(config).checkPgsPerOsd(map, id, pool.pgNum(), size);
+        PoolCrushRuleValidator.require(map.crushMap(), pool.type(), pool.crushRule(), size);
+        new PgNumChanges(config).checkPgsPerOsd(map, id, pool.pgNum(), size);
         int minSize = PoolCommands.defaultMinSize(config, size);
         return pool.toBuilder()
                 .size(size)
@@ -165,7 +165,7 @@ public record PoolSetCommand(OsdmapService osdmap, Config config) {
         return switch (value) {
             case "true", "1" -> true;
             case "false", "0" -> false;
-            default -> throw new Refusal(Errno.EINVAL, "expecting value 'true', 'false', '0', or '1'");
+            default -> throw new CommandException(Errno.EINVAL, "expecting value 'true', 'false', '0', or '1'");
         };
     }
 }

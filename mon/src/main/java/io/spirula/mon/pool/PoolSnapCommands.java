@@ -1,11 +1,11 @@
 package io.spirula.mon.pool;
 
-import static io.spirula.common.control.Refusals.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.control.CommandCatalog;
-import io.spirula.common.control.Pools;
+import io.spirula.common.control.PoolLookup;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.types.Errno;
@@ -22,7 +22,7 @@ public record PoolSnapCommands(OsdmapService osdmap, MdsmapService mdsmap, PoolS
 
     private PgPool pool(CommandCall call) {
         String name = call.string("pool");
-        PgPool pool = Pools.named(osdmap.pendingMap(), name).pool();
+        PgPool pool = PoolLookup.named(osdmap.pendingMap(), name).pool();
         invalidIf(pool.has(PoolFlag.SELFMANAGED_SNAPS), "pool " + name + " is in unmanaged snaps mode");
         return pool;
     }

@@ -1,6 +1,6 @@
 package io.spirula.mon.pool;
 
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;

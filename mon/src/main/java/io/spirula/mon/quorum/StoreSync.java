@@ -1,6 +1,6 @@
 package io.spirula.mon.quorum;
 
-import io.spirula.common.control.Alarm;
+import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.quorum.MonSync;
@@ -9,7 +9,7 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.mon.paxos.PaxosDriver;
-import io.spirula.mon.paxos.PaxosRecord;
+import io.spirula.mon.paxos.PersistentPaxosState;
 import io.spirula.mon.store.Committer;
 import io.spirula.mon.store.KeyValueStore;
 import io.spirula.mon.store.StoreTransaction;
@@ -49,20 +49,20 @@ public final class StoreSync {
     private static final Duration SOURCE_SILENCE = Duration.ofSeconds(10);
 
     /** A monitor that copies this monitor's store. */
-    private static final class Reader {
+    private static final class SyncRequester {
         private final Connection to;
         private String prefix = "";
         private String key = "";
         private long sentVersion;
         private long deadlineNanos;
 
-        Reader(Connection to, long version) {
+        SyncRequester(Connection to, long version) {
             this.to = to;
             sentVersion = version;
         }
     }
 
-    private record Copying(Connection from, long sinceNanos, long cookie, long startVersion) {}
+    private record SyncInProgress(Connection from, long sinceNanos, long cookie, long startVersion) {}
 
     private final KeyValueStore store;
     private final Committer committer;
@@ -72,9 +72,9 @@ public final class StoreSync {
     private final Runnable whenCopied;
     private final Consumer<String> whenFailed;
     private final Duration timeout;
-    private final Map<Long, Reader> readers = new TreeMap<>();
-    private @Nullable Copying copying;
-    private final Alarm timer;
+    private final Map<Long, SyncRequester> readers = new TreeMap<>();
+    private @Nullable SyncInProgress copying;
+    private final SingleTaskTimer timer;
 
     public StoreSync(
             KeyValueStore store,
@@ -88,7 +88,7 @@ public final class StoreSync {
         this.store = store;
         this.committer = committer;
         this.reactor = reactor;
-        timer = new Alarm(reactor);
+        timer = new SingleTaskTimer(reactor);
         this.random = random;
         this.paxos = paxos;
         this.whenCopied = whenCopied;
@@ -106,7 +106,7 @@ public final class StoreSync {
      * therefore not synchronized.
      */
     public static boolean isOwn(String prefix, String key) {
-        return OWN.contains(prefix) || PaxosRecord.isOwnPromise(prefix, key);
+        return OWN.contains(prefix) || PersistentPaxosState.isOwnPromise(prefix, key);
     }
 
     // ---- the receiving monitor
@@ -120,7 +120,7 @@ public final class StoreSync {
     public void start(Connection from, StoreTransaction kept) {
         cancel();
         LOG.info("synchronizing the store from the monitor at {}", from.peerAddrs());
-        copying = new Copying(from, reactor.clock().nanoTime(), 0, 0);
+        copying = new SyncInProgress(from, reactor.clock().nanoTime(), 0, 0);
         readers.clear(); // The source must have all data that is erased here.
         rearm();
         committer.commit(kept.put(PREFIX, IN_SYNC, 1), () -> {
@@ -156,7 +156,7 @@ public final class StoreSync {
      * link.
      */
     public void ping() {
-        Copying c = copying;
+        SyncInProgress c = copying;
         if (c == null) {
             return;
         }
@@ -191,7 +191,7 @@ public final class StoreSync {
         return new MonSync(op, cookie, lastCommitted, "", "", chunk, new EntityId(EntityType.MON, -1), EntityAddr.NONE);
     }
 
-    private void chunk(Copying c, MonSync m) {
+    private void chunk(SyncInProgress c, MonSync m) {
         rearm();
         boolean last = m.op() == MonSync.LAST_CHUNK;
         StoreTransaction t = m.chunk().isEmpty() ? new StoreTransaction() : StoreTransaction.CODEC.fromBytes(m.chunk());
@@ -207,17 +207,17 @@ public final class StoreSync {
         });
     }
 
-    private void finish(Copying c, long lastCommitted) {
+    private void finish(SyncInProgress c, long lastCommitted) {
         StoreTransaction t = new StoreTransaction();
         for (long v = c.startVersion + 1; v <= lastCommitted; v++) {
-            Bytes value = store.get(PaxosRecord.PREFIX, Long.toString(v));
+            Bytes value = store.get(PersistentPaxosState.PREFIX, Long.toString(v));
             if (value == null) {
                 fail("version " + v + " was not sent");
                 return;
             }
             t.append(StoreTransaction.CODEC.fromBytes(value));
         }
-        t.put(PaxosRecord.PREFIX, PaxosRecord.LAST_COMMITTED, lastCommitted);
+        t.put(PersistentPaxosState.PREFIX, PersistentPaxosState.LAST_COMMITTED, lastCommitted);
         t.erase(PREFIX, IN_SYNC);
         committer.commit(t, () -> {
             if (copying == c) {
@@ -238,14 +238,14 @@ public final class StoreSync {
             return;
         }
         long cookie = random.nextLong(1, Long.MAX_VALUE);
-        Reader reader = new Reader(to, paxos.lastCommitted());
+        SyncRequester reader = new SyncRequester(to, paxos.lastCommitted());
         reader.deadlineNanos = now + timeout.toNanos();
         readers.put(cookie, reader);
         to.send(message(MonSync.COOKIE, cookie, paxos.lastCommitted(), Bytes.EMPTY));
     }
 
     private void nextChunk(Connection to, long cookie) {
-        Reader reader = readers.get(cookie);
+        SyncRequester reader = readers.get(cookie);
         if (reader == null || reader.to != to) {
             to.send(message(MonSync.NO_COOKIE, cookie, 0, Bytes.EMPTY));
             return;
@@ -253,9 +253,9 @@ public final class StoreSync {
         reader.deadlineNanos = reactor.clock().nanoTime() + timeout.toNanos();
         StoreTransaction t = new StoreTransaction();
         while (reader.sentVersion < paxos.lastCommitted()) {
-            Bytes value = store.get(PaxosRecord.PREFIX, Long.toString(++reader.sentVersion));
+            Bytes value = store.get(PersistentPaxosState.PREFIX, Long.toString(++reader.sentVersion));
             if (value != null) {
-                t.put(PaxosRecord.PREFIX, Long.toString(reader.sentVersion), value);
+                t.put(PersistentPaxosState.PREFIX, Long.toString(reader.sentVersion), value);
             }
         }
         boolean more = scanInto(reader, t);
@@ -274,7 +274,7 @@ public final class StoreSync {
     }
 
     /** Adds the next store keys to a sync chunk. Returns true if more keys remain. */
-    private boolean scanInto(Reader reader, StoreTransaction t) {
+    private boolean scanInto(SyncRequester reader, StoreTransaction t) {
         long[] bytes = {0};
         boolean[] more = {false};
         store.scanAll(reader.prefix, reader.key, (prefix, key, value) -> {
@@ -300,7 +300,7 @@ public final class StoreSync {
             case MonSync.GET_COOKIE_FULL, MonSync.GET_COOKIE_RECENT -> cookie(connection);
             case MonSync.GET_CHUNK -> nextChunk(connection, m.cookie());
             default -> {
-                Copying c = copying;
+                SyncInProgress c = copying;
                 if (c != null && c.from == connection) {
                     received(c, m);
                 }
@@ -308,11 +308,11 @@ public final class StoreSync {
         }
     }
 
-    private void received(Copying c, MonSync m) {
+    private void received(SyncInProgress c, MonSync m) {
         switch (m.op()) {
             case MonSync.COOKIE -> {
                 if (c.cookie == 0) {
-                    copying = new Copying(c.from, c.sinceNanos, m.cookie(), m.lastCommitted());
+                    copying = new SyncInProgress(c.from, c.sinceNanos, m.cookie(), m.lastCommitted());
                     rearm();
                     c.from.send(message(MonSync.GET_CHUNK, m.cookie(), 0, Bytes.EMPTY));
                 }

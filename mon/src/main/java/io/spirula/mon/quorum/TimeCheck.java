@@ -1,6 +1,6 @@
 package io.spirula.mon.quorum;
 
-import io.spirula.common.control.Alarm;
+import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.quorum.TimeCheck2;
 import java.math.BigDecimal;
@@ -39,12 +39,12 @@ public final class TimeCheck {
     private List<Integer> peons = List.of();
     private long epoch;
     private long round;
-    private final Alarm timer;
+    private final SingleTaskTimer timer;
 
     /** @param allowedSeconds returns the tolerated skew. Ceph: mon_clock_drift_allowed */
     public TimeCheck(Reactor reactor, BiConsumer<Integer, TimeCheck2> send, DoubleSupplier allowedSeconds) {
         this.reactor = reactor;
-        timer = new Alarm(reactor);
+        timer = new SingleTaskTimer(reactor);
         this.send = send;
         this.allowedSeconds = allowedSeconds;
     }

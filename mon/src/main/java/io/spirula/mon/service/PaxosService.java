@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A service whose data has versions that Paxos commits, such as a cluster map. Changes are collected in a pending
- * state, which {@link Proposals} commits as the next version. After every commit, a new pending state is created. Ceph:
- * PaxosService.
+ * state, which {@link PaxosProposalQueue} commits as the next version. After every commit, a new pending state is
+ * created. Ceph: PaxosService.
  */
 public abstract class PaxosService {
     public static final String FIRST_COMMITTED = "first_committed";
@@ -17,7 +17,7 @@ public abstract class PaxosService {
 
     private final String prefix;
     private final KeyValueStore store;
-    private @Nullable Proposals proposals;
+    private @Nullable PaxosProposalQueue proposals;
     private boolean dirty;
     private boolean loaded;
     private long firstCommitted;
@@ -28,7 +28,7 @@ public abstract class PaxosService {
         this.store = store;
     }
 
-    final void attach(Proposals to) {
+    final void attach(PaxosProposalQueue to) {
         proposals = to;
     }
 

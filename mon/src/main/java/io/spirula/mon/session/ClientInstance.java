@@ -16,14 +16,14 @@ record ClientInstance(EntityAddr address, EntityName key) {
             (client, out) -> out.put(EntityAddr.CODEC, client.address).put(EntityName.CODEC, client.key),
             in -> new ClientInstance(in.get(EntityAddr.CODEC), in.get(EntityName.CODEC)));
 
-    static List<ClientInstance> of(Collection<Session> sessions) {
+    static List<ClientInstance> of(Collection<MonSession> sessions) {
         return sessions.stream()
                 .filter(session -> session.addrs().front().port() == 0)
                 .map(session -> new ClientInstance(addressOf(session), session.name()))
                 .toList();
     }
 
-    private static EntityAddr addressOf(Session session) {
+    private static EntityAddr addressOf(MonSession session) {
         String host = session.connection().socketAddr().host();
         return new EntityAddr(EntityAddr.Kind.ANY, session.addrs().front().nonce(), host, 0);
     }

@@ -18,9 +18,9 @@ public record ConnectedFeatures(SortedMap<EntityType, SortedMap<Long, Long>> cou
     public static final Codec<ConnectedFeatures> CODEC =
             Codec.struct(1, 1, ConnectedFeatures::encode, ConnectedFeatures::decode);
 
-    static ConnectedFeatures of(Iterable<Session> sessions) {
+    static ConnectedFeatures of(Iterable<MonSession> sessions) {
         SortedMap<EntityType, SortedMap<Long, Long>> counts = new TreeMap<>();
-        for (Session s : sessions) {
+        for (MonSession s : sessions) {
             add(counts, s.name().type(), s.connection().peerFeatures(), 1);
         }
         return new ConnectedFeatures(counts);

@@ -4,11 +4,11 @@ import io.spirula.common.admin.CephRelease;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.control.Answers;
+import io.spirula.common.control.ClusterMapJson;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.control.FsMapJson;
-import io.spirula.common.control.MapPrinting;
 import io.spirula.common.control.OsdIds;
-import io.spirula.common.control.Stamps;
+import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
@@ -20,7 +20,7 @@ import io.spirula.mon.health.HealthCommands;
 import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.monmap.MonmapService;
-import io.spirula.mon.osd.OsdQueries;
+import io.spirula.mon.osd.OsdQueryCommands;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.quorum.QuorumStatus;
@@ -53,19 +53,21 @@ public record ReportCommand(
                 .put("cluster_fingerprint", mons.fsid().toString())
                 .put("version", CephRelease.VERSION)
                 .put("commit", CephRelease.COMMIT)
-                .put("timestamp", Stamps.iso(clock.now()))
+                .put("timestamp", TimestampFormat.iso(clock.now()))
                 .put("tag", call.strings("tags").stream().findFirst().orElse(""))
                 .put("health", healthCommands.json(true))
                 .put("monmap_first_committed", monmap.firstCommitted())
                 .put("monmap_last_committed", monmap.version())
-                .put("monmap", MapPrinting.dumped(mons::dump))
+                .put("monmap", ClusterMapJson.dumped(mons::dump))
                 .put("quorum", List.copyOf(quorum.get().quorum()))
-                .put("osdmap", MapPrinting.dumped(osds::dump))
-                .put("osd_metadata", Json.list(OsdIds.existing(osds), osd -> OsdQueries.metadataJson(osdmap, osd)))
+                .put("osdmap", ClusterMapJson.dumped(osds::dump))
+                .put(
+                        "osd_metadata",
+                        Json.list(OsdIds.existing(osds), osd -> OsdQueryCommands.metadataJson(osdmap, osd)))
                 .put("osdmap_clean_epochs", cleanEpochs())
                 .put("osdmap_first_committed", osdmap.firstCommitted())
                 .put("osdmap_last_committed", osdmap.version())
-                .put("crushmap", MapPrinting.crushMap(crush, CrushDump::all))
+                .put("crushmap", ClusterMapJson.crushMap(crush, CrushDump::all))
                 .putAll(FsMapJson.withEpochs(mdsmap.map(), mdsmap.firstCommitted(), mdsmap.version()))
                 .put("auth", authJson())
                 .putAll(reports.pgDump())
@@ -102,11 +104,11 @@ public record ReportCommand(
     private Json cleanEpochs() {
         Map<Long, Long> floors = new TreeMap<>();
         reports.digest().pools().forEach((id, pool) -> floors.put(id, pool.lastEpochClean()));
-        Json perPool = Json.object().put("per_pool", Answers.pairs(floors, "poolid", "floor"));
+        Json perPool = Json.object().put("per_pool", CommandOutputs.pairs(floors, "poolid", "floor"));
         return Json.object()
                 .put("min_last_epoch_clean", reports.digest().minLastEpochClean())
                 .put("last_epoch_clean", perPool)
-                .put("osd_epochs", Answers.pairs(reports.digest().osdEpochs(), "id", "epoch"));
+                .put("osd_epochs", CommandOutputs.pairs(reports.digest().osdEpochs(), "id", "epoch"));
     }
 
     private Json authJson() {

@@ -1,7 +1,7 @@
 package io.spirula.mon.status;
 
-import static io.spirula.common.control.Refusals.orInvalid;
-import static io.spirula.common.control.Refusals.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.orInvalid;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
 
 import io.spirula.common.admin.CephRelease;
 import io.spirula.common.auth.caps.MgrCaps;
@@ -9,15 +9,15 @@ import io.spirula.common.auth.caps.MonCaps;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.control.Answers;
-import io.spirula.common.control.ClusterUsage;
+import io.spirula.common.control.ClusterMapJson;
+import io.spirula.common.control.ClusterUsageSummary;
 import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.DfReport;
 import io.spirula.common.control.FsMapJson;
 import io.spirula.common.control.FsMapText;
-import io.spirula.common.control.MapPrinting;
 import io.spirula.common.control.OsdIds;
-import io.spirula.common.control.SpaceReport;
-import io.spirula.common.control.Stamps;
+import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.MdsInfo;
@@ -28,7 +28,7 @@ import io.spirula.common.mgrlink.ManagerReport;
 import io.spirula.common.types.Errno;
 import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.cluster.FeatureMap;
-import io.spirula.mon.cluster.Managers;
+import io.spirula.mon.cluster.ManagerRoster;
 import io.spirula.mon.health.HealthCommands;
 import io.spirula.mon.health.HealthService;
 import io.spirula.mon.log.LogService;
@@ -37,13 +37,13 @@ import io.spirula.mon.mgrmap.ManagerReportCache;
 import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.monitors.QuorumCommands;
 import io.spirula.mon.monmap.MonmapService;
-import io.spirula.mon.osd.OsdQueries;
+import io.spirula.mon.osd.OsdQueryCommands;
 import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.quorum.QuorumStatus;
 import io.spirula.mon.quorum.TimeCheck;
 import io.spirula.mon.service.DaemonMetadata;
-import io.spirula.mon.session.Sessions;
+import io.spirula.mon.session.MonSessionMap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -69,7 +69,7 @@ public final class StatusCommands {
     private final LogService log;
     private final HealthService health;
     private final ManagerReportCache reports;
-    private final Sessions sessions;
+    private final MonSessionMap sessions;
     private final PaxosDriver paxos;
     private final Supplier<QuorumStatus> quorum;
     private final Supplier<TimeCheck.Status> clocks;
@@ -86,7 +86,7 @@ public final class StatusCommands {
             LogService log,
             HealthService health,
             ManagerReportCache reports,
-            Sessions sessions,
+            MonSessionMap sessions,
             PaxosDriver paxos,
             Supplier<QuorumStatus> quorum,
             Supplier<TimeCheck.Status> clocks,
@@ -116,10 +116,10 @@ public final class StatusCommands {
         String fsid = monmap.map().fsid().toString();
         commands.on(
                 "fsid",
-                c -> Answers.of(c, () -> fsid + "\n", () -> Json.object().put("fsid", fsid)));
+                c -> CommandOutputs.of(c, () -> fsid + "\n", () -> Json.object().put("fsid", fsid)));
         commands.on("version", StatusCommands::version);
-        commands.on("status", c -> Answers.of(c, () -> statusText(c), () -> statusJson(c)));
-        commands.on("df", c -> new SpaceReport(osdmap.map(), reports.digest()).answer(c));
+        commands.on("status", c -> CommandOutputs.of(c, () -> statusText(c), () -> statusJson(c)));
+        commands.on("df", c -> new DfReport(osdmap.map(), reports.digest()).answer(c));
         commands.json("features", c -> FeatureMap.of(sessions, quorum));
         commands.json("versions", this::versions);
         commands.on(
@@ -135,7 +135,7 @@ public final class StatusCommands {
     }
 
     private Outcome log(CommandCall call) {
-        log.say(call.sender(), String.join(" ", call.strings("logtext")));
+        log.addClientEntry(call.sender(), String.join(" ", call.strings("logtext")));
         return Outcome.committed("");
     }
 
@@ -148,19 +148,20 @@ public final class StatusCommands {
         MonCaps caps = call.sender().caps();
         refuseIf(!LogService.isReadable(channel, caps), Errno.EACCES, "access denied: needs 'allow service log rx'");
         List<LogEntry> entries = log.last(count, level.code(), channel, caps);
-        return Answers.lines(
-                call, Json.list(entries, call.format().equals("plain") ? StatusCommands::line : MapPrinting::logEntry));
+        return CommandOutputs.lines(
+                call,
+                Json.list(entries, call.format().equals("plain") ? StatusCommands::line : ClusterMapJson::logEntry));
     }
 
     /** Formats an entry of the cluster log as Ceph does. */
     static String line(LogEntry e) {
-        return Stamps.iso(e.stamp()) + " " + e.name() + " (" + e.rank() + ") " + e.sequence() + " : " + e.channel()
-                + " [" + e.level() + "] " + e.text();
+        return TimestampFormat.iso(e.stamp()) + " " + e.name() + " (" + e.rank() + ") " + e.sequence() + " : "
+                + e.channel() + " [" + e.level() + "] " + e.text();
     }
 
     private Json statusJson(CommandCall call) {
         MonMap mons = monmap.map();
-        var mgr = new Managers(monmap, mgrmap, quorum).map();
+        var mgr = new ManagerRoster(monmap, mgrmap, quorum).map();
         QuorumStatus status = quorum.get();
         return Json.object()
                 .put("fsid", mons.fsid().toString())
@@ -175,7 +176,7 @@ public final class StatusCommands {
                                 .put("epoch", mons.epoch())
                                 .put("min_mon_release_name", mons.minMonRelease())
                                 .put("num_mons", mons.size()))
-                .put("osdmap", OsdQueries.statJson(osdmap.map(), usage().remapped()))
+                .put("osdmap", OsdQueryCommands.statJson(osdmap.map(), usage().remapped()))
                 .put("pgmap", usage().json())
                 .put("fsmap", FsMapJson.summary(mdsmap.map()))
                 .put(
@@ -184,14 +185,14 @@ public final class StatusCommands {
                                 .put("available", mgr.available())
                                 .put("num_standbys", mgr.standbys().size())
                                 .put("modules", List.copyOf(mgr.modules()))
-                                .put("services", Answers.object(mgr.services())))
+                                .put("services", CommandOutputs.object(mgr.services())))
                 .put("servicemap", reports.latest().serviceMap().dump())
                 .put("progress_events", progressJson(visibleEvents(call)));
     }
 
     private String statusText(CommandCall call) {
         OsdMap map = osdmap.map();
-        var mgr = new Managers(monmap, mgrmap, quorum).map();
+        var mgr = new ManagerRoster(monmap, mgrmap, quorum).map();
         StringBuilder out =
                 new StringBuilder("  cluster:\n    id:     ").append(map.fsid()).append('\n');
         out.append("    health: ").append(health.status()).append('\n');
@@ -202,7 +203,7 @@ public final class StatusCommands {
         out.append("    mgr: ");
         if (mgr.available()) {
             out.append(mgr.activeName() + "(active, since "
-                    + Stamps.span(Duration.between(mgr.activeChange(), clock.now())) + ")");
+                    + TimestampFormat.span(Duration.between(mgr.activeChange(), clock.now())) + ")");
             List<String> standbys =
                     mgr.standbys().values().stream().map(MgrStandby::name).toList();
             out.append(standbys.isEmpty() ? "\n" : ", standbys: " + String.join(", ", standbys) + "\n");
@@ -210,11 +211,11 @@ public final class StatusCommands {
             out.append("no daemons active\n");
         }
         out.append(FsMapText.daemonsLine(mdsmap.map()));
-        out.append("    osd: ").append(OsdQueries.statText(map, clock.now()));
+        out.append("    osd: ").append(OsdQueryCommands.statText(map, clock.now()));
         if (usage().remapped() > 0) {
             out.append("; ").append(usage().remapped()).append(" remapped pgs");
         }
-        List<String> flags = OsdQueries.shownFlags(map);
+        List<String> flags = OsdQueryCommands.shownFlags(map);
         if (!flags.isEmpty()) {
             out.append("\n         flags ").append(String.join(",", flags));
         }
@@ -230,7 +231,7 @@ public final class StatusCommands {
         Stream<Map<String, String>> all = switch (kind) {
             case "mon" ->
                 monmap.map().ranks().stream().map(monmap::metadata).filter(m -> m.containsKey("ceph_version"));
-            case "mgr" -> new Managers(monmap, mgrmap, quorum).metadata(metadata).values().stream();
+            case "mgr" -> new ManagerRoster(monmap, mgrmap, quorum).metadata(metadata).values().stream();
             case "osd" -> OsdIds.existing(osds, osds::isUp).stream().map(osdmap::metadata);
             default -> gids.stream().map(mdsmap::metadata);
         };
@@ -254,7 +255,7 @@ public final class StatusCommands {
      */
     private Outcome nodes(CommandCall call) {
         Json mons = byHost(monmap.map().ranks(), monmap::metadata, name -> name);
-        Map<String, Map<String, String>> managers = new Managers(monmap, mgrmap, quorum).metadata(metadata);
+        Map<String, Map<String, String>> managers = new ManagerRoster(monmap, mgrmap, quorum).metadata(metadata);
         Json mgrs = byHost(managers.entrySet(), Map.Entry::getValue, Map.Entry::getKey);
         Collection<MdsInfo> servers = mdsmap.map().daemons().values();
         Json mdss = byHost(servers, d -> mdsmap.metadata(d.gid()), MdsInfo::name);
@@ -277,7 +278,7 @@ public final class StatusCommands {
             String host = metadata.apply(daemon).getOrDefault("hostname", "unknown");
             hosts.computeIfAbsent(host, h -> new ArrayList<>()).add(name.apply(daemon));
         }
-        return Answers.object(hosts);
+        return CommandOutputs.object(hosts);
     }
 
     private Json osdsByHost() {
@@ -288,7 +289,7 @@ public final class StatusCommands {
             byHost.computeIfAbsent(h, k -> new ArrayList<>()).add(osd);
         }
         byHost.remove("");
-        return Answers.object(byHost);
+        return CommandOutputs.object(byHost);
     }
 
     /**
@@ -310,8 +311,8 @@ public final class StatusCommands {
         return caps.allows("", "rbd_support", "", place, "r");
     }
 
-    private ClusterUsage usage() {
-        return new ClusterUsage(osdmap.map(), reports.digest());
+    private ClusterUsageSummary usage() {
+        return new ClusterUsageSummary(osdmap.map(), reports.digest());
     }
 
     private static Json progressJson(List<ManagerReport.ProgressBar> events) {

@@ -1,8 +1,8 @@
 package io.spirula.mon.store;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.store.ManifestCheck;
-import io.spirula.common.store.SyncMark;
+import io.spirula.common.store.RocksManifestCheck;
+import io.spirula.common.store.WalSyncMarker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -41,9 +41,9 @@ public final class RocksKeyValueStore implements KeyValueStore {
     private final Options options;
     private final WriteOptions synced;
     private final RocksDB db;
-    private final SyncMark mark;
+    private final WalSyncMarker mark;
 
-    private RocksKeyValueStore(String where, Options options, RocksDB db, SyncMark mark) {
+    private RocksKeyValueStore(String where, Options options, RocksDB db, WalSyncMarker mark) {
         this.where = where;
         this.options = options;
         this.db = db;
@@ -56,17 +56,17 @@ public final class RocksKeyValueStore implements KeyValueStore {
      *
      * @throws StoreFailure with a one-line message if the store is missing, locked or damaged
      */
-    public static RocksKeyValueStore open(Path folder) {
-        if (!exists(folder)) {
-            throw new StoreFailure("no monitor store at '" + folder + "': run ceph-mon --mkfs first");
+    public static RocksKeyValueStore open(Path directory) {
+        if (!exists(directory)) {
+            throw new StoreFailure("no monitor store at '" + directory + "': run ceph-mon --mkfs first");
         }
-        if (!Files.isRegularFile(folder.resolve("CURRENT"))) {
-            throw damaged(folder.toString(), "the file CURRENT is missing", null);
+        if (!Files.isRegularFile(directory.resolve("CURRENT"))) {
+            throw damaged(directory.toString(), "the file CURRENT is missing", null);
         }
-        RocksKeyValueStore store = openWith(folder, false);
+        RocksKeyValueStore store = openWith(directory, false);
         try {
             store.checkLog();
-            StoreFormat.check(store, folder.toString());
+            StoreFormat.check(store, directory.toString());
         } catch (StoreFailure e) {
             store.close();
             throw e;
@@ -79,13 +79,13 @@ public final class RocksKeyValueStore implements KeyValueStore {
      *
      * @throws UncheckedIOException if it cannot be read
      */
-    public static boolean exists(Path folder) {
-        try (Stream<Path> files = Files.list(folder)) {
+    public static boolean exists(Path directory) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.findAny().isPresent();
         } catch (NoSuchFileException | NotDirectoryException e) {
             return false;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the directory '" + folder + "': " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot read the directory '" + directory + "': " + e.getMessage(), e);
         }
     }
 
@@ -93,21 +93,21 @@ public final class RocksKeyValueStore implements KeyValueStore {
      * Creates an empty store that only its owner can read, because it holds all cephx keys. The first transaction must
      * contain {@link StoreFormat#mark}.
      */
-    public static RocksKeyValueStore create(Path folder) {
+    public static RocksKeyValueStore create(Path directory) {
         try {
             Files.setPosixFilePermissions(
-                    Files.createDirectories(folder), PosixFilePermissions.fromString("rwx------"));
+                    Files.createDirectories(directory), PosixFilePermissions.fromString("rwx------"));
         } catch (IOException e) {
-            throw new StoreFailure("cannot create the directory '" + folder + "': " + e.getMessage(), e);
+            throw new StoreFailure("cannot create the directory '" + directory + "': " + e.getMessage(), e);
         }
-        return openWith(folder, true);
+        return openWith(directory, true);
     }
 
-    private static RocksKeyValueStore openWith(Path folder, boolean create) {
+    private static RocksKeyValueStore openWith(Path directory, boolean create) {
         RocksDB.loadLibrary();
-        String damage = ManifestCheck.damage(folder);
+        String damage = RocksManifestCheck.damage(directory);
         if (damage != null) {
-            throw damaged(folder.toString(), damage, null);
+            throw damaged(directory.toString(), damage, null);
         }
         Options options = new Options()
                 .setCreateIfMissing(create)
@@ -123,20 +123,20 @@ public final class RocksKeyValueStore implements KeyValueStore {
                         .setChecksumType(ChecksumType.kXXH3)
                         .setFilterPolicy(new BloomFilter(10)));
         try {
-            RocksDB db = RocksDB.open(options, folder.toString());
-            return new RocksKeyValueStore(folder.toString(), options, db, mark(folder, db));
+            RocksDB db = RocksDB.open(options, directory.toString());
+            return new RocksKeyValueStore(directory.toString(), options, db, mark(directory, db));
         } catch (RocksDBException e) {
             options.close();
-            throw failure(folder.toString(), e);
+            throw failure(directory.toString(), e);
         }
     }
 
-    private static SyncMark mark(Path folder, RocksDB db) {
+    private static WalSyncMarker mark(Path directory, RocksDB db) {
         try {
-            return SyncMark.open(folder);
+            return WalSyncMarker.open(directory);
         } catch (IOException e) {
             db.close();
-            throw unmarked(folder.toString(), e);
+            throw unmarked(directory.toString(), e);
         }
     }
 

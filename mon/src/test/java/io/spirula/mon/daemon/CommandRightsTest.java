@@ -253,7 +253,7 @@ class CommandRightsTest {
     }
 
     @Test
-    void aDefaultNumberOfPlacementGroupsIsCheckedLikeAGivenOne() {
+    void aDefaultNumberOfPgsIsCheckedLikeAGivenOne() {
         atMonitor("allow rw", setting("osd_pool_default_pgp_num", "4294967295").put("who", "mon"));
         assertThat(atMonitor("allow rw", command("osd pool create").put("pool", "p")))
                 .isEqualTo(-Errno.ERANGE);

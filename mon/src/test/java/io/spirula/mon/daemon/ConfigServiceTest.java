@@ -76,7 +76,7 @@ class ConfigServiceTest {
     }
 
     @Test
-    void theMonitorHeedsWhatItIsToldItself() {
+    void theMonitorAppliesWhatItIsToldItself() {
         assertThat(mon.command("{\"prefix\":\"config-key set\",\"key\":\"k\",\"val\":\"12345\"}")
                         .result())
                 .isZero();

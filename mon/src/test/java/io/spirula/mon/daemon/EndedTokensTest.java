@@ -3,9 +3,9 @@ package io.spirula.mon.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.mgr.cluster.ModuleStore;
-import io.spirula.mgr.dashboard.account.Account;
-import io.spirula.mgr.dashboard.account.Accounts;
+import io.spirula.mgr.cluster.ModuleConfigKeyStore;
+import io.spirula.mgr.dashboard.account.DashboardUser;
+import io.spirula.mgr.dashboard.account.DashboardUserStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +20,9 @@ class EndedTokensTest {
         TestMonitor mon = new TestMonitor();
         mon.command(
                 mon.admin, "{\"prefix\":\"dashboard ac-user-create\",\"username\":\"anna\"}", Bytes.of("long enough"));
-        ModuleStore store = mon.mgr().store();
-        Accounts accounts = new Accounts(store, mon.reactor.clock(), new Random(1));
-        Account anna = Objects.requireNonNull(accounts.find("anna"));
+        ModuleConfigKeyStore store = mon.mgr().store();
+        DashboardUserStore accounts = new DashboardUserStore(store, mon.reactor.clock(), new Random(1));
+        DashboardUser anna = Objects.requireNonNull(accounts.find("anna"));
         List<String> tokens = new ArrayList<>();
 
         accounts.createSecret();
@@ -43,11 +43,11 @@ class EndedTokensTest {
         TestMonitor mon = new TestMonitor();
         String command = "{\"prefix\":\"dashboard ac-user-%s\",\"username\":\"anna\"}";
         mon.command(mon.admin, command.formatted("create"), Bytes.of("long enough"));
-        ModuleStore store = mon.mgr().store();
-        Accounts accounts = new Accounts(store, mon.reactor.clock(), new Random(1));
+        ModuleConfigKeyStore store = mon.mgr().store();
+        DashboardUserStore accounts = new DashboardUserStore(store, mon.reactor.clock(), new Random(1));
         accounts.createSecret();
         store.monitor().commit(outcome -> {});
-        Account compared = Objects.requireNonNull(accounts.find("anna"));
+        DashboardUser compared = Objects.requireNonNull(accounts.find("anna"));
         mon.command(mon.admin, command.formatted("set-password"), Bytes.of("another one"));
         assertThat(accounts.byToken(accounts.login(compared, 3600))).isNull();
     }

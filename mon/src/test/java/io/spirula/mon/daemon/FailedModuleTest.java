@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.message.mon.MonCommandAck;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.daemon.ModuleClients;
-import io.spirula.mgr.rbd.Images;
+import io.spirula.mgr.rbd.RbdBackend;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -17,14 +17,14 @@ class FailedModuleTest {
     private boolean isBroken = true;
     private final TestMonitor mon = new TestMonitor(new ModuleClients((config, clock) -> connect(), null));
 
-    private Images connect() {
+    private RbdBackend connect() {
         connections++;
         if (isBroken) {
             throw new IllegalStateException("planted");
         }
-        return (Images) Proxy.newProxyInstance(
-                Images.class.getClassLoader(),
-                new Class<?>[] {Images.class},
+        return (RbdBackend) Proxy.newProxyInstance(
+                RbdBackend.class.getClassLoader(),
+                new Class<?>[] {RbdBackend.class},
                 (self, method, arguments) -> new CompletableFuture<>());
     }
 

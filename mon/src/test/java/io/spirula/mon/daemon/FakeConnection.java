@@ -90,7 +90,7 @@ final class FakeConnection implements Connection {
     @Override
     public @Nullable AuthenticatedPeer authenticated() {
         return new AuthenticatedPeer(
-                name, globalId, AuthenticatedPeer.Claim.NONE, caps, login == null ? 0 : 1, null, login);
+                name, globalId, AuthenticatedPeer.GlobalIdStatus.NONE, caps, login == null ? 0 : 1, null, login);
     }
 
     @Override

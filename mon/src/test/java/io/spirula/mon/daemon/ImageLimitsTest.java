@@ -10,7 +10,7 @@ import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
 import io.spirula.mgr.daemon.ModuleClients;
 import io.spirula.mgr.rbd.ImageSpec;
-import io.spirula.mgr.rbd.Images;
+import io.spirula.mgr.rbd.RbdBackend;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,17 +24,17 @@ import org.junit.jupiter.api.Test;
 /** Tests that the tasks and schedules of one tenant do not use up the limits of other tenants. */
 class ImageLimitsTest {
     private final TestMonitor mon = new TestMonitor(new ModuleClients((config, clock) -> images(), null));
-    private final List<CompletableFuture<Images.Found>> lookups = new ArrayList<>();
+    private final List<CompletableFuture<RbdBackend.ImageLookup>> lookups = new ArrayList<>();
     private final List<Object> snapshots = new ArrayList<>();
-    private Images.Listing listing = new Images.Listing(List.of(), Map.of());
+    private RbdBackend.MirroredImageListing listing = new RbdBackend.MirroredImageListing(List.of(), Map.of());
 
-    private Images images() {
-        return (Images) Proxy.newProxyInstance(
-                Images.class.getClassLoader(),
-                new Class<?>[] {Images.class},
+    private RbdBackend images() {
+        return (RbdBackend) Proxy.newProxyInstance(
+                RbdBackend.class.getClassLoader(),
+                new Class<?>[] {RbdBackend.class},
                 (self, method, arguments) -> switch (method.getName()) {
                     case "equals" -> true;
-                    case "stored" -> completedFuture(new Images.Stored(List.of(), 0));
+                    case "stored" -> completedFuture(new RbdBackend.StoredTasks(List.of(), 0));
                     case "schedulable" -> completedFuture(((ImageSpec) arguments[0]).image());
                     case "store" -> CompletableFuture.allOf();
                     case "find" -> {
@@ -77,7 +77,7 @@ class ImageLimitsTest {
     @Test
     void aTaskThatCouldNotBeLoadedAgainIsRefused() {
         FakeConnection c = remove("a", "x".repeat(5000), Bytes.EMPTY);
-        lookups.getFirst().complete(new Images.Found("1", null));
+        lookups.getFirst().complete(new RbdBackend.ImageLookup("1", null));
         mon.reactor.settle();
         assertThat(c.last(MonCommandAck.class).result()).isEqualTo(-Errno.ENAMETOOLONG);
     }
@@ -93,7 +93,7 @@ class ImageLimitsTest {
                 .isEqualTo(-Errno.EAGAIN);
         remove("b", "other", input);
         assertThat(lookups).hasSize(5);
-        lookups.getFirst().complete(new Images.Found("1", null));
+        lookups.getFirst().complete(new RbdBackend.ImageLookup("1", null));
         mon.reactor.settle();
         assertThat(lookups).hasSize(6);
         assertThat(remove("a", "more", input).sent(MonCommandAck.class)).isEmpty();
@@ -110,7 +110,7 @@ class ImageLimitsTest {
 
     @Test
     void onlyACompleteListingEndsASchedule() {
-        listing = new Images.Listing(List.of(), Map.of("a", "too many"));
+        listing = new RbdBackend.MirroredImageListing(List.of(), Map.of("a", "too many"));
         schedule("add", "p/a/kept");
         schedule("add", "p/b/gone");
         mon.pass(Duration.ofMinutes(2));
@@ -121,10 +121,11 @@ class ImageLimitsTest {
 
     @Test
     void namespacesTakeTurnsWithTheirSnapshots() {
-        List<Images.Mirrored> all = IntStream.rangeClosed(0, 20)
-                .mapToObj(i -> new Images.Mirrored(new ImageSpec("p", i < 20 ? "a" : "b", "i" + i), "i" + i, true))
+        List<RbdBackend.MirroredImage> all = IntStream.rangeClosed(0, 20)
+                .mapToObj(i ->
+                        new RbdBackend.MirroredImage(new ImageSpec("p", i < 20 ? "a" : "b", "i" + i), "i" + i, true))
                 .toList();
-        listing = new Images.Listing(all, Map.of());
+        listing = new RbdBackend.MirroredImageListing(all, Map.of());
         schedule("add", "p/");
         mon.pass(Duration.ofMinutes(2));
         assertThat(snapshots).hasSize(10).contains(all.getLast());

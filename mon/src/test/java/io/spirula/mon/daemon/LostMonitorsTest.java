@@ -14,7 +14,7 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Uuid;
 import io.spirula.mon.monmap.MonmapService;
-import io.spirula.mon.paxos.PaxosRecord;
+import io.spirula.mon.paxos.PersistentPaxosState;
 import io.spirula.mon.store.MemoryKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
 import io.spirula.mon.store.StoreTransaction;
@@ -42,7 +42,7 @@ class LostMonitorsTest {
      * A map from upstream Ceph's {@code monmaptool --create --addv a v2:127.0.0.1:3300}, which has no release and no
      * features.
      */
-    private static final String CREATED_BY_STOCK = """
+    private static final String CREATED_BY_UPSTREAM = """
         0906a0000000000000001111222233334444444444440000000078a9286b52065f1678a9286b52065f160101080000000000
         0000000000000101080000000000000000000000010000000100000061050135000000010000006102010000000101011c00
         000002000000000000001000000002000ce47f00000100000000000000000000000000000000010000000100000061000000
@@ -50,7 +50,7 @@ class LostMonitorsTest {
         """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final TestMonitor mon = new TestMonitor();
 
@@ -59,7 +59,7 @@ class LostMonitorsTest {
     }
 
     private MonMapFile file(MonMap map) throws IOException {
-        Path path = folder.resolve("monmap");
+        Path path = directory.resolve("monmap");
         Files.write(path, map.encoded().toArray());
         return new MonMapFile(path);
     }
@@ -73,14 +73,14 @@ class LostMonitorsTest {
         assertThat(again.daemon.monmap().map().epoch()).isEqualTo(epoch + 2);
         assertThat(MonmapService.load(mon.store))
                 .isEqualTo(again.daemon.monmap().map());
-        new MonMapFile(folder.resolve("extracted")).extract(mon.store);
-        assertThat(Files.readAllBytes(folder.resolve("extracted")))
+        new MonMapFile(directory.resolve("extracted")).extract(mon.store);
+        assertThat(Files.readAllBytes(directory.resolve("extracted")))
                 .isEqualTo(again.daemon.monmap().map().encoded().toArray());
     }
 
     @Test
     void theMonitorsGiveAMapTheirReleaseAndFeatures() {
-        byte[] bytes = HexFormat.of().parseHex(CREATED_BY_STOCK.replaceAll("\\s", ""));
+        byte[] bytes = HexFormat.of().parseHex(CREATED_BY_UPSTREAM.replaceAll("\\s", ""));
         MonMap created = MonMap.CODEC.fromBytes(Bytes.wrap(bytes));
         assertThat(created.minMonRelease()).isEqualTo(CephRelease.UNKNOWN);
         mon.store.apply(MonmapService.injection(mon.store, created.withEpoch(7, Instant.EPOCH)));
@@ -94,7 +94,7 @@ class LostMonitorsTest {
     @Test
     void whatAQuorumWasAboutToCommitDoesNotBringTheLostMonitorsBack() throws IOException {
         MonMap lost = map().with(MonInfo.of("b", ELSEWHERE)).withEpoch(map().epoch() + 1, Instant.EPOCH);
-        long version = PaxosRecord.load(mon.store).lastCommitted() + 1;
+        long version = PersistentPaxosState.load(mon.store).lastCommitted() + 1;
         StoreTransaction pending = new StoreTransaction()
                 .put("monmap", Integer.toString(lost.epoch()), lost.encoded())
                 .put("monmap", "last_committed", lost.epoch())
@@ -122,10 +122,10 @@ class LostMonitorsTest {
         EntityAddrs old = EntityAddrs.of(ELSEWHERE.front().withKind(EntityAddr.Kind.LEGACY));
         MonMapFile legacy = file(map().replacing(MonInfo.of("a", old)));
         assertThatThrownBy(() -> legacy.inject(mon.store, "a")).hasMessageContaining("an address that speaks msgr2");
-        Files.writeString(folder.resolve("monmap"), "no map");
+        Files.writeString(directory.resolve("monmap"), "no map");
         assertThatThrownBy(() -> legacy.inject(mon.store, "a")).hasMessageStartingWith("error decoding monmap");
-        assertThatThrownBy(() -> new MonMapFile(folder.resolve("none")).inject(mon.store, "a"))
-                .hasMessage("unable to read monmap from " + folder + "/none: can't open " + folder
+        assertThatThrownBy(() -> new MonMapFile(directory.resolve("none")).inject(mon.store, "a"))
+                .hasMessage("unable to read monmap from " + directory + "/none: can't open " + directory
                         + "/none: No such file or directory");
         assertThat(MonmapService.load(mon.store)).isEqualTo(map());
     }
@@ -142,8 +142,8 @@ class LostMonitorsTest {
         assertThat(new TestMonitor(mon.store, false).daemon.addrs()).isEqualTo(ELSEWHERE);
     }
 
-    private RebuiltStore collect(MemoryKeyValueStore into, int from) {
-        RebuiltStore rebuilt = new RebuiltStore(into);
+    private MonStoreRebuilder collect(MemoryKeyValueStore into, int from) {
+        MonStoreRebuilder rebuilt = new MonStoreRebuilder(into);
         rebuilt.cluster(TestMonitor.FSID);
         OsdMap newest = mon.daemon.osdmap().map();
         for (int epoch = from; epoch <= newest.epoch(); epoch++) {
@@ -188,7 +188,7 @@ class LostMonitorsTest {
 
     @Test
     void osdsOfTwoClustersMakeNoStore() {
-        RebuiltStore rebuilt = collect(new MemoryKeyValueStore(), 1);
+        MonStoreRebuilder rebuilt = collect(new MemoryKeyValueStore(), 1);
         assertThatThrownBy(() -> rebuilt.cluster(Uuid.ZERO))
                 .isInstanceOf(StoreFailure.class)
                 .hasMessageStartingWith("error: cluster_uuid " + TestMonitor.FSID + " != " + Uuid.ZERO);

@@ -21,14 +21,14 @@ import io.spirula.common.message.mon.MdsMapMessage;
 import io.spirula.common.message.mon.MonCommandAck;
 import io.spirula.common.message.mon.MonSubscribe;
 import io.spirula.common.message.mon.RemoveSnaps;
-import io.spirula.common.mgrlink.SubvolumePlace;
+import io.spirula.common.mgrlink.SubvolumeLocation;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.mgr.daemon.ModuleClients;
-import io.spirula.mgr.volumes.Subvolumes;
+import io.spirula.mgr.volumes.SubvolumeBackend;
 import io.spirula.mon.election.Elector;
 import io.spirula.mon.store.StoreTransaction;
 import java.time.Duration;
@@ -303,7 +303,7 @@ class MetadataServersTest {
     }
 
     @Test
-    void aDaemonThatStartsAgainTakesOverFromItsEarlierSelfAtOnce() {
+    void aDaemonThatStartsAgainTakesOverFromItsEarlierSelfImmediately() {
         Daemon before = active("m");
         assertThat(new Daemon("m").state()).isEqualTo(MdsState.REPLAY);
         assertThat(before.isBlocklisted()).isTrue();
@@ -587,16 +587,16 @@ class MetadataServersTest {
     }
 
     /** A volume with a single subvolume and an empty trash. */
-    private static final class OneSubvolume implements Subvolumes {
+    private static final class OneSubvolume implements SubvolumeBackend {
         @Override
         public CompletableFuture<Outcome> run(Volume volume, CommandCall call) {
             return CompletableFuture.completedFuture(Outcome.text(""));
         }
 
         @Override
-        public CompletableFuture<SubvolumePlace> locate(Volume volume, CommandCall call) {
+        public CompletableFuture<SubvolumeLocation> locate(Volume volume, CommandCall call) {
             return CompletableFuture.completedFuture(
-                    new SubvolumePlace("/volumes/_nogroup/s/1", "a.data", "fsvolumens_s"));
+                    new SubvolumeLocation("/volumes/_nogroup/s/1", "a.data", "fsvolumens_s"));
         }
 
         @Override
@@ -613,7 +613,7 @@ class MetadataServersTest {
         }
 
         @Override
-        public CompletableFuture<Optional<Usage>> usage(Volume volume) {
+        public CompletableFuture<Optional<VolumeUsage>> usage(Volume volume) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
 

@@ -84,7 +84,7 @@ class MonCapabilitiesTest {
     }
 
     @Test
-    void groupsAreCreatedByThoseOnlyWhoMayWrite() {
+    void pgsAreCreatedByThoseOnlyWhoMayWrite() {
         mon.bootOsd(0);
         FakeConnection c = new FakeConnection(EntityName.parse("osd.0"), "allow r", 7100);
         mon.monitor.dispatch(c, new MonSubscribe(Map.of("osd_pg_creates", new MonSubscribe.Item(0, false)), ""));

@@ -67,7 +67,7 @@ class MonDaemonTest {
     }
 
     @Test
-    void wrongCommandsAreRefusedWithStocksErrno() {
+    void wrongCommandsAreRefusedWithUpstreamErrno() {
         assertThat(mon.command("{\"prefix\":\"no such\"}").result()).isEqualTo(-22);
         assertThat(mon.command("not json").result()).isEqualTo(-22);
         assertThat(mon.command("{\"prefix\":\"osd pool create\"}").result()).isEqualTo(-22);
@@ -112,7 +112,7 @@ class MonDaemonTest {
     }
 
     @Test
-    void aBootedOsdIsUpAndInAndMakesGroupsUntilItHas() {
+    void aBootedOsdIsUpAndInAndMakesPgsUntilItHas() {
         FakeConnection osd = mon.bootOsd(0);
         assertThat(map().isUp(0)).isTrue();
         assertThat(map().isIn(0)).isTrue();
@@ -174,7 +174,7 @@ class MonDaemonTest {
     }
 
     @Test
-    void commandsArePrintedAsStockPrintsThem() {
+    void commandsArePrintedAsUpstreamPrintsThem() {
         mon.bootOsd(0);
         mon.bootOsd(1);
         mon.command("{\"prefix\":\"osd pool create\",\"pool\":\"p\",\"pg_num\":2}");

@@ -26,7 +26,7 @@ class MonKeyringTest {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private void mkfs(Path keyring) {
         List<String> words = List.of(
@@ -35,33 +35,33 @@ class MonKeyringTest {
                 "--conf=/dev/null",
                 "--fsid=11111111-2222-3333-4444-555555555555",
                 "--public-addr=127.0.0.1",
-                "--mon-data=" + folder.resolve("mon"),
+                "--mon-data=" + directory.resolve("mon"),
                 "--keyring=" + keyring);
         assertThat(MonMain.run(words, DaemonLog.NONE, (reactor, random, messengers) -> fail("mkfs starts no manager")))
                 .isZero();
     }
 
     @Test
-    void theMonitorsFolderHasTheKeyOfMonAndNoOther() throws IOException {
-        Path own = folder.resolve("mon/keyring");
-        mkfs(Files.writeString(folder.resolve("keyring"), ADMIN_KEY + OWN_KEY));
+    void theMonitorsDirectoryHasTheKeyOfMonAndNoOther() throws IOException {
+        Path own = directory.resolve("mon/keyring");
+        mkfs(Files.writeString(directory.resolve("keyring"), ADMIN_KEY + OWN_KEY));
         assertThat(own).hasContent(OWN_KEY);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(own)))
                 .isEqualTo("rw-------");
     }
 
     @Test
-    void aKeyringThatIsInTheFolderAlreadyStays() throws IOException {
-        Path own = Files.createDirectories(folder.resolve("mon")).resolve("keyring");
+    void aKeyringThatIsInTheDirectoryAlreadyStays() throws IOException {
+        Path own = Files.createDirectories(directory.resolve("mon")).resolve("keyring");
         mkfs(Files.writeString(own, ADMIN_KEY + OWN_KEY));
         assertThat(own).hasContent(ADMIN_KEY + OWN_KEY);
     }
 
     @Test
-    void otherKeysInTheFoldersKeyringStay() throws IOException {
-        Path own = Files.createDirectories(folder.resolve("mon")).resolve("keyring");
+    void otherKeysInTheDirectoryKeyringStay() throws IOException {
+        Path own = Files.createDirectories(directory.resolve("mon")).resolve("keyring");
         Files.writeString(own, ADMIN_KEY);
-        mkfs(Files.writeString(folder.resolve("keyring"), OWN_KEY));
+        mkfs(Files.writeString(directory.resolve("keyring"), OWN_KEY));
         assertThat(own).content().contains(ADMIN_KEY, OWN_KEY);
     }
 }

@@ -66,7 +66,7 @@ class OsdTroubleTest {
     }
 
     @Test
-    void aRefusedConnectionTakesAnOsdDownAtOnceAndForCertain() {
+    void aRefusedConnectionTakesAnOsdDownImmediatelyAndForCertain() {
         FakeConnection first = mon.bootOsd(0);
         mon.bootOsd(1);
         mon.monitor.dispatch(first, report(1, OsdFailure.FLAG_FAILED | OsdFailure.FLAG_IMMEDIATE, 21));
@@ -121,8 +121,8 @@ class OsdTroubleTest {
             b.stats = sum;
             b.mapping = new PgStats.Mapping(List.of(0), 0, List.of(0), 0, 1);
         });
-        TreeMap<PgId, PgStats> groups = new TreeMap<>(Map.of(new PgId(1, 0), stats));
-        mon.toManager(osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, groups, map().epoch(), Map.of()));
+        TreeMap<PgId, PgStats> pgs = new TreeMap<>(Map.of(new PgId(1, 0), stats));
+        mon.toManager(osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, pgs, map().epoch(), Map.of()));
     }
 
     @Test
@@ -165,7 +165,7 @@ class OsdTroubleTest {
     }
 
     @Test
-    void theBalancerAnswersAsStockDoes() {
+    void theBalancerAnswersAsUpstreamDoes() {
         assertThat(mon.output("{\"prefix\":\"balancer status\"}"))
                 .contains("\"active\": true")
                 .contains("\"mode\": \"upmap\"");

@@ -87,7 +87,7 @@ class OutdatedReportsTest {
     }
 
     @Test
-    void aLateReportLeavesThePlacementGroupStale() {
+    void aLateReportLeavesThePgStale() {
         mark("down");
         report(osd);
         assertThat(mon.mgr().reports().pgMap().states()).containsOnlyKeys("stale+active+clean");

@@ -64,8 +64,8 @@ class PoolResizingTest {
             b.stats = sums;
             b.mapping = new PgStats.Mapping(List.of(0), 0, List.of(0), 0, 1);
         });
-        TreeMap<PgId, PgStats> groups = new TreeMap<>(Map.of(new PgId(1, seed), stats));
-        mon.toManager(osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, groups, map().epoch(), Map.of()));
+        TreeMap<PgId, PgStats> pgs = new TreeMap<>(Map.of(new PgId(1, seed), stats));
+        mon.toManager(osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, pgs, map().epoch(), Map.of()));
     }
 
     private void allAreClean(long objects) {
@@ -76,14 +76,14 @@ class PoolResizingTest {
     }
 
     @BeforeEach
-    void aPoolOfFourGroups() {
+    void aPoolOfFourPgs() {
         mon.command("{\"prefix\":\"osd pool create\",\"pool\":\"p\",\"pg_num\":4,\"autoscale_mode\":\"off\"}");
         allAreClean(100);
         allAreClean(100);
     }
 
     @Test
-    void groupsAreAddedAtOnceAndPlacedApartStepByStep() {
+    void pgsAreAddedImmediatelyAndPlacedApartStepByStep() {
         set("pg_num", "16");
         assertThat(numbers(pool())).containsExactly(4, 4, 4);
         assertThat(pool().pgNumTarget()).isEqualTo(16);
@@ -104,7 +104,7 @@ class PoolResizingTest {
     }
 
     @Test
-    void largeGroupsAreSplitOneAtATimeForEachOsd() {
+    void largePgsAreSplitOneAtATimeForEachOsd() {
         allAreClean(2000);
         set("pg_num", "16");
         mon.pass(Duration.ofSeconds(6));
@@ -131,7 +131,7 @@ class PoolResizingTest {
     }
 
     @Test
-    void anEmptyPoolsGroupsArePlacedApartAtOnce() {
+    void anEmptyPoolsPgsArePlacedApartImmediately() {
         allAreClean(0);
         set("pg_num", "16");
         mon.pass(Duration.ofSeconds(6));
@@ -140,7 +140,7 @@ class PoolResizingTest {
     }
 
     @Test
-    void oneGroupAfterTheOtherMergesOnceItAndItsTargetAreAtRest() {
+    void onePgAfterTheOtherMergesOnceItAndItsTargetAreAtRest() {
         set("pg_num", "2");
         mon.pass(Duration.ofSeconds(6));
         assertThat(numbers(pool())).as("first they are placed together").containsExactly(4, 4, 3);
@@ -177,7 +177,7 @@ class PoolResizingTest {
     }
 
     @Test
-    void aMergeWaitsForGroupsThatAreNotClean() {
+    void aMergeWaitsForPgsThatAreNotClean() {
         set("pg_num", "3");
         mon.pass(Duration.ofSeconds(6));
         report(1, PgState.ACTIVE | PgState.REMAPPED, 100);

@@ -1,8 +1,8 @@
 package io.spirula.mon.daemon;
 
 import io.spirula.common.admin.CephRelease;
-import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.CompatSet;
@@ -46,7 +46,7 @@ public final class ScaleBenchmark {
     private static final int PER_HOST = 20;
     private static final int HOSTS_PER_RACK = 10;
     private static final int POOLS = 8;
-    private static final int GROUPS = 12_500;
+    private static final int PG_NUM = 12_500;
 
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     private final TestMonitor mon = new TestMonitor();
@@ -117,11 +117,11 @@ public final class ScaleBenchmark {
                             .size(3)
                             .minSize(2)
                             .crushRule(rule)
-                            .pgNum(GROUPS)
-                            .pgNumPending(GROUPS)
-                            .pgpNum(GROUPS)
-                            .pgNumTarget(GROUPS)
-                            .pgpNumTarget(GROUPS)
+                            .pgNum(PG_NUM)
+                            .pgNumPending(PG_NUM)
+                            .pgpNum(PG_NUM)
+                            .pgNumTarget(PG_NUM)
+                            .pgpNumTarget(PG_NUM)
                             .build());
         }
         mon.daemon.osdmap().change(inc -> {
@@ -133,7 +133,7 @@ public final class ScaleBenchmark {
                 inc.xorState(osd, OsdState.EXISTS | OsdState.NEW);
                 inc.putUuid(osd, uuid(osd));
                 inc.putUp(osd, addrs(osd, 6800), addrs(osd, 6801), addrs(osd, 6802), addrs(osd, 6803));
-                inc.putWeight(osd, Osd.IN);
+                inc.putWeight(osd, OsdMapEntry.IN);
                 mon.daemon.osdmap().rememberMetadata(osd, metadata(osd));
             }
         });
@@ -162,7 +162,7 @@ public final class ScaleBenchmark {
         Map<Integer, TreeMap<PgId, PgStats>> byPrimary = new TreeMap<>();
         for (long pool = 1; pool <= POOLS; pool++) {
             var mapping = map.poolToUpActing(pool);
-            for (int seed = 0; seed < GROUPS; seed++) {
+            for (int seed = 0; seed < PG_NUM; seed++) {
                 var at = mapping.get(seed);
                 PgStats.Mapping members =
                         new PgStats.Mapping(at.up(), at.upPrimary(), at.acting(), at.actingPrimary(), map.epoch());
@@ -276,7 +276,7 @@ public final class ScaleBenchmark {
         int bytes = 0;
         for (int i = 0; i < count; i++) {
             long before = threads.getCurrentThreadCpuTime();
-            PrometheusModule.Reading state = mon.metrics();
+            PrometheusModule.ScrapeSnapshot state = mon.metrics();
             long read = threads.getCurrentThreadCpuTime();
             bytes = mon.mgr().prometheus().write(state).toString().length();
             reading[i] = read - before;

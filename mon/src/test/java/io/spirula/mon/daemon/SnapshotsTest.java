@@ -76,8 +76,8 @@ class SnapshotsTest {
             b.purgedSnaps = purged;
             b.mapping = new PgStats.Mapping(List.of(0), 0, List.of(0), 0, 1);
         });
-        TreeMap<PgId, PgStats> groups = new TreeMap<>(Map.of(pg, stats));
-        mon.toManager(osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, groups, map().epoch(), Map.of()));
+        TreeMap<PgId, PgStats> pgs = new TreeMap<>(Map.of(pg, stats));
+        mon.toManager(osd, new PgStatsReport(0, TestMonitor.FSID, OsdStat.ZERO, pgs, map().epoch(), Map.of()));
         mon.reactor.settle();
     }
 
@@ -87,7 +87,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void selfManagedSnapshotsHaveTheIdsOfStockCeph() {
+    void selfManagedSnapshotsHaveTheIdsOfUpstreamCeph() {
         assertThat(remove(1)).isEqualTo(-Errno.EOPNOTSUPP);
         assertThat(create()).isEqualTo(2);
         assertThat(create()).isEqualTo(3);
@@ -145,7 +145,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void aRemovedSnapshotIsQueuedUntilAllPlacementGroupsHavePurgedIt() {
+    void aRemovedSnapshotIsQueuedUntilAllPgsHavePurgedIt() {
         IntervalSet removed = IntervalSet.of(create(), 1);
         remove(2);
         report(0, CLEAN, removed);

@@ -20,7 +20,7 @@ class TemporaryActingTest {
     private List<Integer> up = List.of();
 
     @BeforeEach
-    void aGroupOfThree() {
+    void aPgOfThree() {
         osds = List.of(mon.bootOsd(0), mon.bootOsd(1), mon.bootOsd(2));
         mon.command("{\"prefix\":\"osd pool create\",\"pool\":\"p\",\"pg_num\":1}");
         up = map().pgToUpActing(PG).up();

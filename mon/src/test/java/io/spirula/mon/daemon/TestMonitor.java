@@ -126,8 +126,8 @@ final class TestMonitor {
     }
 
     /** Returns the state for a page with metrics. */
-    PrometheusModule.Reading metrics() {
-        List<PrometheusModule.Reading> read = new ArrayList<>();
+    PrometheusModule.ScrapeSnapshot metrics() {
+        List<PrometheusModule.ScrapeSnapshot> read = new ArrayList<>();
         mgr().prometheus().read(read::add);
         reactor.settle();
         return read.getFirst();

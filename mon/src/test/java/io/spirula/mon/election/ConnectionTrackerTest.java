@@ -67,7 +67,7 @@ class ConnectionTrackerTest {
      * been stopped for nine seconds.
      */
     @Test
-    void whatAStockMonitorKnowsIsWrittenAgainByteForByteAndDumpedAsStockDoes() throws IOException {
+    void whatAnUpstreamMonitorKnowsIsWrittenAgainByteForByteAndDumpedAsUpstreamDoes() throws IOException {
         Bytes recorded = Bytes.ofHex(resource("/election/scores.hex"));
         ConnectionTracker tracker = ConnectionTracker.CODEC.fromBytes(recorded);
         assertThat(ConnectionTracker.CODEC.toBytes(tracker).hex()).isEqualTo(recorded.hex());
@@ -173,7 +173,7 @@ class ConnectionTrackerTest {
     }
 
     @Test
-    void aResetForgetsEveryReportAsStockDoes() {
+    void aResetForgetsEveryReportAsUpstreamDoes() {
         ConnectionTracker t = empty(0).inEpoch(20).alive(1, SECOND).forgetting(0);
         assertThat(json(t))
                 .isEqualTo(

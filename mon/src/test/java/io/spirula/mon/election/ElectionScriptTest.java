@@ -30,7 +30,7 @@ class ElectionScriptTest {
     private final TreeMap<Integer, Set<Integer>> quorums = new TreeMap<>();
     private final TreeMap<Integer, Integer> leaders = new TreeMap<>();
     private Set<Integer> disallowed = Set.of();
-    private Optional<Electorate.Links> links = Optional.empty();
+    private Optional<Electorate.ConnectivityScores> links = Optional.empty();
 
     @BeforeEach
     void threeNewMonitors() {
@@ -64,7 +64,7 @@ class ElectionScriptTest {
                         }
                     }
                 }
-                case ElectionEffect.Remind e ->
+                case ElectionEffect.ResendPropose e ->
                     send(rank, e.to(), "propose " + e.epoch(), new ElectionEvent.Propose(rank, e.epoch()));
                 case ElectionEffect.SendAck e ->
                     send(rank, e.to(), "ack " + e.epoch(), new ElectionEvent.Ack(rank, e.epoch()));
@@ -86,9 +86,9 @@ class ElectionScriptTest {
                     leaders.put(rank, e.leader());
                     script.add(rank + " follows " + e.leader() + " in epoch " + e.epoch());
                 }
-                case ElectionEffect.Arm e ->
+                case ElectionEffect.StartTimer e ->
                     script.add(rank + " waits " + e.after().toMillis() + " ms");
-                case ElectionEffect.Disarm e -> {}
+                case ElectionEffect.CancelTimer e -> {}
                 case ElectionEffect.Bootstrap e -> script.add(rank + " gives up");
             }
         }
@@ -118,7 +118,7 @@ class ElectionScriptTest {
     }
 
     @Test
-    void withEverybodyThereTheLowestRankLeadsAtOnce() {
+    void withEverybodyThereTheLowestRankLeadsImmediately() {
         on(0, new ElectionEvent.Start());
         deliverAll();
         assertThat(script).containsExactly("""
@@ -176,7 +176,7 @@ class ElectionScriptTest {
         on(0, new ElectionEvent.Start());
         deliver(1, 0);
         reactor.pass(Duration.ofMillis(1));
-        on(0, new ElectionEvent.Refused(2));
+        on(0, new ElectionEvent.ConnectionRefused(2));
         assertThat(quorums).doesNotContainKey(0);
     }
 
@@ -206,14 +206,14 @@ class ElectionScriptTest {
     void aMonitorWithoutAProcessIsNotWaitedFor() {
         on(0, new ElectionEvent.Start());
         deliver(0, 1);
-        on(0, new ElectionEvent.Refused(2));
+        on(0, new ElectionEvent.ConnectionRefused(2));
         reactor.pass(Duration.ofMillis(1));
         deliver(1, 0);
         assertThat(quorums).doesNotContainKey(0);
         // Refusals from before the vote of 1 do not count. The refusing process may have started since and followed
         // another leader together with 1.
         reactor.pass(Duration.ofMillis(1));
-        on(0, new ElectionEvent.Refused(2));
+        on(0, new ElectionEvent.ConnectionRefused(2));
         assertThat(quorums.get(0)).isEqualTo(new TreeSet<>(List.of(0, 1)));
     }
 
@@ -231,7 +231,7 @@ class ElectionScriptTest {
         on(0, new ElectionEvent.Start());
         deliver(0, 1);
         reactor.pass(Duration.ofMillis(1));
-        on(0, new ElectionEvent.Refused(2));
+        on(0, new ElectionEvent.ConnectionRefused(2));
         reactor.pass(TIMEOUT);
         on(0, new ElectionEvent.TimedOut());
         on(1, new ElectionEvent.TimedOut());
@@ -259,7 +259,7 @@ class ElectionScriptTest {
         deliver(0, 1);
         deliver(1, 0);
         reactor.pass(Duration.ofMillis(1));
-        on(0, new ElectionEvent.Refused(2));
+        on(0, new ElectionEvent.ConnectionRefused(2));
         mail.removeIf(m -> m.to == 2);
         deliverAll();
         script.clear();
@@ -286,11 +286,11 @@ class ElectionScriptTest {
             }
             reports.put(rank, report);
         }
-        links = Optional.of(new Electorate.Links(new ConnectionTracker(0, 1, 0, 43_200, reports), 0.0005));
+        links = Optional.of(new Electorate.ConnectivityScores(new ConnectionTracker(0, 1, 0, 43_200, reports), 0.0005));
     }
 
-    private Optional<Electorate.Links> seenBy(int rank) {
-        return links.map(l -> new Electorate.Links(
+    private Optional<Electorate.ConnectivityScores> seenBy(int rank) {
+        return links.map(l -> new Electorate.ConnectivityScores(
                 new ConnectionTracker(rank, 1, 0, 43_200, l.tracker().reports()), l.margin()));
     }
 
@@ -298,7 +298,7 @@ class ElectionScriptTest {
         ConnectionTracker t = links.orElseThrow().tracker();
         TreeMap<Integer, ConnectionReport> reports = new TreeMap<>(t.reports());
         reports.computeIfPresent(reporter, (r, report) -> report.with(peer, new ConnectionReport.Link(true, score)));
-        links = Optional.of(new Electorate.Links(new ConnectionTracker(0, 1, 0, 43_200, reports), 0.0005));
+        links = Optional.of(new Electorate.ConnectivityScores(new ConnectionTracker(0, 1, 0, 43_200, reports), 0.0005));
     }
 
     @Test
@@ -366,8 +366,8 @@ class ElectionScriptTest {
         of1 = of1.with(3, new ConnectionReport.Link(true, 0.1));
         ConnectionTracker tracker =
                 new ConnectionTracker(2, 1, 0, 43_200, new TreeMap<>(Map.of(0, of0, 1, of1, 2, of2, 3, of3)));
-        Electorate us =
-                new Electorate(2, 5, Set.of(), Set.of(), -1, Optional.of(new Electorate.Links(tracker, 0.0005)));
+        Electorate us = new Electorate(
+                2, 5, Set.of(), Set.of(), -1, Optional.of(new Electorate.ConnectivityScores(tracker, 0.0005)));
         assertThat(us.prefers(1, 0)).isTrue();
         assertThat(us.prefers(0, 1)).isFalse();
         assertThat(us.prefers(1, 2)).isFalse();
@@ -384,7 +384,7 @@ class ElectionScriptTest {
         deliver(1, 0);
         deliver(0, 1);
         reactor.pass(Duration.ofMillis(1));
-        on(1, new ElectionEvent.Refused(2));
+        on(1, new ElectionEvent.ConnectionRefused(2));
         mail.removeIf(m -> m.to == 2);
         deliverAll();
         assertThat(quorums).containsOnlyKeys(0, 1);

@@ -3,8 +3,8 @@ package io.spirula.mon.osdmap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.spirula.common.command.Refusal;
-import io.spirula.common.control.Answers;
+import io.spirula.common.command.CommandException;
+import io.spirula.common.control.CommandOutputs;
 import io.spirula.common.maps.Racks;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.CrushMap;
@@ -35,15 +35,16 @@ class ErasureCodeProfileTest {
             delimiter = '\t',
             quoteCharacter = '\0',
             ignoreLeadingAndTrailingWhitespace = false)
-    void aProfileIsCompletedOrRefusedAsByStock(String given, int result, String answer) {
+    void aProfileIsCompletedOrRefusedAsByUpstream(String given, int result, String answer) {
         Map<String, String> settings = settings(given);
 
         if (result == 0) {
-            assertThat(Answers.braced(ErasureCodeProfile.of(settings).values())).isEqualTo("{" + answer + "}");
+            assertThat(CommandOutputs.braced(ErasureCodeProfile.of(settings).values()))
+                    .isEqualTo("{" + answer + "}");
         } else {
             assertThatThrownBy(() -> ErasureCodeProfile.of(settings))
                     .isInstanceOfSatisfying(
-                            Refusal.class,
+                            CommandException.class,
                             refusal -> assertThat(refusal.errno()).isEqualTo(-result))
                     .hasMessage(answer);
         }
@@ -53,7 +54,7 @@ class ErasureCodeProfileTest {
     void aCountThatIsNoNumberIsRefused() {
         Map<String, String> settings = settings("plugin=isa|k=2|m=1|crush-osds-per-failure-domain=two");
         assertThatThrownBy(() -> ErasureCodeProfile.of(settings))
-                .isInstanceOf(Refusal.class)
+                .isInstanceOf(CommandException.class)
                 .hasMessage(
                         "could not convert crush-osds-per-failure-domain=two to int because Expected option value to"
                                 + " be integer, got 'two', set to default 0");
@@ -61,8 +62,8 @@ class ErasureCodeProfileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"plugin=isa|k=2|m=1|mapping=_DD", "plugin=clay|k=2|m=1|mapping=_DD"})
-    void aProfileWithWhichStockLosesDataIsRefused(String given) {
-        assertThatThrownBy(() -> ErasureCodeProfile.of(settings(given))).isInstanceOf(Refusal.class);
+    void aProfileWithWhichUpstreamLosesDataIsRefused(String given) {
+        assertThatThrownBy(() -> ErasureCodeProfile.of(settings(given))).isInstanceOf(CommandException.class);
     }
 
     @ParameterizedTest

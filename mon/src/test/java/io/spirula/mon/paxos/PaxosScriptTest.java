@@ -21,7 +21,7 @@ class PaxosScriptTest {
     private static final PaxosSettings SETTINGS =
             new PaxosSettings(Duration.ofSeconds(5), Duration.ofSeconds(10), Duration.ofSeconds(10));
 
-    private record Mail(int from, int to, PaxosMessage message, Stamps stamps) {}
+    private record Mail(int from, int to, PaxosMessage message, LeaseTimestamps stamps) {}
 
     private final ManualReactor reactor = new ManualReactor();
     private final List<String> script = new ArrayList<>();
@@ -50,8 +50,8 @@ class PaxosScriptTest {
                 case PaxosEffect.MayWrite w -> script.add(rank + " may propose");
                 case PaxosEffect.Bootstrap b -> script.add(rank + " leaves: " + b.why());
                 case PaxosEffect.MayRead r -> {}
-                case PaxosEffect.Arm a -> {}
-                case PaxosEffect.Disarm d -> {}
+                case PaxosEffect.StartTimer a -> {}
+                case PaxosEffect.CancelTimer d -> {}
             }
         }
     }

@@ -50,8 +50,8 @@ class PaxosTest {
                         case PaxosEffect.Committed c -> committed.add(c.version());
                         case PaxosEffect.Send s -> throw new AssertionError("nobody to send to");
                         case PaxosEffect.Bootstrap b -> throw new AssertionError(b.why());
-                        case PaxosEffect.Arm a -> {}
-                        case PaxosEffect.Disarm d -> {}
+                        case PaxosEffect.StartTimer a -> {}
+                        case PaxosEffect.CancelTimer d -> {}
                         case PaxosEffect.MayWrite w -> {}
                         case PaxosEffect.MayRead r -> {}
                     }

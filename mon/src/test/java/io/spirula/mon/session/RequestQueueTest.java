@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.auth.caps.MonCaps;
-import io.spirula.common.control.RequestQueue;
+import io.spirula.common.control.FairRequestQueue;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.ManualReactor;
 import io.spirula.common.message.Ping;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class RequestQueueTest {
     private final ManualReactor reactor = new ManualReactor();
-    private final RequestQueue queue = new RequestQueue(reactor, () -> 0, () -> 1);
+    private final FairRequestQueue queue = new FairRequestQueue(reactor, () -> 0, () -> 1);
     private final List<String> handled = new ArrayList<>();
 
     private boolean submit(String id, int bytes, Consumer<Runnable> work) {

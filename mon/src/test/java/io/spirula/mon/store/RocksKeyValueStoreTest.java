@@ -18,15 +18,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RocksKeyValueStoreTest extends KeyValueStoreContract {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Override
     KeyValueStore open() {
-        return RocksKeyValueStore.create(folder.resolve("contract"));
+        return RocksKeyValueStore.create(directory.resolve("contract"));
     }
 
     private Path finished() {
-        Path where = folder.resolve("store.db");
+        Path where = directory.resolve("store.db");
         try (RocksKeyValueStore store = RocksKeyValueStore.create(where)) {
             store.apply(StoreFormat.mark().put("a", "k", Bytes.of("v")));
         }
@@ -41,15 +41,15 @@ class RocksKeyValueStoreTest extends KeyValueStoreContract {
     }
 
     @Test
-    void aFolderWithoutAStoreIsRefusedWithWhatToDo() {
-        assertThatThrownBy(() -> RocksKeyValueStore.open(folder.resolve("nothing")))
+    void aDirectoryWithoutAStoreIsRefusedWithWhatToDo() {
+        assertThatThrownBy(() -> RocksKeyValueStore.open(directory.resolve("nothing")))
                 .isInstanceOf(StoreFailure.class)
                 .hasMessageContaining("--mkfs");
     }
 
     @Test
     void anUnfinishedStoreIsRefused() {
-        Path where = folder.resolve("unfinished");
+        Path where = directory.resolve("unfinished");
         RocksKeyValueStore.create(where).close();
         assertThatThrownBy(() -> RocksKeyValueStore.open(where))
                 .isInstanceOf(StoreFailure.class)
@@ -84,7 +84,7 @@ class RocksKeyValueStoreTest extends KeyValueStoreContract {
     }
 
     private interface Damage {
-        void strike(Path log, byte[] contents) throws IOException;
+        void inject(Path log, byte[] contents) throws IOException;
     }
 
     private void assertRefusedAfter(Damage damage) throws IOException {
@@ -93,7 +93,7 @@ class RocksKeyValueStoreTest extends KeyValueStoreContract {
             store.apply(new StoreTransaction().put("paxos", "accepted_pn", 100));
             store.apply(new StoreTransaction().put("paxos", "accepted_pn", 200));
         }
-        damage.strike(log(where), Files.readAllBytes(log(where)));
+        damage.inject(log(where), Files.readAllBytes(log(where)));
         assertThatThrownBy(() -> RocksKeyValueStore.open(where))
                 .isInstanceOf(StoreFailure.class)
                 .hasMessageContaining("is damaged")

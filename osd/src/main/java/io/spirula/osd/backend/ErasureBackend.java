@@ -1,7 +1,7 @@
 package io.spirula.osd.backend;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.message.pg.OsdPgTrim;
 import io.spirula.common.message.pg.OsdRepOp;
 import io.spirula.common.pg.ObjectInfo;
@@ -11,12 +11,12 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.layout.StripeLayout;
-import io.spirula.osd.op.LoggedChange;
+import io.spirula.osd.op.LogEntryWithChanges;
 import io.spirula.osd.op.OpExecution;
 import io.spirula.osd.pgcore.PgContext;
-import io.spirula.osd.pglog.FastInfo;
-import io.spirula.osd.pglog.LogRecord;
-import io.spirula.osd.pglog.PartialWrites;
+import io.spirula.osd.pglog.EcPartialWrites;
+import io.spirula.osd.pglog.EncodedLogEntry;
+import io.spirula.osd.pglog.PgFastInfo;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * The backend of erasure-coded PGs: each OSD stores one shard of an object, its attributes and the PG log. A write that
  * did not reach all shards is rolled back, so each OSD keeps rollback information until the write is durable
  * everywhere. A write holds the object's exclusive lock until it is durable, so no shard changes while others are read.
- * Shards whose data an overwrite leaves unchanged get its log entry later ({@link Backlogs}). Ceph: ECBackend.
+ * Shards whose data an overwrite leaves unchanged get its log entry later ({@link PartialWriteLogQueue}). Ceph:
+ * ECBackend.
  */
 public final class ErasureBackend implements PgBackend {
     private static final Logger LOG = LoggerFactory.getLogger(ErasureBackend.class);
@@ -50,9 +51,10 @@ public final class ErasureBackend implements PgBackend {
      * @param shards the changes of each shard, by its position; empty if the write does not change the data
      * @param old the state of this OSD's shard before the write
      */
-    private record Encoded(ObjectId object, List<List<ObjectChange>> shards, Map<ObjectId, OldObject> old)
-            implements Prepared {
-        static final Encoded NOTHING = new Encoded(ObjectId.MIN, List.of(), Map.of());
+    private record EncodedWrite(
+            ObjectId object, List<List<ObjectChange>> shards, Map<ObjectId, PreWriteObjectState> old)
+            implements PreparedWrite {
+        static final EncodedWrite NOTHING = new EncodedWrite(ObjectId.MIN, List.of(), Map.of());
     }
 
     /** The idle time after the last write at which the primary tells all shards to trim their rollback information. */
@@ -62,24 +64,24 @@ public final class ErasureBackend implements PgBackend {
     private final ObjectStore store;
     private final CollectionId collection;
     private final StripeLayout layout;
-    private final WriteQueue queue;
-    private final AppliedWrites applied;
-    private final Backlogs backlogs;
-    private final ShardReads reads;
+    private final InFlightWriteQueue queue;
+    private final ReplicaWriteApplier applied;
+    private final PartialWriteLogQueue skippedEntries;
+    private final ShardReader reads;
     /** Counts the peering intervals, so that a write that was prepared in an earlier one is dropped. */
     private int interval;
 
     private boolean settling;
 
-    ErasureBackend(PgContext pg, WriteQueue queue, AppliedWrites applied, StripeLayout layout) {
+    ErasureBackend(PgContext pg, InFlightWriteQueue queue, ReplicaWriteApplier applied, StripeLayout layout) {
         this.pg = pg;
         this.queue = queue;
         store = pg.store();
         this.layout = layout;
         collection = pg.collection();
         this.applied = applied;
-        backlogs = new Backlogs(pg, queue, layout);
-        reads = new ShardReads(pg, layout, backlogs);
+        skippedEntries = new PartialWriteLogQueue(pg, queue, layout);
+        reads = new ShardReader(pg, layout, skippedEntries);
     }
 
     @Override
@@ -89,7 +91,7 @@ public final class ErasureBackend implements PgBackend {
 
     @Override
     public void stop() {
-        backlogs.clear();
+        skippedEntries.clear();
         interval++;
         settling = false;
         reads.stop();
@@ -97,16 +99,17 @@ public final class ErasureBackend implements PgBackend {
 
     @Override
     public void sendSkipped() {
-        backlogs.send();
+        skippedEntries.send();
     }
 
     @Override
-    public ShardReads shards() {
+    public ShardReader shards() {
         return reads;
     }
 
     @Override
-    public void read(ObjectId object, ObjectInfo.Summary info, long offset, long length, ObjectStore.ReadDone done) {
+    public void read(
+            ObjectId object, ObjectInfo.Summary info, long offset, long length, ObjectStore.ReadCallback done) {
         long size = info.size();
         long end = length <= 0 ? size : Math.min(size, offset + length);
         if (offset >= end) {
@@ -122,25 +125,25 @@ public final class ErasureBackend implements PgBackend {
     }
 
     @Override
-    public void prepare(OpExecution write, Consumer<Prepared> ready, IntConsumer failed) {
+    public void prepare(OpExecution write, Consumer<PreparedWrite> ready, IntConsumer failed) {
         if (write.mayPrepare(StripeUpdate.paddingBytes(layout, write.changes()))) {
-            new Preparation(write, ready, failed).start();
+            new WritePreparation(write, ready, failed).start();
         } else {
             failed.accept(Errno.EMSGSIZE);
         }
     }
 
     /** Reads the old data that a write changes, and encodes the new data. */
-    private final class Preparation {
+    private final class WritePreparation {
         private final ObjectId object;
         private final ObjectInfo.Summary before;
         private final List<ObjectChange> changes;
-        private final Consumer<Prepared> ready;
+        private final Consumer<PreparedWrite> ready;
         private final IntConsumer failed;
         private final int startedIn = interval;
         private final Map<Extent, Bytes> old = new HashMap<>();
 
-        Preparation(OpExecution write, Consumer<Prepared> ready, IntConsumer failed) {
+        WritePreparation(OpExecution write, Consumer<PreparedWrite> ready, IntConsumer failed) {
             object = write.context().id();
             before = write.context().summary();
             changes = write.changes();
@@ -197,7 +200,7 @@ public final class ErasureBackend implements PgBackend {
                 LOG.debug("a write of {} needs an onode that is damaged on the primary", object);
                 Set<ObjectId> objects = new TreeSet<>(List.of(object));
                 changes.forEach(change -> objects.add(change.object()));
-                objects.forEach(damaged -> pg.isDamagedAt(pg.self(), damaged));
+                objects.forEach(damaged -> pg.reportDamagedCopy(pg.self(), damaged));
                 fail();
             }
         }
@@ -231,11 +234,11 @@ public final class ErasureBackend implements PgBackend {
             List<List<ObjectChange>> shards = update.isAny() ? update.encode(old) : List.of();
             List<ObjectChange> own = ofShard(changes, object, shards, pg.self().shard());
             own.add(new ObjectChange.Touch(object)); // its info changes, even if the data of this shard does not
-            OldObject.read(reads.own, Map.of(object, before.version()), own, found -> {
+            PreWriteObjectState.read(reads.own, Map.of(object, before.version()), own, found -> {
                 if (found.isEmpty()) {
                     isDamagedHere();
                 } else if (startedIn == interval) {
-                    ready.accept(new Encoded(object, shards, found.get()));
+                    ready.accept(new EncodedWrite(object, shards, found.get()));
                 }
             });
         }
@@ -258,7 +261,7 @@ public final class ErasureBackend implements PgBackend {
                 return;
             }
             settled(last);
-            backlogs.send();
+            skippedEntries.send();
             for (PgShard other : queue.others()) {
                 pg.send(other, new OsdPgTrim(pg.epoch(), pg.id().at(other.shard()), last));
             }
@@ -291,57 +294,63 @@ public final class ErasureBackend implements PgBackend {
     }
 
     @Override
-    public void submit(List<LoggedChange> steps, Prepared prepared, FastInfo info, EVersion trimTo, Runnable durable) {
-        Encoded data = prepared instanceof Encoded encoded ? encoded : Encoded.NOTHING;
-        OldObject old = data.old.get(data.object);
+    public void submit(
+            List<LogEntryWithChanges> steps,
+            PreparedWrite prepared,
+            PgFastInfo info,
+            EVersion trimTo,
+            Runnable durable) {
+        EncodedWrite data = prepared instanceof EncodedWrite encoded ? encoded : EncodedWrite.NOTHING;
+        PreWriteObjectState old = data.old.get(data.object);
         boolean maySkip = steps.size() == 1 && !data.shards.isEmpty();
         PgWrite write = PgWrite.of(
-                maySkip && old != null ? List.of(backlogs.skipping(steps.getFirst(), data.shards, old)) : steps, info);
-        ShardBuffers.eachData(data.shards, LentBuffer::retain); // several members may get the same shard
+                maySkip && old != null ? List.of(skippedEntries.skipping(steps.getFirst(), data.shards, old)) : steps,
+                info);
+        ShardBuffers.eachData(data.shards, PooledBuffer::retain); // several members may get the same shard
         long tid = queue.add(write, () -> {
-            ShardBuffers.eachData(data.shards, LentBuffer::release);
+            ShardBuffers.eachData(data.shards, PooledBuffer::release);
             durable.run();
             settleLater();
         });
         for (PgShard other : queue.others()) {
-            if (PartialWrites.skips(write.newest(), other.shard())) {
-                backlogs.add(other, write.records().getFirst());
+            if (EcPartialWrites.skips(write.newest(), other.shard())) {
+                skippedEntries.add(other, write.records().getFirst());
                 continue;
             }
             PgWrite theirs = write.with(ofShard(write.changes(), data.object, data.shards, other.shard()))
                     .forMember(pg, other)
-                    .after(backlogs.take(other));
+                    .after(skippedEntries.take(other));
             pg.send(other, queue.message(tid, theirs, trimTo, other, queue.lastDurable()));
         }
         List<ObjectChange> changes =
                 ofShard(write.changes(), data.object, data.shards, pg.self().shard());
         changes.replaceAll(ShardBuffers::forStore);
         // A lost object is deleted without preparation, even if its onode is damaged. That cannot be undone.
-        boolean canUndo = prepared instanceof Encoded || store.unchangeable(collection, touching(changes)) == null;
+        boolean canUndo = prepared instanceof EncodedWrite || store.unchangeable(collection, touching(changes)) == null;
         UndoableWrite own = canUndo
                 ? UndoableWrite.of(write.newest().version(), changes, data.old)
                 : new UndoableWrite(changes, List.of());
         Transaction transaction = new Transaction().addAll(collection, own.changes());
         pg.log().rollbacks().trim(queue.lastDurable(), transaction);
         pg.log().rollbacks().add(write.newest().version(), own.undo());
-        queue.submitHere(tid, write, trimTo, transaction);
+        queue.submitLocally(tid, write, trimTo, transaction);
     }
 
     @Override
     public void replicate(OsdRepOp message, int epoch) {
         PgWrite all = applied.decode(message);
-        List<LogRecord> skipped = all.skipping(pg.self().shard());
+        List<EncodedLogEntry> skipped = all.skipping(pg.self().shard());
         if (skipped.isEmpty()) {
             replicate(message, epoch, all);
             return;
         }
-        List<PgLogEntry> entries = skipped.stream().map(LogRecord::entry).toList();
+        List<PgLogEntry> entries = skipped.stream().map(EncodedLogEntry::entry).toList();
         entries.forEach(entry -> pg.requireOwn(entry.object()));
-        applied.order().lookUp(() -> SkippedWrites.readInfos(pg, entries, List.of()), infos -> {
+        applied.order().lookUp(() -> PartialWriteCatchUp.readInfos(pg, entries, List.of()), infos -> {
             infos.keySet().removeIf(pg.members()::isMissing);
             Transaction transaction = new Transaction();
             pg.log().rollbacks().trim(message.minLastCompleteOndisk(), transaction);
-            Map<ObjectId, PgLogEntry> damaged = SkippedWrites.apply(pg, entries, infos, transaction);
+            Map<ObjectId, PgLogEntry> damaged = PartialWriteCatchUp.apply(pg, entries, infos, transaction);
             applied.submitSkipped(message, epoch, skipped, damaged.values(), transaction);
             if (skipped.size() < all.records().size()) {
                 replicate(message, epoch, all.from(skipped.size()));
@@ -356,8 +365,8 @@ public final class ErasureBackend implements PgBackend {
                 return;
             }
             PgWrite write = found.get();
-            Consumer<Consumer<Optional<Map<ObjectId, OldObject>>>> readOld =
-                    done -> OldObject.read(reads.own, priorVersions(write), write.changes(), done::accept);
+            Consumer<Consumer<Optional<Map<ObjectId, PreWriteObjectState>>>> readOld =
+                    done -> PreWriteObjectState.read(reads.own, priorVersions(write), write.changes(), done::accept);
             applied.order().await(readOld, before -> apply(message, epoch, write, before));
         });
     }
@@ -387,7 +396,7 @@ public final class ErasureBackend implements PgBackend {
      */
     private static Map<ObjectId, EVersion> priorVersions(PgWrite write) {
         Map<ObjectId, EVersion> versions = new HashMap<>(2);
-        for (LogRecord record : write.records()) {
+        for (EncodedLogEntry record : write.records()) {
             if (!record.entry().isDelete() && !record.entry().isClone()) {
                 versions.putIfAbsent(record.entry().object(), record.entry().priorVersion());
             }
@@ -411,7 +420,8 @@ public final class ErasureBackend implements PgBackend {
      *
      * @param before the state before the write, or an empty result if this OSD's shard of an object is damaged
      */
-    private void apply(OsdRepOp message, int epoch, PgWrite write, Optional<Map<ObjectId, OldObject>> before) {
+    private void apply(
+            OsdRepOp message, int epoch, PgWrite write, Optional<Map<ObjectId, PreWriteObjectState>> before) {
         EVersion version = write.newest().version();
         UndoableWrite own = before.map(old -> UndoableWrite.of(version, write.changes(), old))
                 .orElse(UndoableWrite.NONE);

@@ -16,21 +16,21 @@ public final class JoinedReads {
     private Consumer<StoreException> failed = _ -> {};
 
     /** Returns the completion callback for one more read. It passes the data to {@code arrived}. */
-    public ObjectStore.ReadDone add(Consumer<Bytes> arrived) {
+    public ObjectStore.ReadCallback add(Consumer<Bytes> arrived) {
         return add(false, arrived);
     }
 
     /**
-     * Like {@link #add}, but the read may deliver its data in a {@linkplain ObjectStore.ReadDone#mayLend pooled
+     * Like {@link #add}, but the read may deliver its data in a {@linkplain ObjectStore.ReadCallback#mayLend pooled
      * buffer}.
      */
-    public ObjectStore.ReadDone addLent(Consumer<Bytes> arrived) {
+    public ObjectStore.ReadCallback addLent(Consumer<Bytes> arrived) {
         return add(true, arrived);
     }
 
-    private ObjectStore.ReadDone add(boolean lent, Consumer<Bytes> arrived) {
+    private ObjectStore.ReadCallback add(boolean lent, Consumer<Bytes> arrived) {
         left++;
-        return new ObjectStore.ReadDone() {
+        return new ObjectStore.ReadCallback() {
             @Override
             public boolean mayLend() {
                 return lent;

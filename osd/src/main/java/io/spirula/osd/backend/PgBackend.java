@@ -5,9 +5,9 @@ import io.spirula.common.message.pg.OsdRepOp;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.op.LoggedChange;
+import io.spirula.osd.op.LogEntryWithChanges;
 import io.spirula.osd.op.OpExecution;
-import io.spirula.osd.pglog.FastInfo;
+import io.spirula.osd.pglog.PgFastInfo;
 import io.spirula.osd.store.ObjectStore;
 import java.util.List;
 import java.util.function.Consumer;
@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
  */
 public interface PgBackend {
 
-    /** Called when the {@link WriteQueue} has started an interval with this OSD as the primary. */
+    /** Called when the {@link InFlightWriteQueue} has started an interval with this OSD as the primary. */
     default void start() {}
 
     /** Drops all operations in flight, because the peering interval has ended. */
     default void stop() {}
 
     /** The result of {@link #prepare}: the old data that a partial overwrite of an object depends on. */
-    interface Prepared {
+    interface PreparedWrite {
         /** A write that needs no old data, such as one that changes attributes only. */
-        Prepared NONE = new Prepared() {};
+        PreparedWrite NONE = new PreparedWrite() {};
     }
 
     /**
@@ -48,8 +48,8 @@ public interface PgBackend {
      * @param ready gets the result, before this method returns if nothing has to be read
      * @param failed gets the errno instead
      */
-    default void prepare(OpExecution write, Consumer<Prepared> ready, IntConsumer failed) {
-        ready.accept(Prepared.NONE);
+    default void prepare(OpExecution write, Consumer<PreparedWrite> ready, IntConsumer failed) {
+        ready.accept(PreparedWrite.NONE);
     }
 
     /**
@@ -62,17 +62,22 @@ public interface PgBackend {
      * @param trimTo the version up to which all OSDs of the PG may trim their logs
      * @param durable runs once the write and all earlier ones are on the disk of every shard that they do not skip
      */
-    void submit(List<LoggedChange> steps, Prepared prepared, FastInfo info, EVersion trimTo, Runnable durable);
+    void submit(
+            List<LogEntryWithChanges> steps,
+            PreparedWrite prepared,
+            PgFastInfo info,
+            EVersion trimTo,
+            Runnable durable);
 
     /**
      * Reads from an object as {@link ObjectStore#read} does, whichever OSDs have its data.
      *
      * @param info the object's version and size
      */
-    void read(ObjectId object, ObjectInfo.Summary info, long offset, long length, ObjectStore.ReadDone done);
+    void read(ObjectId object, ObjectInfo.Summary info, long offset, long length, ObjectStore.ReadCallback done);
 
     /** Returns the reader of the PG's erasure-coded shards, or null in a replicated pool. */
-    default @Nullable ShardReads shards() {
+    default @Nullable ShardReader shards() {
         return null;
     }
 

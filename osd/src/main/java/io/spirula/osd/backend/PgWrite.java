@@ -7,13 +7,13 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.op.LoggedChange;
+import io.spirula.osd.op.LogEntryWithChanges;
 import io.spirula.osd.pgcore.PgContext;
-import io.spirula.osd.pglog.FastInfo;
-import io.spirula.osd.pglog.LogRecord;
-import io.spirula.osd.pglog.PartialWrites;
-import io.spirula.osd.store.ChangesCodec;
+import io.spirula.osd.pglog.EcPartialWrites;
+import io.spirula.osd.pglog.EncodedLogEntry;
+import io.spirula.osd.pglog.PgFastInfo;
 import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.ObjectChangeCodec;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -28,16 +28,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PgWrite {
     /** The two parts of the encoding: the log records with the changes, and the written data. */
-    record Parts(Bytes head, Bytes data) {}
+    record EncodedParts(Bytes head, Bytes data) {}
 
     /** An empty write. With {@link #after}, it carries only the log records of skipped partial writes. */
     static final PgWrite NONE = new PgWrite(List.of(), List.of());
 
-    private final List<LogRecord> records;
+    private final List<EncodedLogEntry> records;
     private final List<ObjectChange> changes;
     private @Nullable Collection<ObjectId> objects;
 
-    private PgWrite(List<LogRecord> records, List<ObjectChange> changes) {
+    private PgWrite(List<EncodedLogEntry> records, List<ObjectChange> changes) {
         this.records = records;
         this.changes = changes;
     }
@@ -48,22 +48,22 @@ public final class PgWrite {
      * @param steps at least one
      * @param info the PG's info after the write
      */
-    public static PgWrite of(List<LoggedChange> steps, FastInfo info) {
+    public static PgWrite of(List<LogEntryWithChanges> steps, PgFastInfo info) {
         if (steps.size() == 1) {
-            LoggedChange step = steps.getFirst();
-            return new PgWrite(List.of(LogRecord.of(step.entry(), info)), step.changes());
+            LogEntryWithChanges step = steps.getFirst();
+            return new PgWrite(List.of(EncodedLogEntry.of(step.entry(), info)), step.changes());
         }
-        List<LogRecord> records = new ArrayList<>(steps.size());
+        List<EncodedLogEntry> records = new ArrayList<>(steps.size());
         List<ObjectChange> changes = new ArrayList<>();
-        for (LoggedChange step : steps) {
+        for (LogEntryWithChanges step : steps) {
             boolean isLast = records.size() == steps.size() - 1;
-            records.add(LogRecord.of(step.entry(), isLast ? info : null));
+            records.add(EncodedLogEntry.of(step.entry(), isLast ? info : null));
             changes.addAll(step.changes());
         }
         return new PgWrite(records, changes);
     }
 
-    public List<LogRecord> records() {
+    public List<EncodedLogEntry> records() {
         return records;
     }
 
@@ -107,19 +107,20 @@ public final class PgWrite {
     }
 
     /** Returns this write, preceded by the log records of earlier partial writes that skipped the receiving shard. */
-    PgWrite after(List<LogRecord> skipped) {
+    PgWrite after(List<EncodedLogEntry> skipped) {
         if (skipped.isEmpty()) {
             return this;
         }
-        List<LogRecord> all = new ArrayList<>(skipped);
+        List<EncodedLogEntry> all = new ArrayList<>(skipped);
         all.addAll(records);
         return new PgWrite(all, changes);
     }
 
     /** Returns the leading log records that belong to partial writes that skipped a shard; see {@link #after}. */
-    List<LogRecord> skipping(int shard) {
+    List<EncodedLogEntry> skipping(int shard) {
         int count = 0;
-        while (count < records.size() && PartialWrites.skips(records.get(count).entry(), shard)) {
+        while (count < records.size()
+                && EcPartialWrites.skips(records.get(count).entry(), shard)) {
             count++;
         }
         return records.subList(0, count);
@@ -144,18 +145,18 @@ public final class PgWrite {
         if (later.isEmpty()) {
             return this;
         }
-        List<LogRecord> logged = new ArrayList<>(records);
+        List<EncodedLogEntry> logged = new ArrayList<>(records);
         logged.removeIf(record -> !later.contains(record.entry().object().withSnap(ObjectId.HEAD)));
-        pg.members().getsLater(member, logged);
+        pg.members().markMissingOnPeer(member, logged);
         return with(changes.stream()
                 .filter(change -> !later.contains(change.object().withSnap(ObjectId.HEAD)))
                 .toList());
     }
 
-    Parts encode() {
+    EncodedParts encode() {
         Encoder out = new Encoder(256 + 768 * records.size()).list(records, (record, o) -> o.bytes(record.encoded()));
-        Bytes data = ChangesCodec.encode(changes, out);
-        return new Parts(out.toBytes(), data);
+        Bytes data = ObjectChangeCodec.encode(changes, out);
+        return new EncodedParts(out.toBytes(), data);
     }
 
     /**
@@ -165,7 +166,7 @@ public final class PgWrite {
      */
     static PgWrite decode(Bytes head, Bytes data) {
         Decoder in = new Decoder(head);
-        List<LogRecord> records = in.list(d -> LogRecord.decode(d.bytes()));
-        return new PgWrite(records, ChangesCodec.decode(in, data));
+        List<EncodedLogEntry> records = in.list(d -> EncodedLogEntry.decode(d.bytes()));
+        return new PgWrite(records, ObjectChangeCodec.decode(in, data));
     }
 }

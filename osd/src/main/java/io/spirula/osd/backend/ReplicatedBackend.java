@@ -5,28 +5,35 @@ import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.op.LoggedChange;
+import io.spirula.osd.op.LogEntryWithChanges;
 import io.spirula.osd.pgcore.PgContext;
-import io.spirula.osd.pglog.ChangedRegions;
-import io.spirula.osd.pglog.FastInfo;
+import io.spirula.osd.pglog.CleanRegionsCalculator;
+import io.spirula.osd.pglog.PgFastInfo;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The backend of replicated PGs: every OSD of the PG stores a full replica of each object. Ceph: ReplicatedBackend. */
-record ReplicatedBackend(PgContext pg, WriteQueue queue, AppliedWrites applied) implements PgBackend {
+record ReplicatedBackend(PgContext pg, InFlightWriteQueue queue, ReplicaWriteApplier applied) implements PgBackend {
 
     @Override
-    public void read(ObjectId object, ObjectInfo.Summary info, long offset, long length, ObjectStore.ReadDone done) {
+    public void read(
+            ObjectId object, ObjectInfo.Summary info, long offset, long length, ObjectStore.ReadCallback done) {
         pg.store().read(pg.collection(), object, offset, length, done);
     }
 
     @Override
-    public void submit(List<LoggedChange> steps, Prepared prepared, FastInfo info, EVersion trimTo, Runnable durable) {
-        List<LoggedChange> logged = new ArrayList<>(steps.size());
-        for (LoggedChange step : steps) {
-            logged.add(new LoggedChange(ChangedRegions.record(step.entry(), step.changes()), step.changes()));
+    public void submit(
+            List<LogEntryWithChanges> steps,
+            PreparedWrite prepared,
+            PgFastInfo info,
+            EVersion trimTo,
+            Runnable durable) {
+        List<LogEntryWithChanges> logged = new ArrayList<>(steps.size());
+        for (LogEntryWithChanges step : steps) {
+            logged.add(new LogEntryWithChanges(
+                    CleanRegionsCalculator.record(step.entry(), step.changes()), step.changes()));
         }
         PgWrite write = PgWrite.of(logged, info);
         long tid = queue.add(write, durable);
@@ -40,7 +47,7 @@ record ReplicatedBackend(PgContext pg, WriteQueue queue, AppliedWrites applied) 
             pg.send(other, message);
         }
         Transaction transaction = new Transaction().addAll(pg.collection(), write.changes());
-        queue.submitHere(tid, write, trimTo, transaction);
+        queue.submitLocally(tid, write, trimTo, transaction);
     }
 
     @Override

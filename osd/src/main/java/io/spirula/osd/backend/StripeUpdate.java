@@ -1,7 +1,7 @@
 package io.spirula.osd.backend;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.store.ObjectChange;
@@ -32,7 +32,7 @@ final class StripeUpdate {
     }
 
     /** The number of bytes of each chunk that are encoded at a time, so that they stay in the processor's cache. */
-    private static final int ENCODED_AT_ONCE = 32 << 10;
+    private static final int ENCODE_STEP_BYTES = 32 << 10;
 
     private final StripeLayout layout;
     private final ObjectId object;
@@ -226,8 +226,8 @@ final class StripeUpdate {
      * @param old the old data of each range that {@link #needed} has returned
      */
     List<List<ObjectChange>> encode(Map<Extent, Bytes> old) {
-        Shard[] shards = new Shard[layout.shards()];
-        Arrays.setAll(shards, Shard::new);
+        ShardChanges[] shards = new ShardChanges[layout.shards()];
+        Arrays.setAll(shards, ShardChanges::new);
         List<Long> run = new ArrayList<>();
         int next = 0;
         for (long stripe : stripes()) {
@@ -245,7 +245,7 @@ final class StripeUpdate {
         }
         encodeNew(run, shards);
         List<List<ObjectChange>> all = new ArrayList<>();
-        for (Shard shard : shards) {
+        for (ShardChanges shard : shards) {
             all.add(shard.end());
         }
         return all;
@@ -266,7 +266,7 @@ final class StripeUpdate {
         for (Extent range : patched(start, end)) {
             Map.Entry<Long, Patch> patch = patches.floorEntry(range.offset());
             if (patch != null && patch.getValue().data() != null) {
-                ByteBuffer data = LentBuffer.view(patch.getValue().data());
+                ByteBuffer data = PooledBuffer.view(patch.getValue().data());
                 int skipped = (int) (range.offset() - patch.getKey());
                 layout.visit(
                         range.offset(),
@@ -289,7 +289,7 @@ final class StripeUpdate {
                 .data();
     }
 
-    private void writeData(long first, long last, Shard[] shards) {
+    private void writeData(long first, long last, ShardChanges[] shards) {
         for (Extent range : patched(first * layout.width(), (last + 1) * layout.width())) {
             Bytes data = newData(range);
             for (int shard : layout.dataShards()) {
@@ -305,7 +305,7 @@ final class StripeUpdate {
 
     /** Returns the coding chunks, by shard position, of consecutive stripes in which no old data remains. */
     private Bytes[] codingOfNew(long first, long last, int length) {
-        int step = (int) layout.stride(ENCODED_AT_ONCE);
+        int step = (int) layout.stride(ENCODE_STEP_BYTES);
         byte[][] block = new byte[layout.shards()][Math.min(step, length)];
         copyNewContent(first, Math.min(last, first + step / layout.unit() - 1), block);
         layout.encode(block, block[0].length);
@@ -330,13 +330,13 @@ final class StripeUpdate {
     private void copyCoding(byte[][] block, Bytes[] coding, int at, int count) {
         for (int i = 0; i < block.length; i++) {
             if (!layout.isData(i)) {
-                LentBuffer.view(coding[i]).put(at, block[i], 0, count);
+                PooledBuffer.view(coding[i]).put(at, block[i], 0, count);
             }
         }
     }
 
     /** Encodes consecutive stripes that have new data only. */
-    private void encodeNew(List<Long> stripes, Shard[] shards) {
+    private void encodeNew(List<Long> stripes, ShardChanges[] shards) {
         if (stripes.isEmpty()) {
             return;
         }
@@ -363,7 +363,7 @@ final class StripeUpdate {
     }
 
     /** Encodes the changes of a stripe in which old data remains. */
-    private void encodePartial(PartialStripe stripe, Map<Extent, Bytes> old, Shard[] shards) {
+    private void encodePartial(PartialStripe stripe, Map<Extent, Bytes> old, ShardChanges[] shards) {
         writeData(stripe.number(), stripe.number(), shards);
         for (Extent range : stripe.patched()) {
             Bytes data = newData(range);
@@ -385,13 +385,13 @@ final class StripeUpdate {
     }
 
     /** The changes of one shard. */
-    private final class Shard {
+    private final class ShardChanges {
         private final int position;
         private final List<ObjectChange> changes = new ArrayList<>(2);
         /** The shard's size after the changes. */
         private long end;
 
-        Shard(int position) {
+        ShardChanges(int position) {
             this.position = position;
             end = layout.shardSize(position, oldSize);
             // The coding chunks of the last stripe in which old data remains are needed until they are changed.

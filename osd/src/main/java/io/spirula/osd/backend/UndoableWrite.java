@@ -3,7 +3,7 @@ package io.spirula.osd.backend;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.pglog.Rollbacks;
+import io.spirula.osd.pglog.EcRollbackRecords;
 import io.spirula.osd.store.ObjectChange;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -30,15 +30,15 @@ record UndoableWrite(List<ObjectChange> changes, List<ObjectChange> undo) {
      * @param version the version of the write's last log entry
      * @param before the objects' state before the write. An object whose state is not known is preserved as a whole.
      */
-    static UndoableWrite of(EVersion version, List<ObjectChange> changes, Map<ObjectId, OldObject> before) {
+    static UndoableWrite of(EVersion version, List<ObjectChange> changes, Map<ObjectId, PreWriteObjectState> before) {
         Set<ObjectId> objects = new LinkedHashSet<>();
         changes.forEach(change -> objects.add(change.changed()));
         List<ObjectChange> all = new ArrayList<>(changes.size() + 1);
         List<ObjectChange> undo = new ArrayList<>(3);
         for (ObjectId object : objects) {
-            OldObject old = before.get(object);
+            PreWriteObjectState old = before.get(object);
             if (old == null || !undoSmall(object, old, changes, undo)) {
-                ObjectId preserved = Rollbacks.preserved(object, version);
+                ObjectId preserved = EcRollbackRecords.preserved(object, version);
                 all.add(new ObjectChange.Clone(object, preserved));
                 undo.add(new ObjectChange.Rename(preserved, object));
             }
@@ -49,7 +49,7 @@ record UndoableWrite(List<ObjectChange> changes, List<ObjectChange> undo) {
         return new UndoableWrite(all, undo);
     }
 
-    private static ObjectChange result(ObjectChange.Xor xor, @Nullable OldObject old) {
+    private static ObjectChange result(ObjectChange.Xor xor, @Nullable PreWriteObjectState old) {
         if (old == null) {
             throw new IllegalStateException("the old data of " + xor.object() + " was not read");
         }
@@ -62,7 +62,7 @@ record UndoableWrite(List<ObjectChange> changes, List<ObjectChange> undo) {
      * Adds the changes that restore an object's old values. Returns false, without any effect, if they do not suffice.
      */
     private static boolean undoSmall(
-            ObjectId object, OldObject old, List<ObjectChange> changes, List<ObjectChange> undo) {
+            ObjectId object, PreWriteObjectState old, List<ObjectChange> changes, List<ObjectChange> undo) {
         if (old.size() < 0) {
             undo.add(new ObjectChange.Remove(object));
             return true;
@@ -113,7 +113,8 @@ record UndoableWrite(List<ObjectChange> changes, List<ObjectChange> undo) {
         return true;
     }
 
-    private static void keep(Bytes name, OldObject old, SortedMap<Bytes, Bytes> attributes, Set<Bytes> added) {
+    private static void keep(
+            Bytes name, PreWriteObjectState old, SortedMap<Bytes, Bytes> attributes, Set<Bytes> added) {
         Bytes before = old.attributes().get(name);
         if (before == null) {
             added.add(name);

@@ -11,8 +11,8 @@ import io.spirula.common.msgr.RequestCost;
 import io.spirula.common.optracker.OpTimeline;
 import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EntityAddr;
+import io.spirula.osd.op.OpInfo;
 import io.spirula.osd.op.OpLimits;
-import io.spirula.osd.op.OpTraits;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +63,7 @@ public final class ClientOp {
     private Stage stage = Stage.NONE;
 
     @Nullable
-    OpTraits traits;
+    OpInfo traits;
     /**
      * Set when the OSD drops the request, because the PG's interval has ended or a backoff covers it. Code that is
      * still executing the request must stop.
@@ -71,7 +71,7 @@ public final class ClientOp {
     boolean dropped;
 
     /** The net space that this write was last measured to need. Only measured when the pool or an OSD is full. */
-    SpaceCheck.@Nullable Growth growth;
+    WriteSpaceCheck.@Nullable NetSpaceUsage growth;
 
     /**
      * Set once all {@code ObjectHook}s of the pool have allowed this write, so that a retry does not ask them again.
@@ -86,7 +86,7 @@ public final class ClientOp {
      * The sequence number with which the PG started this request. It keeps requests in order, however often they are
      * requeued.
      */
-    long place;
+    long sequence;
 
     /**
      * Creates the tracked op for a client message. The estimated memory for the message, its reply and the data that it
@@ -205,7 +205,7 @@ public final class ClientOp {
      * Marks this op as dropped and returns a fresh op for the same message, to be requeued. The memory charge moves to
      * the new op.
      */
-    ClientOp again() {
+    ClientOp requeued() {
         releaseCost();
         int bytes = heldBytes;
         heldBytes = 0;
@@ -268,7 +268,7 @@ public final class ClientOp {
         return "osd_op(" + this + " e" + message.epoch() + ")";
     }
 
-    OpTraits traits() {
+    OpInfo traits() {
         return Objects.requireNonNull(traits, "not classified yet");
     }
 

@@ -21,10 +21,10 @@ record BlockDevice(SortedSet<String> disks, boolean rotational) {
     private static final int MOST_LAYERS = 16;
 
     /** Returns the device that holds the data of the OSD in a directory. */
-    static BlockDevice under(Path folder) {
+    static BlockDevice under(Path directory) {
         try {
-            Path data = folder.resolve("store/block"); // may be a link to a device, or to a file elsewhere
-            Path file = Files.exists(data) ? data : folder;
+            Path data = directory.resolve("store/block"); // may be a link to a device, or to a file elsewhere
+            Path file = Files.exists(data) ? data : directory;
             boolean isDevice =
                     Files.readAttributes(file, BasicFileAttributes.class).isOther();
             long number = (Long) Files.getAttribute(file, isDevice ? "unix:rdev" : "unix:dev");

@@ -43,10 +43,13 @@ final class CrushPlacement {
 
     /** Adds this OSD to the OSD map with {@code osd new}, then runs {@code done}. */
     void enter(String osdFsid, Runnable done) {
-        command(CrushStep.of("osd new", json -> json.put("uuid", osdFsid).put("id", core.whoami)), outcome -> {
-            warnIfRefused("osd new", outcome);
-            done.run();
-        });
+        command(
+                CrushPlacementCommand.of(
+                        "osd new", json -> json.put("uuid", osdFsid).put("id", core.whoami)),
+                outcome -> {
+                    warnIfRefused("osd new", outcome);
+                    done.run();
+                });
     }
 
     /** Sets the OSD's device class and moves the OSD into its buckets, as far as the configuration permits. */
@@ -55,7 +58,7 @@ final class CrushPlacement {
             locate(storeBytes, done);
             return;
         }
-        command(CrushStep.setDeviceClass(core.settings), outcome -> {
+        command(CrushPlacementCommand.setDeviceClass(core.settings), outcome -> {
             warnIfRefused("osd crush set-device-class", outcome); // an OSD that has another class keeps it
             locate(storeBytes, done);
         });
@@ -84,7 +87,7 @@ final class CrushPlacement {
                     } else {
                         @Nullable
                         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                        core.giveUp(cause == null ? failure.toString() : String.valueOf(cause.getMessage()));
+                        core.abort(cause == null ? failure.toString() : String.valueOf(cause.getMessage()));
                     }
                 }));
     }
@@ -94,12 +97,12 @@ final class CrushPlacement {
         try {
             location = source.get();
         } catch (ConfigException e) {
-            core.giveUp(String.valueOf(e.getMessage()));
+            core.abort(String.valueOf(e.getMessage()));
             return;
         }
-        command(CrushStep.createOrMove(core.settings, location, storeBytes), outcome -> {
+        command(CrushPlacementCommand.createOrMove(core.settings, location, storeBytes), outcome -> {
             if (outcome.code() < 0) {
-                core.giveUp("the monitors refused to place osd." + core.whoami + " in the CRUSH map at " + location
+                core.abort("the monitors refused to place osd." + core.whoami + " in the CRUSH map at " + location
                         + ": " + outcome.status());
             } else {
                 done.run();
@@ -113,7 +116,7 @@ final class CrushPlacement {
         }
     }
 
-    private void command(CrushStep step, Consumer<CommandOutcome> next) {
+    private void command(CrushPlacementCommand step, Consumer<CommandOutcome> next) {
         var answer = core.monitors.command(List.of(step.json()), Bytes.EMPTY, COMMAND_TIMEOUT);
         Futures.whenDone(answer, core.reactor, (outcome, failure) -> {
             if (failure != null) {

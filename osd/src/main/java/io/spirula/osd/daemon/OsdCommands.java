@@ -2,10 +2,10 @@ package io.spirula.osd.daemon;
 
 import io.spirula.common.admin.AdminCommands;
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.message.Command;
 import io.spirula.common.message.CommandReply;
 import io.spirula.common.message.osd.OsdSuperblock;
@@ -25,27 +25,27 @@ import java.util.function.Function;
  */
 final class OsdCommands {
     private final CommandTable table = new CommandTable();
-    private final OsdTable own = new OsdTable(table);
+    private final OsdCommandRegistrar own = new OsdCommandRegistrar(table);
     private final OsdCore core;
-    private final GroupHost host;
-    private final Boot boot;
+    private final OsdPgHost host;
+    private final OsdBootSequence boot;
     private final PgCommands pgs;
 
     OsdCommands(
             OsdCore core,
-            GroupHost host,
-            Boot boot,
+            OsdPgHost host,
+            OsdBootSequence boot,
             ScrubScheduler scrubs,
-            OsdInspection inspection,
+            OsdInspectionCommands inspection,
             PerfRegistry counters) {
         this.core = core;
         this.host = host;
         this.boot = boot;
         new AdminCommands(host.config(), counters).register(table);
         inspection.register(own);
-        new StoreCommands(core.store, host.groups, host.clock()).register(own);
-        new OsdActivity(host, host.groups, scrubs, new StoreBench(host)).register(own);
-        pgs = new PgCommands(table, host::map, host.groups);
+        new StoreCommands(core.store, host.pgs, host.clock()).register(own);
+        new OsdActivityCommands(host, host.pgs, scrubs, new StoreBench(host)).register(own);
+        pgs = new PgCommands(table, host::map, host.pgs);
         register(host.history);
     }
 
@@ -79,9 +79,9 @@ final class OsdCommands {
         own.show(name + " name=filterstr,type=CephString,n=N,req=false", help, c -> view.apply(c.strings("filterstr")));
     }
 
-    private List<ListedOp> live() {
-        List<ListedOp> all = new ArrayList<>();
-        host.groups.visit(op -> all.add(new ListedOp(op)));
+    private List<TrackedClientOp> live() {
+        List<TrackedClientOp> all = new ArrayList<>();
+        host.pgs.visit(op -> all.add(new TrackedClientOp(op)));
         return all;
     }
 
@@ -96,7 +96,7 @@ final class OsdCommands {
                 .put("oldest_map", b.oldestMap())
                 .put("cluster_osdmap_trim_lower_bound", b.clusterOsdmapTrimLowerBound())
                 .put("newest_map", b.newestMap())
-                .put("num_pgs", host.groups.all().size());
+                .put("num_pgs", host.pgs.all().size());
     }
 
     CommandTable table() {
@@ -114,7 +114,7 @@ final class OsdCommands {
             } else {
                 table.run(call, done);
             }
-        } catch (Refusal r) {
+        } catch (CommandException r) {
             done.accept(Outcome.refused(r.errno(), r.text()));
         }
     }

@@ -2,7 +2,7 @@ package io.spirula.osd.daemon;
 
 import io.spirula.common.auth.ClientAuth;
 import io.spirula.common.auth.ServiceAuthServer;
-import io.spirula.common.config.Live;
+import io.spirula.common.config.LiveSettings;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.osd.OsdMarkMeDown;
@@ -16,7 +16,7 @@ import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.osd.OsdException;
-import io.spirula.osd.peering.PgCompleteness;
+import io.spirula.osd.peering.OfflinePgMarks;
 import io.spirula.osd.store.ObjectStore;
 import java.util.List;
 import java.util.function.Consumer;
@@ -43,15 +43,15 @@ final class OsdCore {
      */
     final long requestBytesMax;
 
-    final Live<OsdTuning> tuning;
+    final LiveSettings<OsdRuntimeSettings> tuning;
     final Reactor reactor;
     final RandomGenerator random;
     final ObjectStore store;
     final OsdNetwork network;
     final MonClient monitors;
     final ClusterLogClient clusterLog;
-    final MetaStore meta;
-    final MapFeed maps;
+    final OsdMetaStore meta;
+    final OsdMapFeed maps;
     final ClusterConnections peers;
 
     /** The callback that stops the OSD after a fatal error. */
@@ -63,11 +63,11 @@ final class OsdCore {
      *
      * @param session receives the events of the monitor session
      */
-    OsdCore(OsdDaemon.Env env, MonClientListener session, MapFeed.Follower follower) {
+    OsdCore(OsdDaemon.Env env, MonClientListener session, OsdMapFeed.MapListener follower) {
         settings = env.settings();
         requestBytesMax = env.clientOptions().frameBytesMax() * 2 / 5;
         whoami = settings.whoami();
-        tuning = Live.of(settings.config(), c -> OsdTuning.of(c, settings.isRotating()));
+        tuning = LiveSettings.of(settings.config(), c -> OsdRuntimeSettings.of(c, settings.isRotating()));
         reactor = env.reactor();
         random = env.random();
         store = env.store();
@@ -86,15 +86,15 @@ final class OsdCore {
                 m.make(id, MessengerOptions.osdHeartbeat(false), auth, null));
         monitors = new MonClient(env.monClient(), env.monitors(), reactor, random, network.clients(), auth, session);
         clusterLog = new ClusterLogClient(
-                name, () -> id, network.clients()::addrs, reactor, ClusterLogClient.GATHER, monitors);
+                name, () -> id, network.clients()::addrs, reactor, ClusterLogClient.BATCH_INTERVAL, monitors);
 
-        meta = MetaStore.open(store);
+        meta = OsdMetaStore.open(store);
         meta.check(null, whoami);
-        PgCompleteness.removeUnfinishedImports(store);
+        OfflinePgMarks.removeUnfinishedImports(store);
         meta.restoreLostMaps();
         meta.loadIncrements();
         OsdMap none = OsdMap.empty(meta.superblock().clusterFsid());
-        maps = new MapFeed(meta, store, none, () -> tuning.get().mapsKept(), follower);
+        maps = new OsdMapFeed(meta, store, none, () -> tuning.get().mapsKept(), follower);
         peers = new ClusterConnections(reactor, network.cluster(), maps::current);
     }
 
@@ -125,7 +125,7 @@ final class OsdCore {
     }
 
     /** Stops the OSD with a message for the operator. */
-    void giveUp(String why) {
+    void abort(String why) {
         failed.accept(new OsdException(why));
     }
 }

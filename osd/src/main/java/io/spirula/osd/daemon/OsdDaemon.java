@@ -13,14 +13,14 @@ import io.spirula.common.monclient.MonClientListener;
 import io.spirula.common.monclient.MonClientSettings;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.MessengerOptions;
-import io.spirula.common.msgr.Traffic;
+import io.spirula.common.msgr.TrafficCounters;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.OsdException;
-import io.spirula.osd.cls.ObjectClasses;
-import io.spirula.osd.heartbeat.DiskHealth;
-import io.spirula.osd.hook.ObjectHooks;
+import io.spirula.osd.cls.ObjectClassRegistry;
+import io.spirula.osd.heartbeat.DiskWatchdog;
+import io.spirula.osd.hook.ObjectHookRegistry;
 import io.spirula.osd.location.LocationHook;
-import io.spirula.osd.pg.PlacementGroups;
+import io.spirula.osd.pg.PgRegistry;
 import io.spirula.osd.pg.ScrubScheduler;
 import io.spirula.osd.store.ObjectStore;
 import java.io.UncheckedIOException;
@@ -61,18 +61,18 @@ public final class OsdDaemon {
             MonClientSettings monClient,
             AuthSettings auth,
             Keyring keyring,
-            ObjectClasses classes,
-            ObjectHooks hooks,
+            ObjectClassRegistry classes,
+            ObjectHookRegistry hooks,
             LocationHook locationHook,
             Consumer<OsdException> failed) {}
 
     private final OsdCore core;
-    private final Boot boot;
-    private final DiskHealth disk;
-    private final HeartbeatPeers heartbeats;
-    private final GroupHost host;
+    private final OsdBootSequence boot;
+    private final DiskWatchdog disk;
+    private final HeartbeatService heartbeats;
+    private final OsdPgHost host;
     private final ScrubScheduler scrubScheduler;
-    private final Beacons beacons;
+    private final OsdBeaconSender beacons;
     private final OsdShutdown shutdown;
     private final PerfRegistry counters = new PerfRegistry();
     private final OsdCommands commands;
@@ -85,35 +85,35 @@ public final class OsdDaemon {
      * @throws OsdException if the store does not belong to this OSD
      */
     public OsdDaemon(Env env) {
-        core = new OsdCore(env, new Session(), new Follow());
-        boot = new Boot(core, env.locationHook(), new BootOwner());
-        disk = new DiskHealth(
+        core = new OsdCore(env, new MonSessionListener(), new OsdMapListener());
+        boot = new OsdBootSequence(core, env.locationHook(), new BootListener());
+        disk = new DiskWatchdog(
                 core.whoami,
                 core.store::oldestOperationAge,
                 () -> core.tuning.get().diskLimits(),
-                core::giveUp);
-        heartbeats = new HeartbeatPeers(core, boot, disk);
-        host = new GroupHost(core, boot, heartbeats, env.classes(), env.hooks());
-        scrubScheduler = new ScrubScheduler(host, host.groups, () -> loadAverage.getAsDouble());
-        beacons = new Beacons(core, host.groups, boot);
+                core::abort);
+        heartbeats = new HeartbeatService(core, boot, disk);
+        host = new OsdPgHost(core, boot, heartbeats, env.classes(), env.hooks());
+        scrubScheduler = new ScrubScheduler(host, host.pgs, () -> loadAverage.getAsDouble());
+        beacons = new OsdBeaconSender(core, host.pgs, boot);
         shutdown = new OsdShutdown(core, host.reports, boot);
 
-        Traffic traffic = new Traffic();
+        TrafficCounters traffic = new TrafficCounters();
         core.network.countIn(traffic);
-        counters.add(host.metrics.group());
+        counters.add(host.metrics.counters());
         host.store.counters().forEach(counters::add);
-        counters.add(traffic.group());
+        counters.add(traffic.perfCounters());
 
-        OsdInspection inspection = new OsdInspection(core, host, heartbeats, beacons);
+        OsdInspectionCommands inspection = new OsdInspectionCommands(core, host, heartbeats, beacons);
         commands = new OsdCommands(core, host, boot, scrubScheduler, inspection, counters);
-        LostSessions sessions = new LostSessions(core, boot);
+        LostSessionHandler sessions = new LostSessionHandler(core, boot);
         new OsdDispatcher(core, host, scrubScheduler, heartbeats, commands, boot, shutdown, sessions)
                 .attach(core.network);
     }
 
     /** Creates a new OSD's store. */
     public static void makeStore(ObjectStore store, Uuid cluster, int whoami, Uuid osdFsid, Runnable durable) {
-        MetaStore.initialize(store, cluster, whoami, osdFsid, durable);
+        OsdMetaStore.initialize(store, cluster, whoami, osdFsid, durable);
     }
 
     /**
@@ -129,7 +129,7 @@ public final class OsdDaemon {
             throw new OsdException("can't listen: " + e.getMessage(), e);
         }
         if (core.map().epoch() > 0) {
-            host.groups.load();
+            host.pgs.load();
         }
         core.monitors.start();
         whenDone(core.monitors.authenticated(START_TIMEOUT), "authenticate with", this::getKeys);
@@ -168,16 +168,16 @@ public final class OsdDaemon {
             heartbeats.report();
             host.capacity.check();
             scrubScheduler.tick();
-            host.groups.expireWaiting();
+            host.pgs.expireWaiting();
             core.reactor.schedule(TICK, this::tick);
         }
     }
 
-    private final class Session implements MonClientListener {
+    private final class MonSessionListener implements MonClientListener {
         @Override
         public void sessionOpened(long globalId) {
             core.clusterLog.sessionOpened();
-            host.askAgain();
+            host.resendMonitorRequests();
             heartbeats.reportAgain();
         }
 
@@ -193,14 +193,14 @@ public final class OsdDaemon {
         }
     }
 
-    private final class BootOwner implements Boot.Owner {
+    private final class BootListener implements OsdBootSequence.Listener {
         @Override
         public void active() {
-            heartbeats.choose(host.groups.all());
+            heartbeats.choose(host.pgs.all());
             heartbeats.beat();
             host.reports.changed();
             core.monitors.subscribe("osd_pg_creates", 0);
-            host.askAgain();
+            host.resendMonitorRequests();
         }
 
         @Override
@@ -212,8 +212,8 @@ public final class OsdDaemon {
                         + map.osd(core.whoami).info().downAt());
             }
             core.peers.rebind(core.random.nextInt());
-            heartbeats.choose(host.groups.all());
-            heartbeats.doubt();
+            heartbeats.choose(host.pgs.all());
+            heartbeats.recheckPeers();
         }
 
         @Override
@@ -222,23 +222,23 @@ public final class OsdDaemon {
         }
     }
 
-    private final class Follow implements MapFeed.Follower {
+    private final class OsdMapListener implements OsdMapFeed.MapListener {
         @Override
         public void advance(OsdMap map, boolean newest) {
-            host.groups.advance(map);
+            host.pgs.advance(map);
             if (!newest) {
                 return;
             }
             core.monitors.got("osdmap", map.epoch());
             core.network.requireFeatures(map.requiredFeatures());
             core.peers.mapChanged();
-            host.groups.mapsAreIn();
+            host.pgs.activateMap();
             boot.mapChanged(map);
-            heartbeats.choose(host.groups.all());
+            heartbeats.choose(host.pgs.all());
             if (boot.isActive()) {
                 host.requests.mapChanged();
             }
-            host.groups.wakeWaiting();
+            host.pgs.wakeWaiting();
             host.reads.mapChanged();
             host.reports.changed();
             if (boot.isStopping() && map.isDown(core.whoami)) {
@@ -270,8 +270,8 @@ public final class OsdDaemon {
     }
 
     /** Returns the placement groups of this OSD. */
-    public PlacementGroups groups() {
-        return host.groups;
+    public PgRegistry pgs() {
+        return host.pgs;
     }
 
     /** Sets the source of the host's load average per processor. Scheduled scrubs wait while it is above a limit. */

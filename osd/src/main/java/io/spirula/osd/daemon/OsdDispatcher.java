@@ -26,7 +26,7 @@ import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.client.TicketExpiry;
+import io.spirula.osd.client.CephxTicketExpiry;
 import io.spirula.osd.pg.ScrubScheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,13 +34,13 @@ import org.slf4j.LoggerFactory;
 /** Passes an OSD's messages to their handlers. The messenger has checked that their senders may send them. */
 record OsdDispatcher(
         OsdCore core,
-        GroupHost host,
+        OsdPgHost host,
         ScrubScheduler scrubs,
-        HeartbeatPeers peers,
+        HeartbeatService peers,
         OsdCommands commands,
-        Boot boot,
+        OsdBootSequence boot,
         OsdShutdown shutdown,
-        LostSessions sessions) {
+        LostSessionHandler sessions) {
     private static final Logger LOG = LoggerFactory.getLogger(OsdDispatcher.class);
 
     /** Sets the dispatchers of the OSD's messengers. */
@@ -53,7 +53,7 @@ record OsdDispatcher(
     }
 
     /** A dispatcher that records forbidden messages in the audit log. */
-    private abstract class Audited implements Dispatcher {
+    private abstract class AuditingDispatcher implements Dispatcher {
         @Override
         public void denied(Connection connection, MessageType<?> type) {
             host.audit().denied(connection, type);
@@ -61,8 +61,8 @@ record OsdDispatcher(
     }
 
     private Dispatcher clients() {
-        TicketExpiry tickets = new TicketExpiry(core.reactor, core.monitors::hasSession, host.groups::closed);
-        return new Audited() {
+        CephxTicketExpiry tickets = new CephxTicketExpiry(core.reactor, core.monitors::hasSession, host.pgs::closed);
+        return new AuditingDispatcher() {
             @Override
             public void dispatch(Connection connection, Message message) {
                 if (message instanceof OsdOp op) {
@@ -70,15 +70,15 @@ record OsdDispatcher(
                         return; // this OSD has announced that it stops serving, so another one may be serving by now
                     }
                     host.shareMap(connection, op.epoch());
-                    host.groups.handle(connection, op);
+                    host.pgs.handle(connection, op);
                 } else if (message instanceof OsdBackoff backoff) {
-                    guarded(connection, () -> host.groups.handle(connection, backoff));
+                    guarded(connection, () -> host.pgs.handle(connection, backoff));
                 } else if (!core.monitors.dispatch(connection, message)) {
                     guarded(connection, () -> other(connection, message));
                 }
                 if (connection.isClosed()) { // The messenger does not report a connection that a handler has closed.
                     tickets.forget(connection);
-                    host.groups.closed(connection);
+                    host.pgs.closed(connection);
                 }
             }
 
@@ -97,7 +97,7 @@ record OsdDispatcher(
                 tickets.forget(connection);
                 if (!core.monitors.reset(connection)) {
                     host.reports.reset(connection);
-                    host.groups.closed(connection);
+                    host.pgs.closed(connection);
                 }
             }
 
@@ -121,7 +121,7 @@ record OsdDispatcher(
                 takeMaps(m);
             }
             case OsdPgCreate2 m -> {
-                host.groups.create(m);
+                host.pgs.create(m);
                 core.monitors.got("osd_pg_creates", m.epoch());
             }
             case MgrMapMessage m -> {
@@ -133,7 +133,7 @@ record OsdDispatcher(
             case OsdMarkMeDown m when connection.peerType() == EntityType.MON -> shutdown.end();
             case OsdMarkMeDown m -> host.audit().denied(connection, m.type());
             case OsdScrub2 m -> scrubs.request(m);
-            case OsdForceRecovery m -> host.groups.force(m);
+            case OsdForceRecovery m -> host.pgs.force(m);
             default -> LOG.debug("ignoring {} from {}", message.type(), connection.peerId());
         }
     }
@@ -161,7 +161,7 @@ record OsdDispatcher(
     }
 
     private Dispatcher cluster() {
-        return new Audited() {
+        return new AuditingDispatcher() {
             @Override
             public void dispatch(Connection connection, Message message) {
                 if (core.peers.hasLostSession(connection.peerAddrs()) && !(message instanceof OsdMapMessage)) {
@@ -202,15 +202,15 @@ record OsdDispatcher(
             host.reads.answered(reply);
         } else if (message instanceof OsdOp read) {
             if (!boot.isStopping()) {
-                host.groups.handle(connection, read);
+                host.pgs.handle(connection, read);
             }
-        } else if (!host.groups.dispatch((int) connection.peerId().number(), message)) {
+        } else if (!host.pgs.dispatch((int) connection.peerId().number(), message)) {
             LOG.debug("ignoring {} from {}", message.type(), connection.peerId());
         }
     }
 
     private Dispatcher heartbeats() {
-        return new Audited() {
+        return new AuditingDispatcher() {
             @Override
             public void dispatch(Connection connection, Message message) {
                 if (message instanceof OsdPing ping) {

@@ -12,7 +12,7 @@ import static io.spirula.common.config.OsdConf.OSD_COMMIT_DELAY_MAX;
 import static io.spirula.common.config.OsdConf.OSD_DATA;
 import static io.spirula.common.config.OsdConf.OSD_UUID;
 
-import io.spirula.common.admin.AdminDesk;
+import io.spirula.common.admin.AdminSocketService;
 import io.spirula.common.admin.DaemonLog;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.Keyring;
@@ -20,17 +20,17 @@ import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.HostName;
 import io.spirula.common.config.Setting;
-import io.spirula.common.config.SystemNames;
+import io.spirula.common.config.SystemNameService;
+import io.spirula.common.daemon.BindAddressPicker;
 import io.spirula.common.daemon.DaemonOptions;
 import io.spirula.common.daemon.DaemonProgram;
-import io.spirula.common.daemon.HostAddresses;
-import io.spirula.common.daemon.HostFacts;
-import io.spirula.common.daemon.MetricsPage;
-import io.spirula.common.daemon.NetworkOptions;
-import io.spirula.common.encoding.DataBuffers;
+import io.spirula.common.daemon.HostMetadata;
+import io.spirula.common.daemon.MetricsEndpoint;
+import io.spirula.common.daemon.StartupConfigFetcher;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.metrics.text.Labels;
-import io.spirula.common.metrics.text.MetricsText;
+import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.common.monclient.InitialMonitors;
 import io.spirula.common.monclient.MonClientSettings;
 import io.spirula.common.msgr.MessengerOptions;
@@ -38,13 +38,13 @@ import io.spirula.common.msgr.PortRange;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.msgr.registry.DaemonMessages;
-import io.spirula.common.store.DurableFolder;
+import io.spirula.common.store.DirectoryFsync;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.OsdException;
-import io.spirula.osd.cls.ObjectClasses;
-import io.spirula.osd.hook.ObjectHooks;
+import io.spirula.osd.cls.ObjectClassRegistry;
+import io.spirula.osd.hook.ObjectHookRegistry;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.MemoryTarget;
@@ -81,7 +81,7 @@ public final class OsdMain {
     private static final String FSCK = "--fsck";
     private static final String STORE_KIND = "type";
     private static final long LEAVE_SECONDS = 8;
-    private static final Duration LOOKUP_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
 
     /** The number of times that a process rebuilds its database. A disk that damages it more often is failing. */
     private static final int MAX_REBUILDS = 3;
@@ -90,7 +90,7 @@ public final class OsdMain {
     private final DaemonOptions options;
     private final Config config;
     private final OsdSettings settings;
-    private final Path folder;
+    private final Path dataDir;
     private final Path disk;
     private final MemoryTarget memory;
     private int rebuilds;
@@ -99,23 +99,23 @@ public final class OsdMain {
         this.program = program;
         this.options = options;
         config = options.config();
-        folder = Path.of(config.get(OSD_DATA));
-        disk = folder.resolve("store");
+        dataDir = Path.of(config.get(OSD_DATA));
+        disk = dataDir.resolve("store");
         settings = OsdSettings.of(config, HostName.brief(), Map.of());
-        memory = MemoryTarget.read(config, folder);
+        memory = MemoryTarget.read(config, dataDir);
     }
 
     /** Returns the settings with the metadata of this host and the store. */
-    private OsdSettings withFacts(Config config, BlockDevice device, MetricsPage metrics) {
-        SortedMap<String, String> facts = HostFacts.collect();
-        facts.putAll(StoreFacts.read(folder, device));
-        facts.put("front_iface", HostAddresses.interfaceOf(config.get(PUBLIC_ADDR)));
-        facts.put("back_iface", HostAddresses.interfaceOf(config.get(CLUSTER_ADDR)));
+    private OsdSettings withMetadata(Config config, BlockDevice device, MetricsEndpoint metrics) {
+        SortedMap<String, String> metadata = HostMetadata.collect();
+        metadata.putAll(StoreMetadata.read(dataDir, device));
+        metadata.put("front_iface", BindAddressPicker.interfaceOf(config.get(PUBLIC_ADDR)));
+        metadata.put("back_iface", BindAddressPicker.interfaceOf(config.get(CLUSTER_ADDR)));
         if (!metrics.address().isEmpty()) {
-            facts.put(MetricsText.PAGE_ADDRESS, metrics.address());
+            metadata.put(PrometheusTextWriter.ENDPOINT_ADDRESS, metrics.address());
         }
-        OsdSettings complete = OsdSettings.of(config, HostName.brief(), facts);
-        String chosen = StoreFacts.chosenClass(folder);
+        OsdSettings complete = OsdSettings.of(config, HostName.brief(), metadata);
+        String chosen = StoreMetadata.chosenClass(dataDir);
         return chosen.isEmpty() ? complete : complete.withCrushClass(chosen);
     }
 
@@ -123,7 +123,7 @@ public final class OsdMain {
      * Returns the options with {@code osd_class} defaulting to the kind of disk that the kernel says the store is on.
      */
     private Config withClass(Config config, BlockDevice device) {
-        return keepsNothing() || config.ifSet(OSD_CLASS).isPresent()
+        return isMemoryStore() || config.ifSet(OSD_CLASS).isPresent()
                 ? config
                 : config.withDefaults(Map.of("osd_class", device.type()));
     }
@@ -150,18 +150,18 @@ public final class OsdMain {
         return fsid;
     }
 
-    private boolean keepsNothing() {
+    private boolean isMemoryStore() {
         return settings.objectStore().equals("memory");
     }
 
     private int makeStore() throws InterruptedException {
-        if (Files.isSymbolicLink(folder.resolve("block.wal"))) {
-            throw new ConfigException("the device behind " + folder.resolve("block.wal")
+        if (Files.isSymbolicLink(dataDir.resolve("block.wal"))) {
+            throw new ConfigException("the device behind " + dataDir.resolve("block.wal")
                     + " would stay unused: remove the link, because the journal is beside the database, in block.db");
         }
-        Path device = placeOf("block", BLUESTORE_BLOCK_PATH);
-        Path database = placeOf("block.db", BLUESTORE_BLOCK_DB_PATH);
-        String unused = unusedPlaces();
+        Path device = devicePath("block", BLUESTORE_BLOCK_PATH);
+        Path database = devicePath("block.db", BLUESTORE_BLOCK_DB_PATH);
+        String unused = unusedDevicePaths();
         if (unused != null) {
             throw new ConfigException(unused);
         }
@@ -173,27 +173,27 @@ public final class OsdMain {
         Uuid named = DaemonOptions.uuid("osd_uuid", config.get(OSD_UUID));
         Uuid fsid = named == null ? Uuid.random(new SecureRandom()) : named;
         try {
-            Files.createDirectories(folder);
-            if (keepsNothing()) {
+            Files.createDirectories(dataDir);
+            if (isMemoryStore()) {
                 // A memory store is created at every start. Only the OSD's fsid is stored.
-                Files.writeString(folder.resolve("fsid"), fsid + "\n");
+                Files.writeString(dataDir.resolve("fsid"), fsid + "\n");
             }
-            Files.writeString(folder.resolve(STORE_KIND), settings.objectStore() + "\n");
-            Files.writeString(folder.resolve("whoami"), settings.whoami() + "\n");
-            StoreFacts.write(folder, Instant.now());
+            Files.writeString(dataDir.resolve(STORE_KIND), settings.objectStore() + "\n");
+            Files.writeString(dataDir.resolve("whoami"), settings.whoami() + "\n");
+            StoreMetadata.write(dataDir, Instant.now());
             if (options.values().containsKey(DaemonOptions.MAKE_KEY)) {
-                NewKey.write(config, folder.resolve("keyring"), new SecureRandom(), Instant.now());
+                OsdKeyGenerator.write(config, dataDir.resolve("keyring"), new SecureRandom(), Instant.now());
             }
         } catch (IOException e) {
-            throw new OsdException("can't write to " + folder + ": " + e.getMessage(), e);
+            throw new OsdException("can't write to " + dataDir + ": " + e.getMessage(), e);
         }
-        if (!keepsNothing()) {
+        if (!isMemoryStore()) {
             makeOnDisk(cluster, fsid, device, database);
         }
         try {
-            DurableFolder.sync(folder);
+            DirectoryFsync.sync(dataDir);
         } catch (IOException e) {
-            throw new OsdException("can't make the store in " + folder + " durable: " + e.getMessage(), e);
+            throw new OsdException("can't make the store in " + dataDir + " durable: " + e.getMessage(), e);
         }
         return 0;
     }
@@ -202,17 +202,17 @@ public final class OsdMain {
      * Returns the path that a symlink in the OSD's directory or an option gives for a new store's block or block.db, or
      * null if neither does.
      */
-    private @Nullable Path placeOf(String name, Setting<String> option) {
-        Path link = folder.resolve(name);
+    private @Nullable Path devicePath(String name, Setting<String> option) {
+        Path link = dataDir.resolve(name);
         Path named = config.get(option).isEmpty() ? null : Path.of(config.get(option));
-        if (keepsNothing() && (named != null || Files.isSymbolicLink(link))) {
+        if (isMemoryStore() && (named != null || Files.isSymbolicLink(link))) {
             throw new ConfigException("the device for " + name + " would stay unused by a store in memory");
         }
         try {
             if (!Files.isSymbolicLink(link)) {
                 return named;
             }
-            Path linked = folder.toAbsolutePath().resolve(Files.readSymbolicLink(link));
+            Path linked = dataDir.toAbsolutePath().resolve(Files.readSymbolicLink(link));
             if (named != null && !Files.isSameFile(named, linked)) {
                 throw new ConfigException(link + " leads to " + linked + ", but " + option.name() + " is " + named);
             }
@@ -226,8 +226,8 @@ public final class OsdMain {
      * Returns a message about the symlinks and options that name device paths which the existing store does not use, or
      * null if there are none.
      */
-    private @Nullable String unusedPlaces() {
-        List<String> unused = StoreFacts.unusedPlaces(folder, disk, config);
+    private @Nullable String unusedDevicePaths() {
+        List<String> unused = StoreMetadata.unusedDevicePaths(dataDir, disk, config);
         return unused.isEmpty() || !RocksStore.exists(disk)
                 ? null
                 : "the store in " + disk + " stays where it was created, and does not use " + String.join(", ", unused);
@@ -263,7 +263,7 @@ public final class OsdMain {
         try {
             result = RocksStore.check(disk, System.out::println);
         } catch (StoreException e) {
-            throw e.kind() == StoreException.Kind.DAMAGED ? forPeople(e) : e;
+            throw e.kind() == StoreException.Kind.DAMAGED ? withAdvice(e) : e;
         }
         System.out.println("fsck " + (result.problems() == 0 ? "success" : "found " + result.problems() + " problems")
                 + ": " + result.objects() + " objects, " + result.blocks() + " blocks of " + result.bytes()
@@ -275,10 +275,10 @@ public final class OsdMain {
     }
 
     private int serve(DaemonLog log) throws InterruptedException {
-        if (!Files.isDirectory(folder)) {
-            throw new OsdException("there is no OSD in " + folder + ": make one with --mkfs");
+        if (!Files.isDirectory(dataDir)) {
+            throw new OsdException("there is no OSD in " + dataDir + ": make one with --mkfs");
         }
-        program.heedSignals(log);
+        program.installSignalHandlers(log);
         for (; ; rebuilds++) {
             try {
                 runDaemon(log);
@@ -286,7 +286,7 @@ public final class OsdMain {
             } catch (RuntimeException e) {
                 if (!leadsToRebuild(e)) {
                     throw e instanceof StoreException why && why.kind() == StoreException.Kind.DAMAGED
-                            ? forPeople(why)
+                            ? withAdvice(why)
                             : e;
                 }
                 rebuild(e.getCause() instanceof StoreException why ? why.getMessage() : e.getMessage());
@@ -307,7 +307,7 @@ public final class OsdMain {
             StoreRebuild.run(disk, limits());
         } catch (StoreException e) {
             // A file that is missing or unreadable makes the rebuild fail, too.
-            throw forPeople(
+            throw withAdvice(
                     e.kind() == StoreException.Kind.IO
                             ? new StoreException(StoreException.Kind.DAMAGED, String.valueOf(e.getMessage()), e)
                             : e);
@@ -316,18 +316,18 @@ public final class OsdMain {
 
     /** Runs the OSD until the process is told to end. Throws the reason if the OSD fails. */
     private void runDaemon(DaemonLog log) throws InterruptedException {
-        Keyring keyring = options.keyring(folder.resolve("keyring").toString());
-        List<MonInfo> monitors = InitialMonitors.find(config, new SystemNames(LOOKUP_PATIENCE));
+        Keyring keyring = options.keyring(dataDir.resolve("keyring").toString());
+        List<MonInfo> monitors = InitialMonitors.find(config, new SystemNameService(LOOKUP_TIMEOUT));
         NettyReactor reactor = NettyReactor.start("osd", this::broken);
         try {
-            ObjectStore store = keepsNothing() ? memory(reactor) : openStore(reactor, program::failed);
+            ObjectStore store = isMemoryStore() ? memory(reactor) : openStore(reactor, program::failed);
             try {
                 DaemonProgram.on(reactor, () -> {
-                    MetaStore.open(store).check(options.fsid(), settings.whoami());
+                    OsdMetaStore.open(store).check(options.fsid(), settings.whoami());
                     return store;
                 });
                 EntityId self = new EntityId(EntityType.OSD, settings.whoami());
-                Config central = new NetworkOptions(program, reactor, keyring, monitors).addTo(config, self);
+                Config central = new StartupConfigFetcher(program, reactor, keyring, monitors).addTo(config, self);
                 if (central != null) {
                     runOn(store, reactor, central, keyring, monitors, log);
                 }
@@ -356,21 +356,21 @@ public final class OsdMain {
             List<MonInfo> monitors,
             DaemonLog log)
             throws InterruptedException {
-        BlockDevice device = BlockDevice.under(folder);
+        BlockDevice device = BlockDevice.under(dataDir);
         Config placed = withClass(
-                HostAddresses.choose(
+                BindAddressPicker.choose(
                         central, monitors.stream().map(MonInfo::addrs).toList()),
                 device);
 
         String host =
                 OsdSettings.of(placed, HostName.brief(), Map.of()).publicAddr().host();
-        try (MetricsPage metrics = new MetricsPage(placed, host)) {
-            MemoryTarget.follow(placed, folder);
+        try (MetricsEndpoint metrics = new MetricsEndpoint(placed, host)) {
+            MemoryTarget.follow(placed, dataDir);
             RandomGenerator random = new SecureRandom();
-            PortRange ports = HostAddresses.ports(placed);
-            DataBuffers buffers = DataBuffers.create();
+            PortRange ports = BindAddressPicker.ports(placed);
+            DataBufferPool buffers = DataBufferPool.create();
             OsdDaemon.Env env = new OsdDaemon.Env(
-                    withFacts(placed, device, metrics),
+                    withMetadata(placed, device, metrics),
                     reactor,
                     random,
                     store,
@@ -381,28 +381,29 @@ public final class OsdMain {
                     MonClientSettings.of(placed),
                     AuthSettings.configured(EntityType.OSD, placed),
                     keyring,
-                    ObjectClasses.installed(),
-                    ObjectHooks.installed(),
-                    new HookProcess(),
+                    ObjectClassRegistry.installed(),
+                    ObjectHookRegistry.installed(),
+                    new CrushLocationHookProcess(),
                     program::failed);
             runUntilStop(env, reactor, placed, metrics, log);
         }
     }
 
     private void runUntilStop(
-            OsdDaemon.Env env, NettyReactor reactor, Config placed, MetricsPage metrics, DaemonLog log)
+            OsdDaemon.Env env, NettyReactor reactor, Config placed, MetricsEndpoint metrics, DaemonLog log)
             throws InterruptedException {
         OsdDaemon daemon = DaemonProgram.on(reactor, () -> {
             OsdDaemon d = new OsdDaemon(env);
-            d.setLoadAverage(HostFacts::loadPerProcessor);
+            d.setLoadAverage(HostMetadata::loadPerProcessor);
             d.start();
             return d;
         });
         Labels labels = Labels.of("ceph_daemon", "osd." + settings.whoami());
-        metrics.show(MetricsPage.counters(reactor, daemon.counters(), labels));
-        AdminDesk desk = DaemonProgram.on(reactor, () -> AdminDesk.open(placed, daemon.commandTable(), reactor, log));
+        metrics.setSource(MetricsEndpoint.counters(reactor, daemon.counters(), labels));
+        AdminSocketService adminSocket =
+                DaemonProgram.on(reactor, () -> AdminSocketService.open(placed, daemon.commandTable(), reactor, log));
         program.awaitStop();
-        desk.close();
+        adminSocket.close();
         CountDownLatch left = new CountDownLatch(1);
         reactor.execute(() -> {
             RuntimeException why = program.failure();
@@ -427,21 +428,21 @@ public final class OsdMain {
     }
 
     private ObjectStore openStore(NettyReactor reactor, Consumer<RuntimeException> failed) throws InterruptedException {
-        String unused = unusedPlaces();
+        String unused = unusedDevicePaths();
         if (unused != null) {
             LOG.warn(unused);
         }
         StoreOptions rocks = limits();
         try {
             return DaemonProgram.on(
-                    reactor, () -> RocksStore.open(disk, rocks, reactor, why -> failed.accept(forPeople(why))));
+                    reactor, () -> RocksStore.open(disk, rocks, reactor, why -> failed.accept(withAdvice(why))));
         } catch (StoreException e) {
-            throw e.kind() == StoreException.Kind.IO ? e : forPeople(e); // for example, files without read permission
+            throw e.kind() == StoreException.Kind.IO ? e : withAdvice(e); // for example, files without read permission
         }
     }
 
     /** Returns the failure of a store with a message that tells an operator what to do. */
-    private RuntimeException forPeople(StoreException why) {
+    private RuntimeException withAdvice(StoreException why) {
         String line = switch (why.kind()) {
             case NO_SPACE -> "there is no space left for the store in " + disk + ": free some and start again";
             case DAMAGED ->
@@ -457,7 +458,7 @@ public final class OsdMain {
     /** Stops the program after an exception that a task on the reactor did not catch. */
     private void broken(Throwable why) {
         if (why instanceof StoreException e) {
-            program.failed(forPeople(e));
+            program.failed(withAdvice(e));
         } else {
             program.die(why);
         }
@@ -482,14 +483,14 @@ public final class OsdMain {
 
     private Uuid storedFsid() {
         try {
-            Uuid fsid = DaemonOptions.uuid("the OSD's fsid", Files.readString(folder.resolve("fsid")));
+            Uuid fsid = DaemonOptions.uuid("the OSD's fsid", Files.readString(dataDir.resolve("fsid")));
             if (fsid != null) {
                 return fsid;
             }
         } catch (IOException e) {
             // the same error as for an empty file
         }
-        throw new OsdException("there is no OSD in " + folder + ": make one with --mkfs");
+        throw new OsdException("there is no OSD in " + dataDir + ": make one with --mkfs");
     }
 
     /** Returns the messenger options for clients, with the limits for requests held in memory. */

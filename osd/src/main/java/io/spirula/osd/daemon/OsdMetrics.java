@@ -4,12 +4,12 @@ import io.spirula.common.message.mon.OsdMapMessage;
 import io.spirula.common.message.op.ObjectOpResult;
 import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.metrics.Counter;
-import io.spirula.common.metrics.Latency;
+import io.spirula.common.metrics.LatencyCounter;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfCounters.Description;
 import io.spirula.osd.client.ClientOp;
+import io.spirula.osd.pg.PgRegistry;
 import io.spirula.osd.pg.PlacementGroup;
-import io.spirula.osd.pg.PlacementGroups;
 import io.spirula.osd.recovery.RecoveryThrottle;
 import io.spirula.osd.store.ObjectStore;
 import java.util.function.IntSupplier;
@@ -20,25 +20,25 @@ import java.util.function.Supplier;
  * apply here.
  */
 final class OsdMetrics {
-    private final PerfCounters group = new PerfCounters("osd");
-    private final Kind all;
-    private final Kind reads;
-    private final Kind writes;
-    private final Kind both;
-    private final Latency processing;
-    private final Latency queueing;
+    private final PerfCounters counters = new PerfCounters("osd");
+    private final OpCounters all;
+    private final OpCounters reads;
+    private final OpCounters writes;
+    private final OpCounters both;
+    private final LatencyCounter processing;
+    private final LatencyCounter queueing;
     private final Counter subops;
     private final Counter subopBytes;
-    private final Latency subopLatency;
+    private final LatencyCounter subopLatency;
     private final Counter subopWrites;
     private final Counter subopWriteBytes;
-    private final Latency subopWriteLatency;
+    private final LatencyCounter subopWriteLatency;
     private final Counter mapMessages;
     private final Counter mapEpochs;
     private final Counter mapEpochsKnown;
 
     /** The performance counters of one kind of client operation, such as reads or writes. */
-    private record Kind(Counter count, Counter in, Counter out, Latency latency) {
+    private record OpCounters(Counter count, Counter in, Counter out, LatencyCounter latency) {
         void add(long bytesIn, long bytesOut, long nanos) {
             count.increment();
             in.add(bytesIn);
@@ -47,85 +47,89 @@ final class OsdMetrics {
         }
     }
 
-    OsdMetrics(PlacementGroups groups, ObjectStore store, IntSupplier heartbeatPeers, RecoveryThrottle recovery) {
-        group.gauge(
+    OsdMetrics(PgRegistry addPgGauges, ObjectStore store, IntSupplier heartbeatPeers, RecoveryThrottle recovery) {
+        counters.gauge(
                 "op_wip",
                 Description.shown("Replication operations currently being processed (primary)", "", PerfCounters.SHOWN),
-                () -> groups.all().stream().mapToLong(pg -> pg.ops().held()).sum());
-        all = new Kind(
-                group.counter("op", Description.shown("Client operations", "ops", 10)),
-                group.counter("op_in_bytes", new Description("Client operations total write size", "wr", 8, "bytes")),
-                group.counter("op_out_bytes", new Description("Client operations total read size", "rd", 8, "bytes")),
-                group.latency(
+                () -> addPgGauges.all().stream()
+                        .mapToLong(pg -> pg.ops().held())
+                        .sum());
+        all = new OpCounters(
+                counters.counter("op", Description.shown("Client operations", "ops", 10)),
+                counters.counter(
+                        "op_in_bytes", new Description("Client operations total write size", "wr", 8, "bytes")),
+                counters.counter(
+                        "op_out_bytes", new Description("Client operations total read size", "rd", 8, "bytes")),
+                counters.latency(
                         "op_latency",
                         Description.shown("Latency of client operations (including queue time)", "l", 9)));
-        processing = group.latency(
+        processing = counters.latency(
                 "op_process_latency", Description.of("Latency of client operations (excluding queue time)"));
-        queueing = group.latency(
+        queueing = counters.latency(
                 "op_before_dequeue_op_lat",
                 Description.of("Latency of IO before calling dequeue_op(already dequeued and get PG lock)"));
         reads = kind("op_r", "read");
         writes = kind("op_w", "write");
         both = kind("op_rw", "read-modify-write");
-        subops = group.counter("subop", Description.of("Suboperations"));
-        subopBytes = group.counter("subop_in_bytes", Description.bytes("Suboperations total size"));
-        subopLatency = group.latency("subop_latency", Description.of("Suboperations latency"));
-        subopWrites = group.counter("subop_w", Description.of("Replicated writes"));
-        subopWriteBytes = group.counter("subop_w_in_bytes", Description.bytes("Replicated written data size"));
-        subopWriteLatency = group.latency("subop_w_latency", Description.of("Replicated writes latency"));
-        group.total("recovery_ops", Description.shown("Started recovery operations", "rop", 8), recovery::started);
-        groups(groups);
-        group.gauge(
+        subops = counters.counter("subop", Description.of("Suboperations"));
+        subopBytes = counters.counter("subop_in_bytes", Description.bytes("Suboperations total size"));
+        subopLatency = counters.latency("subop_latency", Description.of("Suboperations latency"));
+        subopWrites = counters.counter("subop_w", Description.of("Replicated writes"));
+        subopWriteBytes = counters.counter("subop_w_in_bytes", Description.bytes("Replicated written data size"));
+        subopWriteLatency = counters.latency("subop_w_latency", Description.of("Replicated writes latency"));
+        counters.total("recovery_ops", Description.shown("Started recovery operations", "rop", 8), recovery::started);
+        addPgGauges(addPgGauges);
+        counters.gauge(
                 "heartbeat_to_peers", Description.of("Heartbeat (ping) peers we send to"), heartbeatPeers::getAsInt);
-        mapMessages = group.counter("map_messages", Description.of("OSD map messages"));
-        mapEpochs = group.counter("map_message_epochs", Description.of("OSD map epochs"));
-        mapEpochsKnown = group.counter("map_message_epoch_dups", Description.of("OSD map duplicates"));
+        mapMessages = counters.counter("map_messages", Description.of("OSD map messages"));
+        mapEpochs = counters.counter("map_message_epochs", Description.of("OSD map epochs"));
+        mapEpochsKnown = counters.counter("map_message_epoch_dups", Description.of("OSD map duplicates"));
         space(store::usage);
     }
 
-    private Kind kind(String name, String words) {
+    private OpCounters kind(String name, String words) {
         String text = "Client " + words + " operations";
         String latency = "Latency of " + words + " operation (including queue time)";
         int shown = PerfCounters.SHOWN;
-        return new Kind(
-                group.counter(name, Description.shown(text, "", shown)),
-                group.counter(name + "_in_bytes", new Description(text + " write in", "", shown, "bytes")),
-                group.counter(name + "_out_bytes", new Description(text + " read out", "", shown, "bytes")),
-                group.latency(name + "_latency", Description.shown(latency, "", shown)));
+        return new OpCounters(
+                counters.counter(name, Description.shown(text, "", shown)),
+                counters.counter(name + "_in_bytes", new Description(text + " write in", "", shown, "bytes")),
+                counters.counter(name + "_out_bytes", new Description(text + " read out", "", shown, "bytes")),
+                counters.latency(name + "_latency", Description.shown(latency, "", shown)));
     }
 
-    private void groups(PlacementGroups groups) {
-        group.gauge(
+    private void addPgGauges(PgRegistry pgs) {
+        counters.gauge(
                 "numpg",
                 Description.shown("Placement groups", "pgs", PerfCounters.SHOWN),
-                () -> groups.all().size());
-        group.gauge(
+                () -> pgs.all().size());
+        counters.gauge(
                 "numpg_primary",
                 Description.of("Placement groups for which this osd is primary"),
-                () -> groups.all().stream().filter(PlacementGroup::isPrimary).count());
-        group.gauge(
+                () -> pgs.all().stream().filter(PlacementGroup::isPrimary).count());
+        counters.gauge(
                 "numpg_replica",
                 Description.of("Placement groups for which this osd is replica"),
-                () -> groups.all().stream().filter(pg -> !pg.isPrimary()).count());
+                () -> pgs.all().stream().filter(pg -> !pg.isPrimary()).count());
     }
 
     private void space(Supplier<ObjectStore.Usage> usage) {
-        group.gauge(
+        counters.gauge(
                 "stat_bytes",
                 new Description("OSD size", "size", 8, "bytes"),
                 () -> usage.get().totalBytes());
-        group.gauge("stat_bytes_used", new Description("Used space", "used", 8, "bytes"), () -> {
+        counters.gauge("stat_bytes_used", new Description("Used space", "used", 8, "bytes"), () -> {
             ObjectStore.Usage now = usage.get();
             return now.totalBytes() - now.availableBytes();
         });
-        group.gauge(
+        counters.gauge(
                 "stat_bytes_avail",
                 Description.bytes("Available space"),
                 () -> usage.get().availableBytes());
     }
 
-    PerfCounters group() {
-        return group;
+    PerfCounters counters() {
+        return counters;
     }
 
     void answered(ClientOp op, OsdOpReply reply, long nanos) {

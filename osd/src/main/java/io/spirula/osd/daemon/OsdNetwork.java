@@ -1,7 +1,7 @@
 package io.spirula.osd.daemon;
 
 import io.spirula.common.msgr.Messenger;
-import io.spirula.common.msgr.Traffic;
+import io.spirula.common.msgr.TrafficCounters;
 import java.util.List;
 
 /**
@@ -32,7 +32,7 @@ public record OsdNetwork(
         heartbeatBack.bind(settings.clusterAddr().withPort(0).withNonce(nonce));
     }
 
-    void countIn(Traffic traffic) {
+    void countIn(TrafficCounters traffic) {
         List.of(clients, cluster, heartbeatFront, heartbeatBack, heartbeatClient)
                 .forEach(m -> m.countIn(traffic));
     }
@@ -44,7 +44,7 @@ public record OsdNetwork(
     }
 
     /** Returns whether an OSD's entry in the OSD map has the addresses of this instance. */
-    boolean isAt(io.spirula.common.maps.Osd row) {
+    boolean isAt(io.spirula.common.maps.OsdMapEntry row) {
         return row.client().equals(clients.addrs()) && row.cluster().equals(cluster.addrs());
     }
 

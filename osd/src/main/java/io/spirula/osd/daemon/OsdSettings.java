@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The settings of an OSD that are fixed while it runs. {@link OsdTuning} has the settings that may change.
+ * The settings of an OSD that are fixed while it runs. {@link OsdRuntimeSettings} has the settings that may change.
  *
  * @param publicAddr the address for clients; port 0 for any free port
  * @param clusterAddr the address for other OSDs

@@ -14,12 +14,12 @@ final class OsdShutdown {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final OsdCore core;
-    private final ManagerReports reports;
-    private final Boot boot;
+    private final MgrStatsReporter reports;
+    private final OsdBootSequence boot;
     private int cleanThru;
     private @Nullable Runnable done;
 
-    OsdShutdown(OsdCore core, ManagerReports reports, Boot boot) {
+    OsdShutdown(OsdCore core, MgrStatsReporter reports, OsdBootSequence boot) {
         this.core = core;
         this.reports = reports;
         this.boot = boot;

@@ -1,16 +1,16 @@
 package io.spirula.osd.daemon;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
-import io.spirula.common.format.Times;
+import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.PgId;
+import io.spirula.osd.pg.PgRegistry;
 import io.spirula.osd.pg.PlacementGroup;
-import io.spirula.osd.pg.PlacementGroups;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,17 +25,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class PgCommands {
     private static final String OLD_FORM = "pg name=pgid,type=CephPgid name=cmd,type=CephChoices,strings=";
-    private static final String GROUP = " name=pgid,type=CephPgid,req=false";
+    private static final String PGID_ARGUMENT = " name=pgid,type=CephPgid,req=false";
 
     private final Supplier<OsdMap> map;
-    private final PlacementGroups groups;
+    private final PgRegistry pgs;
     private final CommandTable table;
     private final Map<String, Action> actions = new TreeMap<>();
 
-    PgCommands(CommandTable table, Supplier<OsdMap> map, PlacementGroups groups) {
+    PgCommands(CommandTable table, Supplier<OsdMap> map, PgRegistry pgs) {
         this.table = table;
         this.map = map;
-        this.groups = groups;
+        this.pgs = pgs;
         command("query", "", "show details of a specific pg", "r", (pg, call, done) -> done.accept(query(pg, call)));
         command(
                 "mark_unfound_lost",
@@ -62,7 +62,7 @@ final class PgCommands {
 
     private void command(String name, String arguments, String help, String permission, Action action) {
         actions.put(name, action);
-        table.add(name + GROUP + arguments, help, "osd", permission, this::now);
+        table.add(name + PGID_ARGUMENT + arguments, help, "osd", permission, this::now);
         table.add(OLD_FORM + name + arguments, "", "osd", permission, this::now);
     }
 
@@ -73,7 +73,7 @@ final class PgCommands {
 
     /** Runs a command for the admin socket, which needs the reply immediately. */
     private Outcome now(CommandCall call) {
-        if (group(call) == null) {
+        if (primaryPg(call) == null) {
             return Outcome.refused(Errno.EAGAIN, "not primary for pgid " + call.find("pgid"));
         }
         Outcome[] outcome = {Outcome.text("in progress")};
@@ -89,32 +89,32 @@ final class PgCommands {
         try {
             Action action = actions.get(call.prefix().equals("pg") ? call.string("cmd") : call.prefix());
             if (action == null) {
-                throw new Refusal(Errno.EINVAL, "invalid command json");
+                throw new CommandException(Errno.EINVAL, "invalid command json");
             }
-            PlacementGroup pg = group(call);
+            PlacementGroup pg = primaryPg(call);
             if (pg != null) {
                 action.run(pg, call, done);
             }
-        } catch (Refusal r) {
+        } catch (CommandException r) {
             done.accept(Outcome.refused(r.errno(), r.text()));
         }
     }
 
     /** Returns the command's PG, or null if another OSD is the primary. */
-    private @Nullable PlacementGroup group(CommandCall call) {
+    private @Nullable PlacementGroup primaryPg(CommandCall call) {
         String text = call.find("pgid");
         if (text == null) {
-            throw new Refusal(Errno.EINVAL, "no pgid specified");
+            throw new CommandException(Errno.EINVAL, "no pgid specified");
         }
         PgId id;
         try {
             id = PgId.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new Refusal(Errno.EINVAL, "couldn't parse pgid '" + text + "'");
+            throw new CommandException(Errno.EINVAL, "couldn't parse pgid '" + text + "'");
         }
-        PlacementGroup pg = groups.byId().get(map.get().primaryShard(id));
+        PlacementGroup pg = pgs.byId().get(map.get().primaryShard(id));
         if (pg == null || map.get().pool(id.pool()) == null) {
-            throw new Refusal(Errno.ENOENT, "i don't have pgid " + id);
+            throw new CommandException(Errno.ENOENT, "i don't have pgid " + id);
         }
         return pg.isPrimary() ? pg : null;
     }
@@ -122,7 +122,7 @@ final class PgCommands {
     private static Action scrub(boolean deep) {
         return (pg, call, done) -> {
             Duration age = Duration.ofSeconds(Math.clamp(call.integer("time", 0), 0, Integer.MAX_VALUE));
-            String stamp = Times.local(pg.scrubs().backdate(deep, age));
+            String stamp = TimeFormats.local(pg.scrubs().backdate(deep, age));
             done.accept(Json.answer(call, Json.object().put("deep", deep).put("stamp", stamp)));
         };
     }

@@ -6,17 +6,17 @@ import static io.spirula.common.config.OsdConf.OSD_BENCH_MAX_BLOCK_SIZE;
 import static io.spirula.common.config.OsdConf.OSD_BENCH_SMALL_SIZE_MAX_IOPS;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.Setting;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.format.Numbers;
+import io.spirula.common.format.NumberFormats;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.pg.PgHost;
-import io.spirula.osd.pgcore.Fullness;
+import io.spirula.osd.pgcore.OsdFullState;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
@@ -42,7 +42,7 @@ final class StoreBench {
      * The workload of one {@code bench} run. Writes have the requested block size, unless objects are smaller. They go
      * to {@code objects} objects of {@code objectBytes} or, if that is 0, to one object per block.
      */
-    private record Load(long bytes, long askedBytes, int blockBytes, long objectBytes, long objects) {
+    private record Workload(long bytes, long askedBytes, int blockBytes, long objectBytes, long objects) {
         long blocks() {
             return (bytes + blockBytes - 1) / blockBytes;
         }
@@ -53,10 +53,10 @@ final class StoreBench {
     }
 
     void run(CommandCall call, Consumer<Outcome> done) {
-        Load load;
+        Workload load;
         try {
             load = load(call);
-        } catch (Refusal r) {
+        } catch (CommandException r) {
             done.accept(Outcome.refused(r.errno(), r.text()));
             return;
         }
@@ -64,32 +64,32 @@ final class StoreBench {
         remove(ObjectId.MIN, () -> new Run(load, call.format(), done).begin());
     }
 
-    private Load load(CommandCall call) {
+    private Workload load(CommandCall call) {
         long count = call.integer("count", 1L << 30);
         long size = call.integer("size", 4L << 20);
         long objectBytes = Math.max(0, call.integer("object_size", 0));
         long objects = Math.max(0, call.integer("object_num", 0));
         if (count < 0 || size <= 0) {
-            throw new Refusal(Errno.EINVAL, "'count' and 'size' must be positive");
+            throw new CommandException(Errno.EINVAL, "'count' and 'size' must be positive");
         }
         checkLimits(count, size, host.config());
         if (running) {
-            throw new Refusal(Errno.EBUSY, "another bench is running");
+            throw new CommandException(Errno.EBUSY, "another bench is running");
         }
-        if (host.fullness().compareTo(Fullness.FULL) >= 0) {
-            throw new Refusal(Errno.ENOSPC, "the store is full");
+        if (host.fullness().compareTo(OsdFullState.FULL) >= 0) {
+            throw new CommandException(Errno.ENOSPC, "the store is full");
         }
         int block = (int) (objectBytes > 0 ? Math.min(size, objectBytes) : size);
-        return new Load(count, size, block, objects > 0 ? objectBytes : 0, objectBytes > 0 ? objects : 0);
+        return new Workload(count, size, block, objects > 0 ? objectBytes : 0, objectBytes > 0 ? objects : 0);
     }
 
     /** Refuses a load that would take longer than the heartbeats' grace time. */
     private static void checkLimits(long count, long size, Config config) {
         long largest = config.get(OSD_BENCH_MAX_BLOCK_SIZE);
         if (size > largest) {
-            throw new Refusal(
+            throw new CommandException(
                     Errno.EINVAL,
-                    "block 'size' values are capped at " + Numbers.bytes(largest)
+                    "block 'size' values are capped at " + NumberFormats.bytes(largest)
                             + ". If you wish to use a higher value, please adjust 'osd_bench_max_block_size'");
         }
         long seconds = config.get(OSD_BENCH_DURATION);
@@ -98,10 +98,11 @@ final class StoreBench {
         long rate = config.get(option);
         long most = seconds * rate * (small ? size : 1);
         if (count > most) {
-            throw new Refusal(
+            throw new CommandException(
                     Errno.EINVAL,
-                    "'count' values greater than " + most + " for a block size of " + Numbers.bytes(size)
-                            + ", assuming " + (small ? rate + " IOPS" : Numbers.bytes(rate) + "/s") + ", for " + seconds
+                    "'count' values greater than " + most + " for a block size of " + NumberFormats.bytes(size)
+                            + ", assuming " + (small ? rate + " IOPS" : NumberFormats.bytes(rate) + "/s") + ", for "
+                            + seconds
                             + " seconds, can cause ill effects on osd.  Please adjust '" + option
                             + "' with a higher value if you wish to use a higher 'count'.");
         }
@@ -127,7 +128,7 @@ final class StoreBench {
     }
 
     private final class Run {
-        private final Load load;
+        private final Workload load;
         private final Consumer<Outcome> done;
         private final String format;
         private final Bytes block;
@@ -135,7 +136,7 @@ final class StoreBench {
         private long submitted;
         private long written;
 
-        Run(Load load, String format, Consumer<Outcome> done) {
+        Run(Workload load, String format, Consumer<Outcome> done) {
             this.load = load;
             this.format = format;
             this.done = done;

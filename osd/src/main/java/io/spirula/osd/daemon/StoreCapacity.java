@@ -3,8 +3,8 @@ package io.spirula.osd.daemon;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.osd.OsdFull;
 import io.spirula.common.message.osd.OsdSpace;
-import io.spirula.osd.pgcore.Fullness;
-import io.spirula.osd.pgcore.SpaceLedger;
+import io.spirula.osd.pgcore.FreeSpaceLedger;
+import io.spirula.osd.pgcore.OsdFullState;
 import io.spirula.osd.store.ObjectStore;
 
 /**
@@ -18,19 +18,19 @@ final class StoreCapacity {
     /** Free space is announced to peers when it has changed by 1/STEPS of the distance to the next limit. */
     private static final int STEPS = 8;
 
-    final SpaceLedger ledger;
+    final FreeSpaceLedger ledger;
     private final OsdCore core;
-    private final Boot boot;
-    private Fullness fullness = Fullness.NONE;
+    private final OsdBootSequence boot;
+    private OsdFullState fullness = OsdFullState.NONE;
     private OsdSpace announced = new OsdSpace(0, 0, 0, 0, 0, false);
 
-    StoreCapacity(OsdCore core, Boot boot) {
+    StoreCapacity(OsdCore core, OsdBootSequence boot) {
         this.core = core;
         this.boot = boot;
-        ledger = new SpaceLedger(this::measure, osd -> core.map().isUp(osd), core.reactor);
+        ledger = new FreeSpaceLedger(this::measure, osd -> core.map().isUp(osd), core.reactor);
     }
 
-    Fullness fullness() {
+    OsdFullState fullness() {
         return fullness;
     }
 
@@ -45,10 +45,10 @@ final class StoreCapacity {
         long total = map.epoch() == 0 ? 0 : usage.totalBytes();
         OsdSpace now = new OsdSpace(
                 usage.availableBytes(),
-                (long) (total * (1.0 - Fullness.fullRatio(map))),
-                (long) (total * Math.max(0, 1.0 - Fullness.failsafeRatio(map, failsafe))),
+                (long) (total * (1.0 - OsdFullState.fullRatio(map))),
+                (long) (total * Math.max(0, 1.0 - OsdFullState.failsafeRatio(map, failsafe))),
                 core.peers.count() + 1,
-                usage.databaseRoomBytes(),
+                usage.databaseAvailableBytes(),
                 usage.compressedBytes() > 0);
         if (isNews(now)) {
             announce(now);
@@ -95,18 +95,18 @@ final class StoreCapacity {
         return total == 0 ? 0 : (double) (total - usage.availableBytes()) / total;
     }
 
-    private Fullness fullnessOf(ObjectStore.Usage usage) {
-        return Fullness.of(core.map(), usedRatio(usage), core.tuning.get().failsafeFullRatio());
+    private OsdFullState fullnessOf(ObjectStore.Usage usage) {
+        return OsdFullState.of(core.map(), usedRatio(usage), core.tuning.get().failsafeFullRatio());
     }
 
     /** Updates the fullness state, and reports it to the monitors if the OSD map shows another one. */
     private void report(ObjectStore.Usage usage) {
         OsdMap map = core.map();
-        Fullness before = fullness;
+        OsdFullState before = fullness;
         fullness = fullnessOf(usage);
-        if (before != fullness && (before == Fullness.FAILSAFE || fullness == Fullness.FAILSAFE)) {
+        if (before != fullness && (before == OsdFullState.FAILSAFE || fullness == OsdFullState.FAILSAFE)) {
             core.clusterLog.error("full status failsafe "
-                    + (fullness == Fullness.FAILSAFE
+                    + (fullness == OsdFullState.FAILSAFE
                             ? "engaged, dropping updates, now "
                             : "disengaged, no longer dropping updates, now ")
                     + Math.round(usedRatio(usage) * 100) + "% full");

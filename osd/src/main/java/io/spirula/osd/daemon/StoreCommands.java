@@ -5,20 +5,20 @@ import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.env.Clock;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.pg.PlacementGroups;
+import io.spirula.osd.pg.PgRegistry;
 import io.spirula.osd.store.ObjectStore;
 import java.util.function.Consumer;
 
 /** Commands for an OSD's store and caches. Source of the answers: osd/OSD.cc, OSD::asok_command. */
-record StoreCommands(ObjectStore store, PlacementGroups groups, Clock clock) {
-    void register(OsdTable table) {
+record StoreCommands(ObjectStore store, PgRegistry pgs, Clock clock) {
+    void register(OsdCommandRegistrar table) {
         table.addLater(
                 "compact",
                 "Commpact object store's omap. WARNING: Compaction probably slows your requests",
                 this::compact);
         table.act("cache drop", "Drop all OSD caches", "rw", _ -> drop());
         table.show("cache status", "Get OSD caches statistics", this::status);
-        table.act("flush_store_cache", "Flush bluestore internal cache", "rw", _ -> store.forgetCached());
+        table.act("flush_store_cache", "Flush bluestore internal cache", "rw", _ -> store.dropCaches());
     }
 
     private void compact(CommandCall call, Consumer<Outcome> done) {
@@ -33,18 +33,18 @@ record StoreCommands(ObjectStore store, PlacementGroups groups, Clock clock) {
     }
 
     private void drop() {
-        groups.byId().values().forEach(pg -> pg.contexts().forgetIdle());
-        store.forgetCached();
+        pgs.byId().values().forEach(pg -> pg.contexts().forgetIdle());
+        store.dropCaches();
     }
 
     /** Reports the cache status. Object data is not cached by the OSD, but by RocksDB and the kernel. */
     private Object status(CommandCall call) {
-        int contexts = groups.byId().values().stream()
+        int contexts = pgs.byId().values().stream()
                 .mapToInt(pg -> pg.contexts().size())
                 .sum();
         return Json.object()
                 .put("object_ctx", contexts)
-                .put("bluestore_onode", store.cacheUse().objects())
+                .put("bluestore_onode", store.cacheStats().objects())
                 .put("bluestore_buffers", 0);
     }
 }

@@ -24,7 +24,7 @@ public interface Redundancy {
         }
 
         @Override
-        public boolean areCopies() {
+        public boolean isReplicated() {
             return true;
         }
     };
@@ -36,13 +36,13 @@ public interface Redundancy {
     long storedBytes(PgShard member, long objectBytes);
 
     /** Returns whether all OSDs of the PG store identical replicas, so that their digests can be compared. */
-    boolean areCopies();
+    boolean isReplicated();
 
     /**
-     * Returns a calculator for the extra digests of a shard that {@link #belongTogether} needs in a deep scrub, or null
-     * if it needs none.
+     * Returns a calculator for the extra digests of a shard that {@link #shardsAreConsistent} needs in a deep scrub, or
+     * null if it needs none.
      */
-    default @Nullable CodingShares codingShares(PgShard member) {
+    default @Nullable ParityContributionDigests codingShares(PgShard member) {
         return null;
     }
 
@@ -53,7 +53,7 @@ public interface Redundancy {
      * @param digests the CRC32C from seed -1 of each shard's data
      * @param shares the results of {@link #codingShares}
      */
-    default boolean belongTogether(Map<PgShard, Integer> digests, Map<PgShard, Bytes> shares, long objectBytes) {
+    default boolean shardsAreConsistent(Map<PgShard, Integer> digests, Map<PgShard, Bytes> shares, long objectBytes) {
         return true;
     }
 

@@ -40,11 +40,11 @@ public final class StripeLayout implements Redundancy {
         void visit(int index, long shardOffset, int from, int length);
     }
 
-    private record Known(Map<String, String> profile, int stripeWidth) {}
+    private record CacheKey(Map<String, String> profile, int stripeWidth) {}
 
-    private static final int MOST_KNOWN = 1000;
+    private static final int MAX_CACHED = 1000;
     /** Caches layouts by erasure code profile and stripe width, because building the matrices of some codes is slow. */
-    private static final Map<Known, StripeLayout> KNOWN = new ConcurrentHashMap<>();
+    private static final Map<CacheKey, StripeLayout> CACHE = new ConcurrentHashMap<>();
 
     private final ErasureCode code;
     private final int unit;
@@ -74,10 +74,10 @@ public final class StripeLayout implements Redundancy {
         if (profile == null) {
             throw new IllegalStateException("there is no erasure code profile " + pool.erasureCodeProfile());
         }
-        if (KNOWN.size() > MOST_KNOWN) {
-            KNOWN.clear();
+        if (CACHE.size() > MAX_CACHED) {
+            CACHE.clear();
         }
-        return KNOWN.computeIfAbsent(new Known(Map.copyOf(profile), pool.stripeWidth()), known -> {
+        return CACHE.computeIfAbsent(new CacheKey(Map.copyOf(profile), pool.stripeWidth()), known -> {
             ErasureCode code = ErasureCode.of(known.profile);
             return new StripeLayout(code, known.stripeWidth / code.dataChunks());
         });
@@ -130,17 +130,17 @@ public final class StripeLayout implements Redundancy {
     }
 
     @Override
-    public boolean areCopies() {
+    public boolean isReplicated() {
         return false;
     }
 
     @Override
-    public @Nullable CodingShares codingShares(PgShard member) {
-        return isData(member.shard()) ? new CodingShares(this, member.shard()) : null;
+    public @Nullable ParityContributionDigests codingShares(PgShard member) {
+        return isData(member.shard()) ? new ParityContributionDigests(this, member.shard()) : null;
     }
 
     @Override
-    public boolean belongTogether(Map<PgShard, Integer> digests, Map<PgShard, Bytes> shares, long objectBytes) {
+    public boolean shardsAreConsistent(Map<PgShard, Integer> digests, Map<PgShard, Bytes> shares, long objectBytes) {
         boolean isKnown = shares.values().stream().allMatch(share -> share.size() == 4 * shards());
         if (shares.size() < code.dataChunks() || !isKnown) {
             return true;

@@ -3,7 +3,7 @@ package io.spirula.osd.op;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.Methods;
+import io.spirula.osd.cls.ClassMethods;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ final class OmapLookup<T> implements IntSupplier {
     static final int SLICE_KEYS = 256;
 
     /** Receives the omap values that were looked up, and computes the op's result. */
-    interface Use<T> {
+    interface ValueVisitor<T> {
         /**
          * Receives one requested key, with its argument from the op's input and its omap value.
          *
@@ -38,7 +38,7 @@ final class OmapLookup<T> implements IntSupplier {
     private final OpExecution x;
     private final Decoder in;
     private final Function<Decoder, T> argument;
-    private final Use<T> use;
+    private final ValueVisitor<T> use;
     private int left;
     private long valueBytes;
 
@@ -50,7 +50,7 @@ final class OmapLookup<T> implements IntSupplier {
      *
      * @param input the number of keys, and each key with its argument
      */
-    OmapLookup(OpExecution x, Bytes input, Function<Decoder, T> argument, Use<T> use) {
+    OmapLookup(OpExecution x, Bytes input, Function<Decoder, T> argument, ValueVisitor<T> use) {
         this.x = x;
         this.argument = argument;
         this.use = use;
@@ -64,10 +64,10 @@ final class OmapLookup<T> implements IntSupplier {
             slice.add(Map.entry(in.bytes(), argument.apply(in)));
         }
         List<Bytes> keys = slice.stream().map(Map.Entry::getKey).toList();
-        SortedMap<Bytes, Bytes> found = x.state.hasOmap() ? OmapReads.find(x, keys) : new TreeMap<>();
-        long bytes = OpBudget.size(found.values());
+        SortedMap<Bytes, Bytes> found = x.state.hasOmap() ? OmapReadOps.find(x, keys) : new TreeMap<>();
+        long bytes = OpResourceBudget.size(found.values());
         valueBytes += bytes;
-        Methods.require(valueBytes <= OmapReads.maxValueBytes(x) && x.budget.mayRead(bytes), Errno.EMSGSIZE);
+        ClassMethods.require(valueBytes <= OmapReadOps.maxValueBytes(x) && x.budget.mayRead(bytes), Errno.EMSGSIZE);
         slice.forEach(entry -> use.visit(entry.getKey(), entry.getValue(), found.get(entry.getKey())));
         slice.clear();
         return left > 0 ? OpExecution.AGAIN : use.finish();

@@ -3,7 +3,7 @@ package io.spirula.osd.op;
 import io.spirula.common.env.Clock;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.cls.ObjectClasses;
+import io.spirula.osd.cls.ObjectClassRegistry;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectStore;
 import java.util.function.Supplier;
@@ -24,23 +24,23 @@ import java.util.random.RandomGenerator;
  */
 public record OpEnvironment(
         ObjectStore store,
-        ObjectData data,
+        BackendDataReader data,
         CollectionId collection,
         Clock clock,
         RandomGenerator random,
         Supplier<OpLimits> limits,
-        ObjectClasses classes,
+        ObjectClassRegistry classes,
         boolean supportsOmap,
         long appendAlignment,
         PoolSnapshots snapshots,
-        Watchers watchers,
-        OtherObjects others) {
+        WatchRegistry watchers,
+        CopySourceReader others) {
     /**
      * Reads object data through the PG's backend: from the local store, or from the shards of an erasure-coded pool.
      */
-    public interface ObjectData {
+    public interface BackendDataReader {
         /** Reads an object of that version and size as {@link ObjectStore#read} does. */
-        void read(ObjectId object, ObjectInfo.Summary info, long offset, long length, ObjectStore.ReadDone done);
+        void read(ObjectId object, ObjectInfo.Summary info, long offset, long length, ObjectStore.ReadCallback done);
     }
 
     /**

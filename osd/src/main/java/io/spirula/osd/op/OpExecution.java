@@ -88,13 +88,13 @@ public final class OpExecution {
 
     final OpEnvironment environment;
     final ObjectContext context;
-    final OpSource source;
-    final OpBudget budget;
-    private final StoredMetadata metadata;
+    final OpOrigin source;
+    final OpResourceBudget budget;
+    private final MetadataCopyLimiter metadata;
     ObjectState state;
-    StatDelta stats = new StatDelta();
+    ObjectStatSumDelta stats = new ObjectStatSumDelta();
     private final List<ObjectOp> operations;
-    private final Outcome[] outcomes;
+    private final OpResult[] outcomes;
     private final List<ObjectChange> changes = new ArrayList<>(4);
     private final List<WatchEffect> watchEffects = new ArrayList<>(0);
     /** The extents that the current class method has read from disk, cached for its retries. */
@@ -138,22 +138,22 @@ public final class OpExecution {
     private long callsStartedNanos;
 
     /** The result of one operation: Ceph's rval and outdata. */
-    public record Outcome(int code, Bytes output) {
-        public static final Outcome NOT_RUN = new Outcome(0, Bytes.EMPTY);
+    public record OpResult(int code, Bytes output) {
+        public static final OpResult NOT_RUN = new OpResult(0, Bytes.EMPTY);
 
-        public static Outcome failed(int errno) {
-            return new Outcome(-errno, Bytes.EMPTY);
+        public static OpResult failed(int errno) {
+            return new OpResult(-errno, Bytes.EMPTY);
         }
     }
 
     /** Creates the execution of an internal operation of the OSD, which is charged to no client. */
-    public OpExecution(OpEnvironment environment, ObjectContext context, OpSource source, List<ObjectOp> operations) {
+    public OpExecution(OpEnvironment environment, ObjectContext context, OpOrigin source, List<ObjectOp> operations) {
         this(
                 environment,
                 context,
                 source,
                 operations,
-                new OpBudget(environment.limits().get(), RequestCost.FREE, Calls.LOG::warn),
+                new OpResourceBudget(environment.limits().get(), RequestCost.FREE, ClassCallOps.LOG::warn),
                 SnapContext.EMPTY);
     }
 
@@ -165,12 +165,12 @@ public final class OpExecution {
     public OpExecution(
             OpEnvironment environment,
             ObjectContext context,
-            OpSource source,
+            OpOrigin source,
             List<ObjectOp> operations,
-            OpBudget budget,
+            OpResourceBudget budget,
             SnapContext snaps) {
         this.budget = budget;
-        metadata = new StoredMetadata(this, snaps);
+        metadata = new MetadataCopyLimiter(this, snaps);
         for (ObjectOp op : operations) {
             budget.carried(op.input().size());
         }
@@ -179,8 +179,8 @@ public final class OpExecution {
         this.source = source;
         this.operations = operations;
         state = context.state().copy();
-        outcomes = new Outcome[operations.size()];
-        Arrays.fill(outcomes, Outcome.NOT_RUN);
+        outcomes = new OpResult[operations.size()];
+        Arrays.fill(outcomes, OpResult.NOT_RUN);
     }
 
     /** Runs the op vector and calls {@code whenDone} once, before this method returns unless a read has to wait. */
@@ -238,15 +238,17 @@ public final class OpExecution {
         return result;
     }
 
-    public List<Outcome> outcomes() {
+    public List<OpResult> outcomes() {
         return List.of(outcomes);
     }
 
     /** Returns the operations' results without their data. */
-    public List<Outcome> codes() {
+    public List<OpResult> codes() {
         return !budget.hasOutput()
                 ? outcomes()
-                : Stream.of(outcomes).map(o -> new Outcome(o.code, Bytes.EMPTY)).toList();
+                : Stream.of(outcomes)
+                        .map(o -> new OpResult(o.code, Bytes.EMPTY))
+                        .toList();
     }
 
     /** Returns whether the op vector has changes to make durable. */
@@ -262,7 +264,7 @@ public final class OpExecution {
         return damaged;
     }
 
-    public StatDelta stats() {
+    public ObjectStatSumDelta stats() {
         return stats;
     }
 
@@ -289,12 +291,12 @@ public final class OpExecution {
     /** Sets an entry of the object's omap. Creates the object if it does not exist. */
     public void setOmap(Bytes key, Bytes value) {
         create();
-        OmapWrites.set(this, OmapPairs.of(Map.of(key, value)));
+        OmapWriteOps.set(this, OmapPairs.of(Map.of(key, value)));
     }
 
     public void setOmapHeader(Bytes header) {
         create();
-        OmapWrites.setHeader(this, header);
+        OmapWriteOps.setHeader(this, header);
     }
 
     /** Sets an attribute of the object, which must exist, under its name in the store. */
@@ -304,7 +306,7 @@ public final class OpExecution {
 
     /** Removes the object, which must exist. */
     public void remove() {
-        DataWrites.remove(this);
+        DataWriteOps.remove(this);
     }
 
     /** Sets the digests of the object's data and omap. A digest that was not computed is null, and does not change. */
@@ -332,14 +334,14 @@ public final class OpExecution {
      * @param lastUserVersion the placement group's last_user_version
      * @param snaps the snapshots for which the write preserves the object's data, by the newest map
      */
-    public List<LoggedChange> seal(EVersion first, long lastUserVersion, SnapContext snaps) {
+    public List<LogEntryWithChanges> seal(EVersion first, long lastUserVersion, SnapContext snaps) {
         ObjectState before = context.state();
-        List<LoggedChange> sealed = new ArrayList<>(1);
+        List<LogEntryWithChanges> sealed = new ArrayList<>(1);
         EVersion at = first;
         SnapSet snapSet = context.snapSet();
         if (id().snap() == ObjectId.HEAD) {
-            CopyOnWrite snapshots = new CopyOnWrite(context, snaps, stats);
-            LoggedChange clone = snapshots.cloneHead(at);
+            SnapshotCopyOnWrite snapshots = new SnapshotCopyOnWrite(context, snaps, stats);
+            LogEntryWithChanges clone = snapshots.cloneHead(at);
             if (clone != null) {
                 sealed.add(clone);
                 at = new EVersion(at.epoch(), at.version() + 1);
@@ -373,7 +375,7 @@ public final class OpExecution {
         }
         PgLogEntry.Op kind = remains ? PgLogEntry.Op.MODIFY : PgLogEntry.Op.DELETE;
         PgLogEntry entry = PgLogEntry.of(kind, id(), at, before.version, source.reqid(), source.mtime(), userVersion);
-        sealed.add(new LoggedChange(entry, changes));
+        sealed.add(new LogEntryWithChanges(entry, changes));
         return sealed;
     }
 
@@ -382,22 +384,22 @@ public final class OpExecution {
     }
 
     /** A checkpoint of the request's effects so far, to which {@link #undo} can roll back. */
-    record Effects(
+    record UndoCheckpoint(
             ObjectState state,
-            StatDelta stats,
+            ObjectStatSumDelta stats,
             int changes,
             int watchEffects,
             boolean modified,
             boolean userModified) {}
 
-    Effects effects() {
-        StatDelta counted = new StatDelta();
+    UndoCheckpoint effects() {
+        ObjectStatSumDelta counted = new ObjectStatSumDelta();
         counted.add(stats);
-        return new Effects(state.copy(), counted, changes.size(), watchEffects.size(), modified, userModified);
+        return new UndoCheckpoint(state.copy(), counted, changes.size(), watchEffects.size(), modified, userModified);
     }
 
     /** Rolls the request's effects back to a checkpoint from {@link #effects}. */
-    void undo(Effects after) {
+    void undo(UndoCheckpoint after) {
         state = after.state;
         stats = after.stats;
         while (changes.size() > after.changes) {
@@ -554,7 +556,7 @@ public final class OpExecution {
      * synchronously, or else {@link #SUSPENDED}.
      */
     int await(Consumer<IntConsumer> start) {
-        Suspension suspension = new Suspension();
+        AsyncCompletion suspension = new AsyncCompletion();
         start.accept(suspension::finish);
         return suspension.codeOrSuspended();
     }
@@ -581,7 +583,7 @@ public final class OpExecution {
         return -Errno.EIO;
     }
 
-    private final class PendingRead extends Suspension implements ObjectStore.ReadDone {
+    private final class PendingRead extends AsyncCompletion implements ObjectStore.ReadCallback {
         private final ToIntFunction<Bytes> then;
 
         PendingRead(ToIntFunction<Bytes> then) {
@@ -606,7 +608,7 @@ public final class OpExecution {
     }
 
     /** Receives the result of an op that may complete asynchronously, and resumes the request if it was suspended. */
-    private class Suspension {
+    private class AsyncCompletion {
         private boolean finished;
         private boolean suspended;
         private int code;
@@ -723,11 +725,11 @@ public final class OpExecution {
         nextStep = null;
         budget.returned(pendingOutput.size());
         if (budget.isExceeded()) {
-            outcomes[next] = Outcome.failed(Errno.EMSGSIZE);
+            outcomes[next] = OpResult.failed(Errno.EMSGSIZE);
             result = -Errno.EMSGSIZE;
             return false;
         }
-        outcomes[next] = new Outcome(code < 0 && failsAsPending ? -Errno.EINPROGRESS : code, pendingOutput);
+        outcomes[next] = new OpResult(code < 0 && failsAsPending ? -Errno.EINPROGRESS : code, pendingOutput);
         failsAsPending = false;
         ObjectOp op = operations.get(next);
         boolean failureIsFine = op.hasFlag(ObjectOp.FLAG_FAILOK) && code != -Errno.EAGAIN && !isCopy(op);

@@ -16,7 +16,7 @@ public sealed interface PeeringEvent {
      *
      * @param tooFull whether this OSD lacks the space for which the message may request a reservation
      */
-    record Received(PeerMessage message, boolean tooFull) implements PeeringEvent {}
+    record MessageReceived(PeeringMessage message, boolean tooFull) implements PeeringEvent {}
 
     /** The read lease of an earlier interval's primary should have expired, so the PG checks whether it may serve. */
     record CheckReadable() implements PeeringEvent {}
@@ -28,5 +28,5 @@ public sealed interface PeeringEvent {
     record ActivateCommitted(int epoch) implements PeeringEvent {}
 
     /** An event of recovery, backfill or their reservations. */
-    sealed interface OfRecovery extends PeeringEvent permits RecoveryEvent {}
+    sealed interface RecoveryRelated extends PeeringEvent permits RecoveryEvent {}
 }

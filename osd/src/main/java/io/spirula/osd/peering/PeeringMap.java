@@ -2,7 +2,7 @@ package io.spirula.osd.peering;
 
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.OsdState;
-import io.spirula.common.maps.PgLineage;
+import io.spirula.common.maps.PgSplitMerge;
 import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
@@ -56,7 +56,7 @@ public record PeeringMap(OsdMap map, PgId pg, @Nullable PgPool pool, UpActing me
      * @param osds an up or an acting set, which may have holes
      */
     public TreeSet<PgShard> shards(List<Integer> osds) {
-        boolean areCopies = redundancy().areCopies();
+        boolean areCopies = redundancy().isReplicated();
         TreeSet<PgShard> shards = new TreeSet<>();
         for (int i = 0; i < osds.size(); i++) {
             int osd = osds.get(i);
@@ -74,7 +74,7 @@ public record PeeringMap(OsdMap map, PgId pg, @Nullable PgPool pool, UpActing me
      */
     public PgShard primary() {
         int osd = actingPrimary();
-        if (redundancy().areCopies()) {
+        if (redundancy().isReplicated()) {
             return PgShard.replica(osd);
         }
         int shard = acting().indexOf(osd);
@@ -104,8 +104,8 @@ public record PeeringMap(OsdMap map, PgId pg, @Nullable PgPool pool, UpActing me
      * pg_pool_t::is_pending_merge.
      */
     public boolean isPendingMerge() {
-        return PgLineage.isMergeSource(pg.seed(), pgNum(), pgNumPending())
-                || PgLineage.isMergeTarget(pg.seed(), pgNum(), pgNumPending());
+        return PgSplitMerge.isMergeSource(pg.seed(), pgNum(), pgNumPending())
+                || PgSplitMerge.isMergeTarget(pg.seed(), pgNum(), pgNumPending());
     }
 
     boolean exists(int osd) {

@@ -20,7 +20,7 @@ final class PgInfos {
      */
     static PgInfo created(ShardPgId pg, Instant at) {
         Instant never = Instant.EPOCH;
-        PgStats.Stamps stamps = new PgStats.Stamps(at, at, at, at, at, at, at, at, never, never);
+        PgStats.StateTimestamps stamps = new PgStats.StateTimestamps(at, at, at, at, at, at, at, at, never, never);
         return withStats(PgInfo.empty(pg), PgStats.EMPTY.with(b -> b.stamps = stamps));
     }
 

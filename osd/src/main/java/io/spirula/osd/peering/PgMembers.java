@@ -11,7 +11,7 @@ import io.spirula.common.pg.PgStats;
 import io.spirula.common.pg.ScrubHistory;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.pglog.LogRecord;
+import io.spirula.osd.pglog.EncodedLogEntry;
 import io.spirula.osd.pglog.MissingSet;
 import io.spirula.osd.pglog.PgLog;
 import io.spirula.osd.store.CollectionId;
@@ -35,9 +35,9 @@ import org.slf4j.LoggerFactory;
 public final class PgMembers {
     private static final Logger LOG = LoggerFactory.getLogger(PgMembers.class);
 
-    private final PgCore core;
+    private final PgPeeringData core;
 
-    PgMembers(PgCore core) {
+    PgMembers(PgPeeringData core) {
         this.core = core;
     }
 
@@ -62,7 +62,7 @@ public final class PgMembers {
     }
 
     /** On the primary: returns the search for the objects that no member has. */
-    public UnfoundSearch unfound() {
+    public UnfoundObjectSearch unfound() {
         return core.unfound;
     }
 
@@ -146,11 +146,11 @@ public final class PgMembers {
      */
     public boolean takesWritesTo(PgShard peer, ObjectId object) {
         PgInfo theirs = core.peerInfo.get(peer);
-        return theirs == null || object.compareTo(theirs.lastBackfill()) <= 0 && !core.isRecoveredLater(peer, object);
+        return theirs == null || object.compareTo(theirs.lastBackfill()) <= 0 && !core.isAsyncRecovering(peer, object);
     }
 
     /** Adds the objects of a write to a peer's missing set, because the peer receives only the log entries. */
-    public void getsLater(PgShard peer, List<LogRecord> write) {
+    public void markMissingOnPeer(PgShard peer, List<EncodedLogEntry> write) {
         PgInfo theirs = core.peerInfo.get(peer);
         if (theirs != null) {
             MissingSet missing = core.peerMissing.computeIfAbsent(peer, p -> new MissingSet(null));
@@ -172,7 +172,7 @@ public final class PgMembers {
     }
 
     /** Returns whether some member is recovered asynchronously. Ceph: async_recovery_targets. */
-    public boolean isAnyRecoveredLater() {
+    public boolean hasAsyncRecoveryTargets() {
         return !core.asyncRecoveryTargets.isEmpty();
     }
 
@@ -180,7 +180,8 @@ public final class PgMembers {
      * On the primary: appends a write that all participants get, with the PG's statistics after it. The changed log and
      * info are added to {@code transaction}.
      */
-    public void appendAsPrimary(List<LogRecord> records, EVersion trimTo, PgStats stats, Transaction transaction) {
+    public void appendAsPrimary(
+            List<EncodedLogEntry> records, EVersion trimTo, PgStats stats, Transaction transaction) {
         append(records, trimTo, stats, transaction);
         core.peerInfo.replaceAll((peer, theirs) -> {
             if (!core.participants.contains(peer)) {
@@ -201,10 +202,11 @@ public final class PgMembers {
      * @param transaction the transaction with the write's changes. It omits objects that recovery or backfill will copy
      *     later.
      */
-    public void appendAsReplica(List<LogRecord> records, EVersion trimTo, PgStats stats, Transaction transaction) {
+    public void appendAsReplica(
+            List<EncodedLogEntry> records, EVersion trimTo, PgStats stats, Transaction transaction) {
         Set<ObjectId> changed = records.size() == 1 ? Set.of() : heads(transaction);
         boolean isAll = records.size() == 1 && !transaction.isEmpty();
-        for (LogRecord record : records) {
+        for (EncodedLogEntry record : records) {
             PgLogEntry entry = record.entry();
             ObjectId object = entry.object();
             boolean comesLater = !isAll && !changed.contains(object.withSnap(ObjectId.HEAD));
@@ -224,7 +226,7 @@ public final class PgMembers {
     }
 
     /** On a replica: appends the entries of writes that have skipped this OSD's shard. */
-    public void appendSkipped(List<LogRecord> records, PgStats stats, Transaction transaction) {
+    public void appendSkipped(List<EncodedLogEntry> records, PgStats stats, Transaction transaction) {
         append(records, EVersion.ZERO, stats, transaction);
     }
 
@@ -239,9 +241,9 @@ public final class PgMembers {
         return heads;
     }
 
-    private void append(List<LogRecord> records, EVersion trimTo, PgStats stats, Transaction transaction) {
+    private void append(List<EncodedLogEntry> records, EVersion trimTo, PgStats stats, Transaction transaction) {
         long userVersion = core.info.lastUserVersion();
-        for (LogRecord record : records) {
+        for (EncodedLogEntry record : records) {
             PgLogEntry entry = record.entry();
             core.log.append(record);
             userVersion = Math.max(userVersion, entry.userVersion());
@@ -304,8 +306,8 @@ public final class PgMembers {
     }
 
     /** Returns whether the pool is replicated rather than erasure-coded. */
-    public boolean areCopies() {
-        return core.map.redundancy().areCopies();
+    public boolean isReplicated() {
+        return core.map.redundancy().isReplicated();
     }
 
     /** Returns whether enough replicas or shards have an object's newest version to read it. */
@@ -327,11 +329,11 @@ public final class PgMembers {
     }
 
     /** On the primary: records whether the push of an object to a backfill target is in flight. */
-    public void isOnItsWay(PgShard target, ObjectId object, boolean now) {
+    public void setBackfillInFlight(PgShard target, ObjectId object, boolean now) {
         if (now) {
-            core.onTheirWay.computeIfAbsent(target, t -> new TreeSet<>()).add(object);
+            core.backfillsInFlight.computeIfAbsent(target, t -> new TreeSet<>()).add(object);
         } else {
-            core.onTheirWay.getOrDefault(target, new TreeSet<>()).remove(object);
+            core.backfillsInFlight.getOrDefault(target, new TreeSet<>()).remove(object);
         }
     }
 
@@ -354,7 +356,7 @@ public final class PgMembers {
     }
 
     /** Adds an object to a peer's missing set, because the peer has no readable version of it. */
-    public void hasNone(PgShard peer, ObjectId object, EVersion need) {
+    public void markUnavailableOnPeer(PgShard peer, ObjectId object, EVersion need) {
         MissingSet theirs = core.peerMissing.get(peer);
         if (theirs != null) {
             theirs.add(object, need, EVersion.ZERO);
@@ -365,10 +367,10 @@ public final class PgMembers {
      * Removes a recovered object from the local missing set, and adds that change to {@code transaction}, which stores
      * the object.
      */
-    public void recoveredHere(ObjectId object, EVersion version, Transaction transaction) {
+    public void recoveredLocally(ObjectId object, EVersion version, Transaction transaction) {
         core.missing.got(object, version);
         if (core.missing.isEmpty()) {
-            core.followLog();
+            core.updateInfoFromLog();
         }
         core.persist(transaction);
     }
@@ -388,15 +390,15 @@ public final class PgMembers {
     }
 
     /** Adds an object to the local missing set, because its local copy is damaged. */
-    public void lostHere(ObjectId object, EVersion version, Transaction transaction) {
+    public void markMissingLocally(ObjectId object, EVersion version, Transaction transaction) {
         core.missing.add(object, version, EVersion.ZERO);
-        core.followLog();
+        core.updateInfoFromLog();
         core.persist(transaction);
     }
 
     /** Returns the version below which this OSD's shard of an object is stale, as far as the log tells. */
     public EVersion oldestValid(ObjectId object) {
-        return areCopies() ? EVersion.ZERO : core.log.versionOf(object);
+        return isReplicated() ? EVersion.ZERO : core.log.versionOf(object);
     }
 
     /** Counts a recovered object, pulled or pushed, in the PG's statistics. */
@@ -416,7 +418,7 @@ public final class PgMembers {
     }
 
     /** Removes an object from a peer's missing set, because the peer has committed this version of it. */
-    public void recoveredThere(PgShard peer, ObjectId object, EVersion version) {
+    public void recoveredOnPeer(PgShard peer, ObjectId object, EVersion version) {
         MissingSet theirs = core.peerMissing.get(peer);
         PgInfo info = core.peerInfo.get(peer);
         if (theirs != null && info != null) {
@@ -429,7 +431,7 @@ public final class PgMembers {
     }
 
     /** On the primary: sets a backfill target's last_backfill, which includes objects whose pushes are in flight. */
-    public void backfilledThere(PgShard peer, ObjectId lastBackfill) {
+    public void backfilledOnPeer(PgShard peer, ObjectId lastBackfill) {
         PgInfo theirs = core.peerInfo.get(peer);
         if (theirs != null) {
             core.peerInfo.put(peer, PgInfos.withBackfill(theirs, lastBackfill));
@@ -445,14 +447,14 @@ public final class PgMembers {
     /** On the primary: notes that a backfill target is complete. */
     public void backfillFinished(PgShard target) {
         core.backfilled.add(target);
-        backfilledThere(target, ObjectId.MAX);
+        backfilledOnPeer(target, ObjectId.MAX);
     }
 
     /**
      * Returns whether the acting set has its full size. Otherwise an absent OSD may have objects that all others lack.
      */
-    public boolean isWhole() {
-        return core.isWhole();
+    public boolean isFullSize() {
+        return core.isFullSize();
     }
 
     /** On the primary: returns whether an OSD is a backfill target whose backfill has not finished. */
@@ -466,7 +468,7 @@ public final class PgMembers {
      */
     public void forceMissing(PgShard who, ObjectId object, EVersion need, Transaction transaction) {
         if (who.equals(core.self)) {
-            lostHere(object, need, transaction);
+            markMissingLocally(object, need, transaction);
         } else {
             core.peerMissing.computeIfAbsent(who, p -> new MissingSet(null)).add(object, need, EVersion.ZERO);
         }
@@ -481,7 +483,7 @@ public final class PgMembers {
 
     /** Returns a message with the PG's current info for another member. */
     public Message infoFor(PgShard member) {
-        return core.infoMessage(member, core.told(core.info), null, null);
+        return core.infoMessage(member, core.infoForPeer(core.info), null, null);
     }
 
     /**
@@ -490,7 +492,7 @@ public final class PgMembers {
      *
      * @param stats the primary's statistics, which may be estimates
      */
-    public void backfilledHere(ObjectId lastBackfill, PgStats stats, Transaction transaction) {
+    public void backfilledLocally(ObjectId lastBackfill, PgStats stats, Transaction transaction) {
         if (stats.invalid().stats()) {
             LOG.debug("a backfill target takes estimated statistics up to {}", lastBackfill);
         }

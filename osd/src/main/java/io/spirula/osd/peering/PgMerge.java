@@ -1,6 +1,6 @@
 package io.spirula.osd.peering;
 
-import io.spirula.common.maps.PgLineage;
+import io.spirula.common.maps.PgSplitMerge;
 import io.spirula.common.maps.pool.PgMergeMeta;
 import io.spirula.common.pg.PgHistory;
 import io.spirula.common.pg.PgInfo;
@@ -22,20 +22,20 @@ import java.util.List;
  *
  * @param pgNum the pool's number of PGs after the merge
  */
-record PgMerge(PgCore target, PgMergeMeta meta, int pgNum, Transaction transaction) {
+record PgMerge(PgPeeringData target, PgMergeMeta meta, int pgNum, Transaction transaction) {
     /**
      * Moves the data of the sources into the target and removes the sources.
      *
      * @param allThere whether this OSD has a copy of every source
      */
-    void take(List<PgCore> sources, boolean allThere) {
+    void take(List<PgPeeringData> sources, boolean allThere) {
         boolean complete = allThere && isComplete(target.info) && targetIsAsNoted();
         EVersion lastUpdate = target.info.lastUpdate();
         long userVersion = target.info.lastUserVersion();
         PgStats stats = target.info.stats();
         List<PgLog> logs = new ArrayList<>();
         target.log.rollbacks().clear(transaction);
-        for (PgCore source : sources) {
+        for (PgPeeringData source : sources) {
             source.log.rollbacks().clear(transaction);
             complete &= isComplete(source.info) && sourceIsAsNoted(source);
             lastUpdate = later(lastUpdate, source.info.lastUpdate());
@@ -51,7 +51,7 @@ record PgMerge(PgCore target, PgMergeMeta meta, int pgNum, Transaction transacti
         List<CollectionId> merged =
                 sources.stream().map(source -> source.meta.collection()).toList();
         transaction.add(new Transaction.ResizeCollection(
-                target.meta.collection(), PgLineage.bits(target.pg.pg().seed(), pgNum), merged));
+                target.meta.collection(), PgSplitMerge.bits(target.pg.pg().seed(), pgNum), merged));
         target.missing.clear();
         target.log.mergeFrom(logs, lastUpdate);
         PgInfo info = PgInfos.withUpdate(target.info, lastUpdate, lastUpdate, userVersion);
@@ -64,11 +64,11 @@ record PgMerge(PgCore target, PgMergeMeta meta, int pgNum, Transaction transacti
 
     private boolean targetIsAsNoted() {
         return isNotNoted()
-                || PgLineage.origin(meta.source().seed()) == target.pg.pg().seed()
+                || PgSplitMerge.origin(meta.source().seed()) == target.pg.pg().seed()
                         && target.info.lastUpdate().equals(meta.targetVersion());
     }
 
-    private boolean sourceIsAsNoted(PgCore source) {
+    private boolean sourceIsAsNoted(PgPeeringData source) {
         return isNotNoted()
                 || source.pg.pg().seed() == meta.source().seed()
                         && source.info.lastUpdate().equals(meta.sourceVersion());

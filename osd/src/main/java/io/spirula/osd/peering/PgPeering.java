@@ -4,7 +4,7 @@ import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.env.Clock;
-import io.spirula.common.maps.PgLineage;
+import io.spirula.common.maps.PgSplitMerge;
 import io.spirula.common.maps.pool.PgMergeMeta;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.pg.OsdPgInfo2;
@@ -19,7 +19,7 @@ import io.spirula.common.pg.PgHistory;
 import io.spirula.common.pg.PgInfo;
 import io.spirula.common.pg.PgLease;
 import io.spirula.common.pg.PgLeaseAck;
-import io.spirula.common.pg.PgLogRecord;
+import io.spirula.common.pg.PgLogSlice;
 import io.spirula.common.pg.PgMissing;
 import io.spirula.common.pg.PgNotify;
 import io.spirula.common.pg.PgQuery;
@@ -27,8 +27,8 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.pglog.FastInfo;
 import io.spirula.osd.pglog.MissingSet;
+import io.spirula.osd.pglog.PgFastInfo;
 import io.spirula.osd.pglog.PgLog;
 import io.spirula.osd.pglog.PgMeta;
 import io.spirula.osd.store.ObjectChange;
@@ -49,10 +49,10 @@ import org.jspecify.annotations.Nullable;
  * {@link #members} tells the data path which OSDs participate and which objects each of them has, and appends to the
  * log. Ceph: PeeringState.
  *
- * <p>The caller must submit the transaction of every {@link Effects}, in order with the transactions of the data path.
- * The first event is {@link PeeringEvent.Initialize}. Then every map follows in order, and {@link PeeringEvent.ActMap}
- * ends each series of maps. The caller must hold back a message that a peer sent at a later epoch until that map has
- * arrived.
+ * <p>The caller must submit the transaction of every {@link PeeringEffects}, in order with the transactions of the data
+ * path. The first event is {@link PeeringEvent.Initialize}. Then every map follows in order, and
+ * {@link PeeringEvent.ActMap} ends each series of maps. The caller must hold back a message that a peer sent at a later
+ * epoch until that map has arrived.
  */
 public final class PgPeering {
     /** A past change of the PG's peering state. */
@@ -63,7 +63,7 @@ public final class PgPeering {
      *
      * @param epoch the epoch of the OSD map with which peering continues
      */
-    public record Stored(PgInfo info, PastIntervals past, int epoch) {}
+    public record StoredInfo(PgInfo info, PastIntervals past, int epoch) {}
 
     /**
      * The clock and the options that a PG's peering uses. The settings may change.
@@ -71,18 +71,21 @@ public final class PgPeering {
      * @param readLease how long a primary may serve without hearing from its replicas
      */
     public record Env(
-            Supplier<PgLog.Limits> limits, Clock clock, Supplier<Duration> readLease, Supplier<ActingCosts> costs) {}
+            Supplier<PgLog.Limits> limits,
+            Clock clock,
+            Supplier<Duration> readLease,
+            Supplier<ActingSetThresholds> costs) {}
 
-    private final PgCore core;
-    private final Activation activation;
+    private final PgPeeringData core;
+    private final PgActivation activation;
     private final PrimaryPeering primary;
     private final PgMembers members;
-    private final PeeringTimes times = new PeeringTimes();
+    private final PeeringStateHistory times = new PeeringStateHistory();
     private PeeringState state = new PeeringState.Initial();
 
-    private PgPeering(PgCore core) {
+    private PgPeering(PgPeeringData core) {
         this.core = core;
-        activation = new Activation(core);
+        activation = new PgActivation(core);
         primary = new PrimaryPeering(core, activation);
         members = new PgMembers(core);
     }
@@ -105,8 +108,8 @@ public final class PgPeering {
                 ? PgInfos.withIntervals(history, map.epoch(), map.epoch(), map.epoch())
                 : history;
         PgInfo info = PgInfos.withHistory(PgInfos.created(pg, history.scrub().lastScrubStamp()), started);
-        PgCore core = new PgCore(self, info, past, map, env);
-        int bits = PgLineage.bits(pg.pg().seed(), map.pgNum());
+        PgPeeringData core = new PgPeeringData(self, info, past, map, env);
+        int bits = PgSplitMerge.bits(pg.pg().seed(), map.pgNum());
         transaction.add(new Transaction.CreateCollection(core.meta.collection(), bits));
         transaction.add(core.meta.collection(), new ObjectChange.Touch(core.meta.object()));
         core.info(info);
@@ -150,22 +153,26 @@ public final class PgPeering {
      * @throws StoreException if the info is lost or unreadable
      * @throws io.spirula.common.encoding.MalformedInput if it cannot be decoded
      */
-    public static Stored stored(ObjectStore store, ShardPgId pg) {
+    public static StoredInfo stored(ObjectStore store, ShardPgId pg) {
         PgMeta meta = new PgMeta(pg);
         SortedMap<Bytes, Bytes> values = store.omapValues(
-                meta.collection(), meta.object(), List.of(PgCore.INFO_KEY, PgCore.PAST_KEY, PgCore.EPOCH_KEY));
-        if (!values.keySet().containsAll(List.of(PgCore.INFO_KEY, PgCore.PAST_KEY, PgCore.EPOCH_KEY))) {
+                meta.collection(),
+                meta.object(),
+                List.of(PgPeeringData.INFO_KEY, PgPeeringData.PAST_KEY, PgPeeringData.EPOCH_KEY));
+        if (!values.keySet()
+                .containsAll(List.of(PgPeeringData.INFO_KEY, PgPeeringData.PAST_KEY, PgPeeringData.EPOCH_KEY))) {
             throw new StoreException(StoreException.Kind.DAMAGED, "the history of PG " + pg + " is lost");
         }
-        Bytes full = values.getOrDefault(PgCore.INFO_KEY, Bytes.EMPTY);
-        Bytes past = values.getOrDefault(PgCore.PAST_KEY, Bytes.EMPTY);
-        Bytes epoch = values.getOrDefault(PgCore.EPOCH_KEY, Bytes.EMPTY);
-        return new Stored(PgInfo.CODEC.fromBytes(full), PastIntervals.CODEC.fromBytes(past), new Decoder(epoch).i32());
+        Bytes full = values.getOrDefault(PgPeeringData.INFO_KEY, Bytes.EMPTY);
+        Bytes past = values.getOrDefault(PgPeeringData.PAST_KEY, Bytes.EMPTY);
+        Bytes epoch = values.getOrDefault(PgPeeringData.EPOCH_KEY, Bytes.EMPTY);
+        return new StoredInfo(
+                PgInfo.CODEC.fromBytes(full), PastIntervals.CODEC.fromBytes(past), new Decoder(epoch).i32());
     }
 
     /** Loads a PG from the store. Peering continues with the OSD map of {@code stored.epoch()}. */
-    public static PgPeering load(PgShard self, ObjectStore store, Stored stored, PeeringMap map, Env env) {
-        PgCore core = new PgCore(self, stored.info(), stored.past(), map, env);
+    public static PgPeering load(PgShard self, ObjectStore store, StoredInfo stored, PeeringMap map, Env env) {
+        PgPeeringData core = new PgPeeringData(self, stored.info(), stored.past(), map, env);
         core.info = current(stored.info(), core.log, core.missing, store);
         core.lease.restarted();
         return new PgPeering(core);
@@ -184,7 +191,7 @@ public final class PgPeering {
 
     /** Loads the log and the missing set, and returns the info as of the newest write. */
     private static PgInfo current(PgInfo stored, PgLog log, MissingSet missing, ObjectStore store) {
-        FastInfo newest = log.load(store, stored.lastUpdate(), missing);
+        PgFastInfo newest = log.load(store, stored.lastUpdate(), missing);
         PgInfo info = PgInfos.withLogTail(stored, log.tail());
         if (newest == null) {
             return info;
@@ -195,14 +202,14 @@ public final class PgPeering {
     }
 
     /** Returns the reply to a query about a PG that this OSD does not have. */
-    public static Message answerWithoutGroup(ShardPgId pg, PgQuery query, int epoch) {
+    public static Message answerWithoutPg(ShardPgId pg, PgQuery query, int epoch) {
         PgInfo none = PgInfo.empty(pg);
         PastIntervals past = PastIntervals.EMPTY;
         int asked = query.epochSent();
         int to = query.from();
         return query.kind() == PgQuery.Kind.INFO
                 ? new OsdPgNotify2(pg.at(to), new PgNotify(asked, epoch, none, to, pg.shard(), past))
-                : new OsdPgLog(epoch, none, PgLogRecord.EMPTY, PgMissing.EMPTY, asked, past, to, pg.shard(), null);
+                : new OsdPgLog(epoch, none, PgLogSlice.EMPTY, PgMissing.EMPTY, asked, past, to, pg.shard(), null);
     }
 
     public PeeringState state() {
@@ -214,8 +221,8 @@ public final class PgPeering {
         return members;
     }
 
-    public PgReport report() {
-        return new PgReport(core, state);
+    public PgStatsReporter report() {
+        return new PgStatsReporter(core, state);
     }
 
     public PeeringMap map() {
@@ -247,8 +254,8 @@ public final class PgPeering {
      *
      * @throws IllegalStateException if the event is impossible in the current state
      */
-    public Effects handle(PeeringEvent event) {
-        core.out = new Effects();
+    public PeeringEffects handle(PeeringEvent event) {
+        core.out = new PeeringEffects();
         PeeringState next = next(event);
         activation.recovery().left(state, next);
         if (!next.equals(state)) {
@@ -264,15 +271,15 @@ public final class PgPeering {
             case PeeringEvent.Initialize e -> initialize(e.map());
             case PeeringEvent.AdvMap e -> advance(e.map());
             case PeeringEvent.ActMap e -> actMap();
-            case PeeringEvent.Received e -> core.isFromThePast(e.message()) ? state : received(e);
+            case PeeringEvent.MessageReceived e -> core.isFromThePast(e.message()) ? state : received(e);
             case PeeringEvent.CheckReadable e -> readable();
             case PeeringEvent.RenewLease e -> lease(primary::renewLease);
             case PeeringEvent.ActivateCommitted e -> activateCommitted(e.epoch());
-            case PeeringEvent.OfRecovery e -> activation.recovery().on(state, (RecoveryEvent) e);
+            case PeeringEvent.RecoveryRelated e -> activation.recovery().on(state, (RecoveryEvent) e);
         };
     }
 
-    private PeeringState received(PeeringEvent.Received e) {
+    private PeeringState received(PeeringEvent.MessageReceived e) {
         PgShard from = e.message().from();
         return switch (e.message().content()) {
             case OsdPgNotify2 m -> core.isPrimary() ? primary.notified(state, from, m.peerInfo()) : state;
@@ -284,14 +291,14 @@ public final class PgPeering {
                 if (from.osd() == core.map.actingPrimary()
                         && state instanceof PeeringState.Stray
                         && core.isStray(core.self)) {
-                    core.out.notice(Effects.Notice.REMOVE);
+                    core.out.notice(PeeringEffects.Notice.REMOVE);
                 }
                 yield state;
             }
             case OsdPgLeaseAck m -> agreed(from, m.leaseAck());
             case Message other -> {
                 ReserveMessage m = Objects.requireNonNull(ReserveMessage.of(other));
-                yield activation.recovery().on(state, new RecoveryEvent.Reserve(from, m, e.tooFull()));
+                yield activation.recovery().on(state, new RecoveryEvent.ReserveMessageReceived(from, m, e.tooFull()));
             }
         };
     }
@@ -311,28 +318,28 @@ public final class PgPeering {
         if (next.isPoolFull() && !last.isPoolFull()) {
             core.history(h -> h.lastEpochMarkedFull = next.epoch());
         }
-        if (!Intervals.isNew(core.pg.pg().seed(), last, next)) {
+        if (!PeeringIntervals.isNew(core.pg.pg().seed(), last, next)) {
             core.map = next;
             core.forgetDownPeers();
             if (core.lease.mapped(next)) {
-                core.out.notice(Effects.Notice.READABLE);
+                core.out.notice(PeeringEffects.Notice.READABLE);
             }
             return state instanceof PeeringState.Peering s ? reset(primary.mapped(s)) : state;
         }
         PgHistory history = core.info.history();
-        core.past(Intervals.extend(core.past, history, last, next.epoch()));
+        core.past(PeeringIntervals.extend(core.past, history, last, next.epoch()));
         PgHistory begun = PgInfos.withIntervals(
                 history,
                 next.epoch(),
                 last.up().equals(next.up()) ? history.sameUpSince() : next.epoch(),
                 last.primary().equals(next.primary()) ? history.samePrimarySince() : next.epoch());
-        boolean splits = PgLineage.splits(core.pg.pg().seed(), last.pgNum(), next.pgNum());
+        boolean splits = PgSplitMerge.splits(core.pg.pg().seed(), last.pgNum(), next.pgNum());
         core.info(PgInfos.withHistory(
-                PgInfos.withStats(core.info, PgReport.withMapping(core.info.stats(), next)),
+                PgInfos.withStats(core.info, PgStatsReporter.withMapping(core.info.stats(), next)),
                 splits ? begun.with(b -> b.lastEpochSplit = next.epoch()) : begun));
         core.map = next;
         core.sendNotify = !core.isPrimary();
-        core.out.notice(Effects.Notice.INTERVAL_CHANGED);
+        core.out.notice(PeeringEffects.Notice.INTERVAL_CHANGED);
         return reset(new PeeringState.Reset());
     }
 
@@ -341,7 +348,7 @@ public final class PgPeering {
             core.lastPeeringReset = core.map.epoch();
             core.lease.reset();
             core.forgetPeers();
-            core.out.notice(Effects.Notice.STATS);
+            core.out.notice(PeeringEffects.Notice.STATS);
         }
         return next;
     }
@@ -379,10 +386,10 @@ public final class PgPeering {
             }
             case PeeringState.Stray s -> activation.withInfo(message);
             case PeeringState.ReplicaActive s -> {
-                activation.promise(message.lease());
+                activation.grantLease(message.lease());
                 core.updateHistory(message.info().history());
                 core.takeScrubErrors(message.info().stats().stats());
-                core.hearReport(message.info().stats());
+                core.mergeReport(message.info().stats());
                 yield s;
             }
             case PeeringState.Active s -> {
@@ -397,7 +404,7 @@ public final class PgPeering {
 
     private PeeringState leased(PgLease lease) {
         if (state instanceof PeeringState.ReplicaActive) {
-            activation.promise(lease);
+            activation.grantLease(lease);
             PgLeaseAck ack = new PgLeaseAck(lease.readableUntilUpperBound());
             core.out.send(core.primary(), new OsdPgLeaseAck(core.map.epoch(), core.at(core.primary()), ack));
         }
@@ -406,7 +413,7 @@ public final class PgPeering {
 
     /** On an active primary: records a replica's acknowledgement of the read lease, if its message carries one. */
     private PeeringState agreed(PgShard from, @Nullable PgLeaseAck ack) {
-        return ack == null ? state : lease(() -> core.lease.agreed(from.osd(), ack.readableUntilUpperBound()));
+        return ack == null ? state : lease(() -> core.lease.acknowledged(from.osd(), ack.readableUntilUpperBound()));
     }
 
     /**
@@ -418,7 +425,7 @@ public final class PgPeering {
             boolean before = isReadable();
             change.run();
             if (!before && isReadable()) {
-                core.out.notice(Effects.Notice.READABLE);
+                core.out.notice(PeeringEffects.Notice.READABLE);
             }
         }
         return state;
@@ -433,7 +440,7 @@ public final class PgPeering {
 
     private PeeringState readable() {
         if (isReadable()) {
-            core.out.notice(Effects.Notice.READABLE);
+            core.out.notice(PeeringEffects.Notice.READABLE);
         }
         return state instanceof PeeringState.Active s ? goClean(s) : state;
     }
@@ -490,7 +497,7 @@ public final class PgPeering {
         return switch (state) {
             case PeeringState.Activating s -> activation.activated(s, core.self);
             case PeeringState.ReplicaActive s -> {
-                activation.tellPrimary();
+                activation.notifyPrimary();
                 yield s;
             }
             default -> state;

@@ -1,7 +1,7 @@
 package io.spirula.osd.peering;
 
 import io.spirula.common.command.Json;
-import io.spirula.common.format.Times;
+import io.spirula.common.format.TimeFormats;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
@@ -14,7 +14,7 @@ import java.util.Map;
  * Writes peering's part of the output of {@code pg query}. Source: PeeringState::dump_peering_state and the states'
  * reactions to QueryState.
  */
-record PgQueryDump(PgCore core, PeeringState state, PeeringTimes times) {
+record PgQueryDump(PgPeeringData core, PeeringState state, PeeringStateHistory times) {
     /**
      * Returns the PG's peering state as JSON for {@code pg query}.
      *
@@ -142,6 +142,6 @@ record PgQueryDump(PgCore core, PeeringState state, PeeringTimes times) {
     }
 
     private Json named(String name) {
-        return Json.object().put("name", name).put("enter_time", Times.local(times.of(name)));
+        return Json.object().put("name", name).put("enter_time", TimeFormats.local(times.of(name)));
     }
 }

@@ -1,6 +1,6 @@
 package io.spirula.osd.peering;
 
-import io.spirula.common.maps.PgLineage;
+import io.spirula.common.maps.PgSplitMerge;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.PgHistory;
 import io.spirula.common.pg.PgInfo;
@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  * until the PGs count them. Ceph: PG::split_into, PeeringState::split_into, start_split_stats.
  */
 final class PgSplit {
-    private final PgCore parent;
+    private final PgPeeringData parent;
     private final PeeringMap before;
     private final ObjectStats share;
     private final Transaction transaction;
@@ -31,7 +31,7 @@ final class PgSplit {
      * @param before the previous OSD map
      * @param children the number of child PGs
      */
-    PgSplit(PgCore parent, PeeringMap before, int children, Transaction transaction) {
+    PgSplit(PgPeeringData parent, PeeringMap before, int children, Transaction transaction) {
         this.parent = parent;
         this.before = before;
         this.share = parent.info.stats().stats().share(children + 1);
@@ -46,19 +46,19 @@ final class PgSplit {
      * Moves the child with this seed out of the parent and returns it. Must be called in the order of the seeds,
      * because some children are split from other children.
      */
-    PgCore child(int seed, PeeringMap map) {
+    PgPeeringData child(int seed, PeeringMap map) {
         PgStats stats = parent.info.stats();
         parent.info(PgInfos.withStats(parent.info, estimate(stats, stats.stats().minus(share))));
         if (parent.info.isIncomplete()) {
             // Backfill copies an incomplete PG from the first object on, whatever is stored here.
             parent.info(PgInfos.withBackfill(parent.info, ObjectId.MIN));
         }
-        PgCore child = new PgCore(parent.self, info(id(seed), map), parent.past, map, parent.env);
+        PgPeeringData child = new PgPeeringData(parent.self, info(id(seed), map), parent.past, map, parent.env);
         CollectionId collection = child.meta.collection();
-        transaction.add(new Transaction.SplitCollection(CollectionId.of(id(PgLineage.origin(seed))), collection));
+        transaction.add(new Transaction.SplitCollection(CollectionId.of(id(PgSplitMerge.origin(seed))), collection));
         transaction.add(collection, new ObjectChange.Touch(child.meta.object()));
 
-        int mask = (int) ((1L << PgLineage.bits(seed, map.pgNum())) - 1);
+        int mask = (int) ((1L << PgSplitMerge.bits(seed, map.pgNum())) - 1);
         Predicate<ObjectId> moves = object -> (object.hash() & mask) == seed;
         parent.log.splitInto(child.log, moves);
         child.log.storeAsLists();
@@ -68,7 +68,7 @@ final class PgSplit {
             child.missing.clear();
         }
         child.lease.inherit(parent.lease);
-        child.followLog(parent.info.lastUserVersion());
+        child.updateInfoFromLog(parent.info.lastUserVersion());
         child.persist(transaction);
         return child;
     }
@@ -76,7 +76,7 @@ final class PgSplit {
     /** Adds the parent PG's remaining log and info to the transaction, after its last child was split off. */
     void end() {
         parent.log.storeAsLists();
-        parent.followLog();
+        parent.updateInfoFromLog();
         parent.persist(transaction);
     }
 

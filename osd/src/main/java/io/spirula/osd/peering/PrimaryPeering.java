@@ -6,7 +6,7 @@ import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgInfo;
 import io.spirula.common.pg.PgLease;
 import io.spirula.common.pg.PgLogEntry;
-import io.spirula.common.pg.PgLogRecord;
+import io.spirula.common.pg.PgLogSlice;
 import io.spirula.common.pg.PgMissing;
 import io.spirula.common.pg.PgNotify;
 import io.spirula.common.pg.PgQuery;
@@ -14,9 +14,9 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.layout.Redundancy;
-import io.spirula.osd.pglog.LogMerge;
+import io.spirula.osd.pglog.EcPartialWrites;
 import io.spirula.osd.pglog.MissingSet;
-import io.spirula.osd.pglog.PartialWrites;
+import io.spirula.osd.pglog.PgLogMerge;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -24,14 +24,15 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The steps of a primary's peering: GetInfo, GetLog, GetMissing, WaitUpThru. Each method returns the next state. */
-record PrimaryPeering(PgCore core, Activation activation) {
+record PrimaryPeering(PgPeeringData core, PgActivation activation) {
 
     PeeringState start() {
         PriorSet prior = PriorSet.of(core.map, core.past, core.info.history().lastEpochStarted());
 
         core.needUpThru = core.map.upThru(core.self.osd()) < core.info.history().sameIntervalSince();
         if (core.needUpThru && !prior.pgDown()) {
-            core.out.ask(new Effects.MonitorRequest.UpThru(core.info.history().sameIntervalSince()));
+            core.out.ask(
+                    new PeeringEffects.MonitorRequest.UpThru(core.info.history().sameIntervalSince()));
         }
         return askInfos(prior, new TreeSet<>());
     }
@@ -82,7 +83,7 @@ record PrimaryPeering(PgCore core, Activation activation) {
             case PeeringState.Incomplete s -> news ? getLog(s.prior()) : s;
             case PeeringState.Active s
             when news -> {
-                turnedUp(from, s);
+                strayNotified(from, s);
                 yield s;
             }
             default -> state;
@@ -93,8 +94,8 @@ record PrimaryPeering(PgCore core, Activation activation) {
      * Handles the notify of a stray OSD that reports a copy of an already active PG: purges the copy if the PG is
      * clean, and otherwise searches it for unfound objects.
      */
-    private void turnedUp(PgShard from, PeeringState.Active state) {
-        if (state instanceof PeeringState.Clean && core.isWhole()) {
+    private void strayNotified(PgShard from, PeeringState.Active state) {
+        if (state instanceof PeeringState.Clean && core.isFullSize()) {
             core.purgeStrays();
             return;
         }
@@ -111,33 +112,33 @@ record PrimaryPeering(PgCore core, Activation activation) {
             return false;
         }
         core.peerInfo.put(from, theirs);
-        core.updateHistory(theirs.history(), PgCore.lastActivated(theirs));
-        core.hearReport(theirs.stats());
+        core.updateHistory(theirs.history(), PgPeeringData.lastActivated(theirs));
+        core.mergeReport(theirs.stats());
         return true;
     }
 
     private PeeringState getLog(PriorSet prior) {
-        core.historyBinds = ActingChoice.isBoundByHistory(core.allInfos());
-        ActingChoice choice = core.choose();
+        core.historyBinds = ActingSetChoice.isBoundByHistory(core.allInfos());
+        ActingSetChoice choice = core.choose();
         if (choice == null) {
             if (!core.map.up().equals(core.map.acting())) {
-                core.out.ask(new Effects.MonitorRequest.PgTemp(List.of()));
+                core.out.ask(new PeeringEffects.MonitorRequest.PgTemp(List.of()));
                 return new PeeringState.WaitActingChange(prior, core.map.up());
             }
             return new PeeringState.Incomplete(prior);
         }
         if (!choice.want().equals(core.map.acting())) {
-            askToAct(core, choice);
+            requestPgTemp(core, choice);
             return new PeeringState.WaitActingChange(prior, choice.want());
         }
         core.participants = choice.participants(core.map);
         core.backfillTargets = choice.backfill();
         core.asyncRecoveryTargets = choice.asyncRecovery();
         if (choice.authority().equals(core.self)) {
-            if (core.map.redundancy().areCopies()) {
+            if (core.map.redundancy().isReplicated()) {
                 return getMissing(prior);
             }
-            PgLogRecord own = core.log.copyAfter(oldestHead(core.info));
+            PgLogSlice own = core.log.copyAfter(oldestHead(core.info));
             return adopt(prior, core.info, own) ? getMissing(prior) : new PeeringState.Down(waitingForAll(prior));
         }
         PgInfo best = core.peerInfo.get(choice.authority());
@@ -157,7 +158,7 @@ record PrimaryPeering(PgCore core, Activation activation) {
         for (Map.Entry<PgShard, PgInfo> e : core.peerInfo.entrySet()) {
             EVersion head = e.getValue().lastUpdate();
             boolean counts = core.participants.contains(e.getKey())
-                    || !core.map.redundancy().areCopies();
+                    || !core.map.redundancy().isReplicated();
             if (counts && head.compareTo(authority.logTail()) >= 0 && head.compareTo(since) < 0) {
                 since = head;
             }
@@ -166,17 +167,17 @@ record PrimaryPeering(PgCore core, Activation activation) {
     }
 
     /**
-     * Merges the authoritative log into the local one, in an erasure-coded PG up to the {@link CommonHead}. Returns
-     * false, without any effect, if an acknowledged write may be known only to OSDs that are down.
+     * Merges the authoritative log into the local one, in an erasure-coded PG up to the {@link EcCommonLogHead}.
+     * Returns false, without any effect, if an acknowledged write may be known only to OSDs that are down.
      */
-    private boolean adopt(PriorSet prior, PgInfo authority, PgLogRecord log) {
+    private boolean adopt(PriorSet prior, PgInfo authority, PgLogSlice log) {
         Redundancy redundancy = core.map.redundancy();
-        if (redundancy.areCopies()) {
+        if (redundancy.isReplicated()) {
             core.mergeLog(authority, log);
             return true;
         }
         SortedMap<PgShard, PgInfo> infos = core.allInfos();
-        CommonHead head = CommonHead.of(ActingChoice.candidates(infos), authority, log, redundancy);
+        EcCommonLogHead head = EcCommonLogHead.of(ActingSetChoice.candidates(infos), authority, log, redundancy);
         if (waitingForAll(prior).pgDown()
                 && !head.isCertain(infos, core.info.history().lastEpochStarted(), redundancy)) {
             return false;
@@ -190,7 +191,7 @@ record PrimaryPeering(PgCore core, Activation activation) {
      * select another OSD or need older entries.
      */
     private boolean isOutdated(PgShard authority, OsdPgLog reply) {
-        ActingChoice choice = core.choose();
+        ActingSetChoice choice = core.choose();
         return choice == null
                 || !choice.authority().equals(authority)
                 || reply.log().tail().compareTo(oldestHead(reply.info())) > 0;
@@ -200,9 +201,9 @@ record PrimaryPeering(PgCore core, Activation activation) {
         return prior.waitingForAll(core.map, core.info.history().lastIntervalStarted());
     }
 
-    static void askToAct(PgCore core, ActingChoice choice) {
-        core.out.ask(
-                new Effects.MonitorRequest.PgTemp(choice.want().equals(core.map.up()) ? List.of() : choice.want()));
+    static void requestPgTemp(PgPeeringData core, ActingSetChoice choice) {
+        core.out.ask(new PeeringEffects.MonitorRequest.PgTemp(
+                choice.want().equals(core.map.up()) ? List.of() : choice.want()));
     }
 
     /**
@@ -236,7 +237,7 @@ record PrimaryPeering(PgCore core, Activation activation) {
     private PeeringState authorityAnswered(PriorSet prior, PgShard from, OsdPgLog message) {
         PgInfo theirs = message.info();
         core.peerInfo.put(from, theirs);
-        if (!core.map.redundancy().areCopies() && isOutdated(from, message)) {
+        if (!core.map.redundancy().isReplicated() && isOutdated(from, message)) {
             return getLog(prior);
         }
         if (!adopt(prior, theirs, message.log())) {
@@ -287,27 +288,27 @@ record PrimaryPeering(PgCore core, Activation activation) {
         PgInfo theirs = message.info();
         if (message.log().head().compareTo(core.log.tail()) >= 0
                 && !message.log().head().equals(core.log.head())) {
-            EVersion common = LogMerge.peerAfterRewind(
+            EVersion common = PgLogMerge.peerAfterRewind(
                     core.log,
                     message.log(),
                     theirMissing,
                     theirs.lastBackfill(),
-                    core.map.redundancy().areCopies()
-                            ? LogMerge.Objects.OF_PEER
-                            : LogMerge.Objects.OF_PEER_WITH_ROLLBACK);
+                    core.map.redundancy().isReplicated()
+                            ? PgLogMerge.ObjectHandler.OF_PEER
+                            : PgLogMerge.ObjectHandler.OF_PEER_WITH_ROLLBACK);
             if (common.compareTo(theirs.lastUpdate()) < 0) {
                 theirs = PgInfos.withUpdate(theirs, common, theirs.lastComplete(), theirs.lastUserVersion());
-                if (!core.map.redundancy().areCopies() && !core.participants.contains(from)) {
+                if (!core.map.redundancy().isReplicated() && !core.participants.contains(from)) {
                     // Members undo their divergent writes when they are activated. Others are told here, because their
                     // shards may be needed.
                     core.out.send(from, core.infoMessage(from, theirs, null, null));
                 }
             }
-            if (!core.map.redundancy().areCopies() && !core.participants.contains(from)) {
+            if (!core.map.redundancy().isReplicated() && !core.participants.contains(from)) {
                 theirs = sendSkipped(from, theirs, theirMissing);
             }
         }
-        core.updateHistory(theirs.history(), PgCore.lastActivated(theirs));
+        core.updateHistory(theirs.history(), PgPeeringData.lastActivated(theirs));
         core.peerInfo.put(from, theirs);
         core.peerMissing.put(from, theirMissing);
     }
@@ -317,9 +318,9 @@ record PrimaryPeering(PgCore core, Activation activation) {
      * objects counts as current. Returns the stray's updated PG info.
      */
     private PgInfo sendSkipped(PgShard to, PgInfo theirs, MissingSet theirMissing) {
-        PgLogRecord later = core.log.copyAfter(theirs.lastUpdate());
+        PgLogSlice later = core.log.copyAfter(theirs.lastUpdate());
         List<PgLogEntry> skipped = later.entries().stream()
-                .takeWhile(entry -> PartialWrites.skips(entry, to.shard()))
+                .takeWhile(entry -> EcPartialWrites.skips(entry, to.shard()))
                 .toList();
         if (skipped.isEmpty()) {
             return theirs;
@@ -329,7 +330,7 @@ record PrimaryPeering(PgCore core, Activation activation) {
                 theirMissing.happened(entry, theirs.lastBackfill());
             }
         }
-        PgLogRecord sent = CommonHead.upTo(later, skipped.getLast().version());
+        PgLogSlice sent = EcCommonLogHead.upTo(later, skipped.getLast().version());
         PgInfo after = PgInfos.withUpdate(theirs, sent.head(), theirs.lastComplete(), theirs.lastUserVersion());
         int epoch = core.map.epoch();
         OsdPgLog message = new OsdPgLog(
@@ -345,7 +346,7 @@ record PrimaryPeering(PgCore core, Activation activation) {
      */
     private boolean hasDoubtfulWrite() {
         EVersion started = new EVersion(core.info.history().lastEpochStarted(), 0);
-        return !core.map.redundancy().areCopies()
+        return !core.map.redundancy().isReplicated()
                 && Stream.concat(Stream.of(core.missing), core.peerMissing.values().stream())
                         .flatMap(missing -> missing.byNeed().tailMap(started).entrySet().stream())
                         .filter(e -> core.log.rollbacks().canUndo(e.getKey()) || core.missing.contains(e.getValue()))

@@ -107,7 +107,7 @@ final class ReadLease {
      * @param theirs the last interval in which the peer knows of an activation
      * @param mine the same for this OSD
      */
-    void hear(Duration bound, int theirs, int mine) {
+    void mergePeerBound(Duration bound, int theirs, int mine) {
         int known = Math.max(mine, heardOf);
         if (theirs > known || theirs == known && bound.compareTo(prior()) < 0) {
             heardOf = theirs;
@@ -175,7 +175,7 @@ final class ReadLease {
     }
 
     /** On the primary: records that a replica has acknowledged the read lease up to {@code until}. */
-    void agreed(int replica, Duration until) {
+    void acknowledged(int replica, Duration until) {
         agreedUntil.computeIfPresent(replica, (r, before) -> Math.max(before, until.toNanos()));
         agreement();
     }
@@ -183,7 +183,7 @@ final class ReadLease {
     /**
      * On a replica: grants the primary's read lease, counted from now. Network delay only makes it longer than needed.
      */
-    void promised(PgLease lease) {
+    void grant(PgLease lease) {
         primaryUntil = Math.max(primaryUntil, now() + lease.interval().toNanos());
     }
 }

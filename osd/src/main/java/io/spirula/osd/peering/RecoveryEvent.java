@@ -3,7 +3,7 @@ package io.spirula.osd.peering;
 import io.spirula.common.pg.PgShard;
 
 /** An event of a PG's recovery or its reservations. Names are Ceph's (osd/PeeringState.h) where it has them. */
-public sealed interface RecoveryEvent extends PeeringEvent.OfRecovery {
+public sealed interface RecoveryEvent extends PeeringEvent.RecoveryRelated {
     /** Starts or restarts the log-based recovery of the PG. */
     record DoRecovery() implements RecoveryEvent {}
 
@@ -31,7 +31,7 @@ public sealed interface RecoveryEvent extends PeeringEvent.OfRecovery {
     record LocalPreempted() implements RecoveryEvent {}
 
     /** A peer's message about recovery or backfill reservations: a reply to the primary, or a primary's request. */
-    record Reserve(PgShard from, ReserveMessage message, boolean tooFull) implements RecoveryEvent {}
+    record ReserveMessageReceived(PgShard from, ReserveMessage message, boolean tooFull) implements RecoveryEvent {}
 
     /**
      * On a replica: its remote reservation for the primary is granted; {@code tooFull} says whether the store is too
@@ -55,5 +55,5 @@ public sealed interface RecoveryEvent extends PeeringEvent.OfRecovery {
      * An operator prioritizes this PG's recovery or backfill over that of other PGs, or withdraws that. Ceph:
      * SetForceRecovery, UnsetForceRecovery, SetForceBackfill, UnsetForceBackfill.
      */
-    record Force(boolean backfill, boolean on) implements RecoveryEvent {}
+    record ForcePriority(boolean backfill, boolean on) implements RecoveryEvent {}
 }

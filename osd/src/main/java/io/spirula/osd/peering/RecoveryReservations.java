@@ -2,7 +2,7 @@ package io.spirula.osd.peering;
 
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgShard;
-import io.spirula.osd.peering.RecoveryState.Pause;
+import io.spirula.osd.peering.RecoveryState.PauseReason;
 import io.spirula.osd.peering.ReserveMessage.Kind;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,17 +17,17 @@ import java.util.function.Supplier;
  *
  * @param recovered returns the next state when no member misses an object
  */
-record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
+record RecoveryReservations(PgPeeringData core, Supplier<PeeringState> recovered) {
 
     /** Requests a reservation for recovery or backfill if an active PG needs either, and returns the next state. */
     PeeringState begin() {
-        core.out.notice(Effects.Notice.STATS);
+        core.out.notice(PeeringEffects.Notice.STATS);
         if (core.needsRecovery()) {
             return beginRecovery();
         }
         core.forcedRecovery = false;
         if (needsBackfill()) {
-            core.out.reserve(new Effects.Reservation.RequestLocal(backfillPriority()));
+            core.out.reserve(new PeeringEffects.ReservationRequest.RequestLocal(backfillPriority()));
             return new RecoveryState.WaitLocalBackfillReserved();
         }
         core.forcedBackfill = false;
@@ -42,7 +42,7 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
             default -> state;
         };
         if (!next.equals(state)) {
-            core.out.notice(Effects.Notice.STATS);
+            core.out.notice(PeeringEffects.Notice.STATS);
         }
         return next;
     }
@@ -50,10 +50,10 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
     /** Releases the local and remote reservations that the new state no longer needs. */
     void left(PeeringState before, PeeringState after) {
         if (holdsLocal(before) && !holdsLocal(after)) {
-            core.out.reserve(new Effects.Reservation.CancelLocal());
+            core.out.reserve(new PeeringEffects.ReservationRequest.CancelLocal());
         }
         if (holdsRemote(before) && !holdsRemote(after)) {
-            core.out.reserve(new Effects.Reservation.CancelRemote());
+            core.out.reserve(new PeeringEffects.ReservationRequest.CancelRemote());
         }
         if (after instanceof PeeringState.Reset && !core.isPrimary()) {
             core.forcedRecovery = false;
@@ -75,13 +75,13 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
         return switch (event) {
             case RecoveryEvent.DoRecovery _, RecoveryEvent.RequestBackfill _ -> state.isPaused() ? begin() : state;
             case RecoveryEvent.AllReplicasRecovered e ->
-                state instanceof RecoveryState.Recovering ? goOn(state) : state;
-            case RecoveryEvent.Backfilled e -> state instanceof RecoveryState.Backfilling ? goOn(state) : state;
-            case RecoveryEvent.Unfound e -> pause(state, Pause.UNFOUND);
+                state instanceof RecoveryState.Recovering ? proceed(state) : state;
+            case RecoveryEvent.Backfilled e -> state instanceof RecoveryState.Backfilling ? proceed(state) : state;
+            case RecoveryEvent.Unfound e -> pause(state, PauseReason.UNFOUND);
             case RecoveryEvent.TooFull _
             when state instanceof RecoveryState.Recovering -> {
-                core.out.reserve(new Effects.Reservation.Retry(new RecoveryEvent.DoRecovery(), false));
-                yield pause(state, Pause.TOOFULL);
+                core.out.reserve(new PeeringEffects.ReservationRequest.Retry(new RecoveryEvent.DoRecovery(), false));
+                yield pause(state, PauseReason.TOOFULL);
             }
             case RecoveryEvent.LocalReserved e ->
                 switch (state) {
@@ -90,18 +90,18 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
                     default -> state;
                 };
             case RecoveryEvent.LocalPreempted e -> state.isPaused() ? state : beginAgain(state);
-            case RecoveryEvent.Reserve e -> answered(state, e.from(), e.message());
-            case RecoveryEvent.Force e -> force(state, e);
+            case RecoveryEvent.ReserveMessageReceived e -> answered(state, e.from(), e.message());
+            case RecoveryEvent.ForcePriority e -> force(state, e);
             default -> state; // a replica's event
         };
     }
 
     private PeeringState beginRecovery() {
         if (core.participants.stream().anyMatch(p -> core.map.isFull(p.osd()))) {
-            core.out.reserve(new Effects.Reservation.Retry(new RecoveryEvent.DoRecovery(), false));
-            return new RecoveryState.NotRecovering(Pause.TOOFULL);
+            core.out.reserve(new PeeringEffects.ReservationRequest.Retry(new RecoveryEvent.DoRecovery(), false));
+            return new RecoveryState.NotRecovering(PauseReason.TOOFULL);
         }
-        core.out.reserve(new Effects.Reservation.RequestLocal(recoveryPriority()));
+        core.out.reserve(new PeeringEffects.ReservationRequest.RequestLocal(recoveryPriority()));
         return new RecoveryState.WaitLocalRecoveryReserved();
     }
 
@@ -155,8 +155,8 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
                 }
                 RecoveryEvent again =
                         message.backfill() ? new RecoveryEvent.RequestBackfill() : new RecoveryEvent.DoRecovery();
-                core.out.reserve(new Effects.Reservation.Retry(again, message.backfill()));
-                yield pause(state, Pause.TOOFULL);
+                core.out.reserve(new PeeringEffects.ReservationRequest.Retry(again, message.backfill()));
+                yield pause(state, PauseReason.TOOFULL);
             }
             case REVOKE -> isAsked(state, from) && message.backfill() == isBackfill(state) ? beginAgain(state) : state;
             case REQUEST, RELEASE -> state;
@@ -164,7 +164,7 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
     }
 
     /** Pauses recovery or backfill and releases the remote reservations. Returns NotRecovering or NotBackfilling. */
-    private PeeringState pause(RecoveryState state, Pause why) {
+    private PeeringState pause(RecoveryState state, PauseReason why) {
         if (state.isPaused()) {
             return state;
         }
@@ -173,7 +173,7 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
     }
 
     /** Ends recovery or backfill, and continues with the other one if needed, with new reservations. */
-    private PeeringState goOn(RecoveryState state) {
+    private PeeringState proceed(RecoveryState state) {
         if (core.needsRecovery() || needsBackfill()) {
             return beginAgain(state);
         }
@@ -184,7 +184,7 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
     /** Releases all reservations and requests them again. */
     private PeeringState beginAgain(RecoveryState state) {
         release(state);
-        core.out.reserve(new Effects.Reservation.CancelLocal());
+        core.out.reserve(new PeeringEffects.ReservationRequest.CancelLocal());
         return begin();
     }
 
@@ -218,17 +218,17 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
         return asked(state).stream().anyMatch(member -> member.osd() == osd.osd());
     }
 
-    private PeeringState force(RecoveryState state, RecoveryEvent.Force e) {
+    private PeeringState force(RecoveryState state, RecoveryEvent.ForcePriority e) {
         if (e.backfill()) {
             core.forcedBackfill = e.on();
         } else {
             core.forcedRecovery = e.on();
         }
         if (holdsLocal(state)) {
-            core.out.reserve(
-                    new Effects.Reservation.UpdateLocal(isBackfill(state) ? backfillPriority() : recoveryPriority()));
+            core.out.reserve(new PeeringEffects.ReservationRequest.UpdateLocal(
+                    isBackfill(state) ? backfillPriority() : recoveryPriority()));
         }
-        core.out.notice(Effects.Notice.STATS);
+        core.out.notice(PeeringEffects.Notice.STATS);
         return state;
     }
 
@@ -240,12 +240,12 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
         boolean backfill = state instanceof ReplicaState.RepWaitBackfillReserved
                 || state instanceof ReplicaState.RepRecovering s && s.backfill();
         return switch (event) {
-            case RecoveryEvent.Reserve e -> asked(state, e.message(), e.tooFull());
+            case RecoveryEvent.ReserveMessageReceived e -> asked(state, e.message(), e.tooFull());
             case RecoveryEvent.RemoteReserved e
-            when waits -> tell(backfill, backfill && e.tooFull() ? Kind.REJECT_TOOFULL : Kind.GRANT);
+            when waits -> replyToPrimary(backfill, backfill && e.tooFull() ? Kind.REJECT_TOOFULL : Kind.GRANT);
             // A waiting replica's reservation may be granted and preempted before the replica handles the grant.
-            case RecoveryEvent.RemotePreempted e when waits || holds -> tell(backfill, Kind.REVOKE);
-            case RecoveryEvent.TooFull e when holds -> tell(backfill, Kind.REVOKE_TOOFULL);
+            case RecoveryEvent.RemotePreempted e when waits || holds -> replyToPrimary(backfill, Kind.REVOKE);
+            case RecoveryEvent.TooFull e when holds -> replyToPrimary(backfill, Kind.REVOKE_TOOFULL);
             default -> state; // a primary's event, or one for an earlier reservation
         };
     }
@@ -254,12 +254,12 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
         return switch (message.kind()) {
             case REQUEST -> {
                 if (message.backfill() && tooFull) {
-                    yield tell(true, Kind.REJECT_TOOFULL);
+                    yield replyToPrimary(true, Kind.REJECT_TOOFULL);
                 }
                 if (holdsRemote(state)) {
-                    core.out.reserve(new Effects.Reservation.CancelRemote());
+                    core.out.reserve(new PeeringEffects.ReservationRequest.CancelRemote());
                 }
-                core.out.reserve(new Effects.Reservation.RequestRemote(message.priority()));
+                core.out.reserve(new PeeringEffects.ReservationRequest.RequestRemote(message.priority()));
                 yield message.backfill()
                         ? new ReplicaState.RepWaitBackfillReserved()
                         : new ReplicaState.RepWaitRecoveryReserved();
@@ -273,7 +273,7 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
      * On a replica: sends the primary a grant, rejection or revocation of its reservation, and returns the replica's
      * next state.
      */
-    private ReplicaState tell(boolean backfill, Kind kind) {
+    private ReplicaState replyToPrimary(boolean backfill, Kind kind) {
         send(core.primary(), backfill, kind);
         return kind == Kind.GRANT ? new ReplicaState.RepRecovering(backfill) : new ReplicaState.RepNotRecovering();
     }
@@ -289,7 +289,8 @@ record RecoveryReservations(PgCore core, Supplier<PeeringState> recovered) {
         for (PgShard peer : core.otherParticipants()) {
             whole += !core.missingAt(peer).isEmpty() || core.needsBackfill(peer) ? 0 : 1;
         }
-        return RecoveryPriority.recovery(core.map, whole, core.needsRecovery() || !core.isWhole(), core.forcedRecovery);
+        return RecoveryPriority.recovery(
+                core.map, whole, core.needsRecovery() || !core.isFullSize(), core.forcedRecovery);
     }
 
     private int backfillPriority() {

@@ -13,7 +13,7 @@ import java.util.List;
  */
 public sealed interface RecoveryState extends PeeringState.Active {
     /** The reason why a PG neither recovers nor waits for a reservation. */
-    enum Pause {
+    enum PauseReason {
         /** The target's store is too full. */
         TOOFULL,
         /** The remaining objects are unfound. */
@@ -36,7 +36,7 @@ public sealed interface RecoveryState extends PeeringState.Active {
 
     record Recovering() implements RecoveryState {}
 
-    record NotRecovering(Pause why) implements RecoveryState {}
+    record NotRecovering(PauseReason why) implements RecoveryState {}
 
     record WaitLocalBackfillReserved() implements RecoveryState {}
 
@@ -49,5 +49,5 @@ public sealed interface RecoveryState extends PeeringState.Active {
 
     record Backfilling() implements RecoveryState {}
 
-    record NotBackfilling(Pause why) implements RecoveryState {}
+    record NotBackfilling(PauseReason why) implements RecoveryState {}
 }

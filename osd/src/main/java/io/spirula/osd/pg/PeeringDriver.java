@@ -5,14 +5,14 @@ import io.spirula.common.maps.OsdMap;
 import io.spirula.common.pg.PgLogEntry;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.backend.SkippedWrites;
-import io.spirula.osd.peering.Effects;
-import io.spirula.osd.peering.PeerMessage;
+import io.spirula.osd.backend.PartialWriteCatchUp;
+import io.spirula.osd.peering.PeeringEffects;
 import io.spirula.osd.peering.PeeringEvent;
 import io.spirula.osd.peering.PeeringMap;
+import io.spirula.osd.peering.PeeringMessage;
 import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.pglog.PgMeta;
-import io.spirula.osd.recovery.StoredVersions;
+import io.spirula.osd.recovery.BackfillInterval;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives a PG's peering: passes events to {@link PgPeering}, and carries out the resulting {@link Effects} in the order
- * that they prescribe.
+ * Drives a PG's peering: passes events to {@link PgPeering}, and carries out the resulting {@link PeeringEffects} in
+ * the order that they prescribe.
  */
 final class PeeringDriver {
     private static final Logger LOG = LoggerFactory.getLogger(PeeringDriver.class);
@@ -52,8 +52,8 @@ final class PeeringDriver {
     }
 
     /** Handles a peer's message, whose epoch is not newer than this OSD's map. */
-    void received(PeerMessage message) {
-        handle(new PeeringEvent.Received(message, reservations.isTooFullFor(message.content())));
+    void received(PeeringMessage message) {
+        handle(new PeeringEvent.MessageReceived(message, reservations.isTooFullFor(message.content())));
     }
 
     void handle(PeeringEvent event) {
@@ -67,13 +67,13 @@ final class PeeringDriver {
      */
     private void handle(PeeringEvent event, Consumer<Transaction> more) {
         String before = peering.state().cephName();
-        Effects effects = peering.handle(event);
+        PeeringEffects effects = peering.handle(event);
         String after = peering.state().cephName();
         if (!before.equals(after)) {
             LOG.debug("{} epoch {} {} -> {}", pg, pg.epoch(), before, after);
         }
-        dismissed |= effects.notices().contains(Effects.Notice.REMOVE);
-        if (effects.notices().contains(Effects.Notice.INTERVAL_CHANGED)) {
+        dismissed |= effects.notices().contains(PeeringEffects.Notice.REMOVE);
+        if (effects.notices().contains(PeeringEffects.Notice.INTERVAL_CHANGED)) {
             pg.intervalChanged();
         }
         Transaction transaction =
@@ -102,10 +102,10 @@ final class PeeringDriver {
      * turn out to be damaged are marked missing.
      */
     private void applySkipped(List<PgLogEntry> entries, Transaction transaction) {
-        Map<ObjectId, Bytes> infos = SkippedWrites.readInfos(pg, entries, ofObjects(transaction));
+        Map<ObjectId, Bytes> infos = PartialWriteCatchUp.readInfos(pg, entries, ofObjects(transaction));
         for (ObjectId object :
-                SkippedWrites.apply(pg, entries, infos, transaction).keySet()) {
-            pg.members().lostHere(object, StoredVersions.needed(pg, object), transaction);
+                PartialWriteCatchUp.apply(pg, entries, infos, transaction).keySet()) {
+            pg.members().markMissingLocally(object, BackfillInterval.needed(pg, object), transaction);
         }
         pg.members().persist(transaction);
     }
@@ -128,7 +128,7 @@ final class PeeringDriver {
      * the object is removed instead, and marked missing unless the divergent writes created it.
      */
     private Transaction applicable(Transaction transaction, Map<ObjectId, EVersion> diverged) {
-        if (pg.members().areCopies()) {
+        if (pg.members().isReplicated()) {
             return transaction;
         }
         List<ObjectChange> changes = ofObjects(transaction);
@@ -158,7 +158,7 @@ final class PeeringDriver {
                     : pg.log().versionOf(object);
             if (!need.equals(EVersion.ZERO)
                     && object.compareTo(pg.members().info().lastBackfill()) <= 0) {
-                pg.members().lostHere(object, need, other);
+                pg.members().markMissingLocally(object, need, other);
             }
         }
         return applicable(other, diverged);

@@ -1,19 +1,19 @@
 package io.spirula.osd.pg;
 
-import io.spirula.osd.client.ClientHost;
-import io.spirula.osd.cls.ObjectClasses;
-import io.spirula.osd.op.OtherObjects;
-import io.spirula.osd.peering.Effects;
+import io.spirula.osd.client.ClientOpServices;
+import io.spirula.osd.cls.ObjectClassRegistry;
+import io.spirula.osd.op.CopySourceReader;
+import io.spirula.osd.peering.PeeringEffects;
 import io.spirula.osd.pglog.PgLog;
 import io.spirula.osd.recovery.RecoveryResources;
-import io.spirula.osd.scrub.OsdScrubs;
-import io.spirula.osd.snaptrim.OsdSnapTrims;
+import io.spirula.osd.scrub.OsdScrubResources;
+import io.spirula.osd.snaptrim.SnapTrimReserver;
 import java.time.Duration;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** The services of an OSD that a placement group as a whole uses. */
-public interface PgHost extends ClientHost {
+public interface PgHost extends ClientOpServices {
     /** Returns a supplier of the current length limits of a PG log. */
     Supplier<PgLog.Limits> logLimits();
 
@@ -22,13 +22,13 @@ public interface PgHost extends ClientHost {
         return Duration.ZERO;
     }
 
-    ObjectClasses classes();
+    ObjectClassRegistry classes();
 
     RandomGenerator random();
 
     /** Returns the reader for the source objects of copy-from operations. */
-    default OtherObjects otherObjects() {
-        return OtherObjects.NONE;
+    default CopySourceReader otherObjects() {
+        return CopySourceReader.NONE;
     }
 
     /**
@@ -37,10 +37,10 @@ public interface PgHost extends ClientHost {
     Duration readLease(long pool);
 
     /** Returns this OSD's reservations for scrubs. */
-    OsdScrubs scrubs();
+    OsdScrubResources scrubs();
 
     /** Returns this OSD's reservations for snap trimming. */
-    OsdSnapTrims snapTrims();
+    SnapTrimReserver snapTrims();
 
     /** Returns the resources that this OSD's PGs share in recovery. */
     RecoveryResources recovery();
@@ -49,7 +49,7 @@ public interface PgHost extends ClientHost {
     void stateChanged(PlacementGroup pg);
 
     /** Sends a PG's request to the monitors. */
-    void ask(PlacementGroup pg, Effects.MonitorRequest request);
+    void ask(PlacementGroup pg, PeeringEffects.MonitorRequest request);
 
     /** Drops a PG's pending pg_temp request, because a new interval has begun. */
     void actingSettled(PlacementGroup pg);

@@ -4,12 +4,12 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.pg.BackfillReserve;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.peering.Effects;
+import io.spirula.osd.peering.PeeringEffects;
 import io.spirula.osd.peering.RecoveryEvent;
 import io.spirula.osd.peering.ReserveMessage;
-import io.spirula.osd.pgcore.Fullness;
+import io.spirula.osd.pgcore.OsdFullState;
 import io.spirula.osd.pgcore.PgContext;
-import io.spirula.osd.recovery.Reserver;
+import io.spirula.osd.recovery.AsyncReserver;
 import io.spirula.osd.store.ObjectStore;
 
 /**
@@ -17,28 +17,28 @@ import io.spirula.osd.store.ObjectStore;
  * backfill.
  */
 record PgReservations(PgContext pg, PgHost host) {
-    void carryOut(Effects.Reservation reservation) {
+    void carryOut(PeeringEffects.ReservationRequest reservation) {
         ShardPgId id = pg.id();
-        Reserver<ShardPgId> local = host.recovery().local();
-        Reserver<ShardPgId> remote = host.recovery().remote();
+        AsyncReserver<ShardPgId> local = host.recovery().local();
+        AsyncReserver<ShardPgId> remote = host.recovery().remote();
         switch (reservation) {
-            case Effects.Reservation.RequestLocal r ->
+            case PeeringEffects.ReservationRequest.RequestLocal r ->
                 local.request(
                         id,
                         r.priority(),
                         later(new RecoveryEvent.LocalReserved()),
                         later(new RecoveryEvent.LocalPreempted()));
-            case Effects.Reservation.UpdateLocal r -> local.update(id, r.priority());
-            case Effects.Reservation.CancelLocal r -> local.cancel(id);
-            case Effects.Reservation.RequestRemote r -> {
+            case PeeringEffects.ReservationRequest.UpdateLocal r -> local.update(id, r.priority());
+            case PeeringEffects.ReservationRequest.CancelLocal r -> local.cancel(id);
+            case PeeringEffects.ReservationRequest.RequestRemote r -> {
                 Runnable granted = pg.inThisInterval(() -> pg.handle(new RecoveryEvent.RemoteReserved(isTooFull())));
                 remote.request(id, r.priority(), granted, later(new RecoveryEvent.RemotePreempted()));
             }
-            case Effects.Reservation.CancelRemote r -> {
+            case PeeringEffects.ReservationRequest.CancelRemote r -> {
                 remote.cancel(id);
                 host.recovery().expect(id, 0);
             }
-            case Effects.Reservation.Retry r ->
+            case PeeringEffects.ReservationRequest.Retry r ->
                 pg.later(host.recovery().settings().retry(r.backfill()), () -> pg.handle(r.event()));
         }
     }
@@ -49,12 +49,12 @@ record PgReservations(PgContext pg, PgHost host) {
 
     /** Releases all reservations of a PG that leaves this OSD. */
     void removed() {
-        carryOut(new Effects.Reservation.CancelLocal());
-        carryOut(new Effects.Reservation.CancelRemote());
+        carryOut(new PeeringEffects.ReservationRequest.CancelLocal());
+        carryOut(new PeeringEffects.ReservationRequest.CancelRemote());
     }
 
     private boolean isTooFull() {
-        return host.fullness().compareTo(Fullness.BACKFILLFULL) >= 0;
+        return host.fullness().compareTo(OsdFullState.BACKFILLFULL) >= 0;
     }
 
     /**

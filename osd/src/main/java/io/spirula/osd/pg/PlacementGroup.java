@@ -10,27 +10,27 @@ import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.backend.GroupWrites;
-import io.spirula.osd.backend.ShardReads;
-import io.spirula.osd.client.ClientOps;
-import io.spirula.osd.hook.PoolHooks;
+import io.spirula.osd.backend.PgWriteReplicator;
+import io.spirula.osd.backend.ShardReader;
+import io.spirula.osd.client.PgClientOpQueue;
+import io.spirula.osd.hook.PoolHookSettings;
+import io.spirula.osd.op.ObjectStatSumDelta;
 import io.spirula.osd.op.OpEnvironment;
 import io.spirula.osd.op.PoolSnapshots;
-import io.spirula.osd.op.StatDelta;
-import io.spirula.osd.peering.Effects;
+import io.spirula.osd.peering.PeeringEffects;
 import io.spirula.osd.peering.PeeringEvent;
 import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.peering.PgPeering;
-import io.spirula.osd.pgcore.GroupStatistics;
 import io.spirula.osd.pgcore.PgContext;
-import io.spirula.osd.recovery.LostObjects;
+import io.spirula.osd.pgcore.PgStatsTracker;
+import io.spirula.osd.recovery.MarkUnfoundLost;
 import io.spirula.osd.recovery.RecoveryDriver;
 import io.spirula.osd.recovery.UnfoundListing;
 import io.spirula.osd.scrub.ScrubDriver;
 import io.spirula.osd.snaptrim.SnapTrimmer;
 import io.spirula.osd.store.Transaction;
-import io.spirula.osd.watch.WatchExpiry;
-import io.spirula.osd.watch.Watches;
+import io.spirula.osd.watch.PgWatches;
+import io.spirula.osd.watch.WatchTimeoutHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -47,25 +47,25 @@ public final class PlacementGroup extends PgContext {
     private final PgHost host;
     private final PgPeering peering;
     private final PeeringDriver driver;
-    private final GroupStatistics statistics;
-    private final StatsRecount recount;
-    private final GroupWrites writes;
+    private final PgStatsTracker statistics;
+    private final PgStatsRecount recount;
+    private final PgWriteReplicator writes;
     private final RecoveryDriver recovery;
     private final ScrubDriver scrubs;
     private final SnapTrimmer trimmer;
-    private final Watches watches;
-    private final ClientOps ops;
+    private final PgWatches watches;
+    private final PgClientOpQueue ops;
     private OpEnvironment environment;
-    private PoolHooks hooks;
+    private PoolHookSettings hooks;
 
     private PlacementGroup(ShardPgId id, PgHost host, PgPeering peering) {
         super(id, peering, host);
         this.host = host;
         this.peering = peering;
         driver = new PeeringDriver(this, host, peering);
-        statistics = new GroupStatistics(this, this::changing);
-        recount = new StatsRecount(this, host.recovery().counts());
-        writes = new GroupWrites(this, () -> recovery().proceed());
+        statistics = new PgStatsTracker(this, this::changing);
+        recount = new PgStatsRecount(this, host.recovery().counts());
+        writes = new PgWriteReplicator(this, () -> recovery().proceed());
         recovery = new RecoveryDriver(
                 this,
                 host.recovery(),
@@ -74,15 +74,15 @@ public final class PlacementGroup extends PgContext {
                 object -> ops().backoffs().release(object));
         scrubs = new ScrubDriver(this, host.scrubs(), writes, recovery);
         trimmer = new SnapTrimmer(this, host.snapTrims(), writes, scrubs);
-        WatchExpiry expiry = new WatchExpiry(this, writes, scrubs::holds);
-        watches = new Watches(host, expiry, host::nextNotifyId);
-        ops = new ClientOps(this, host, new ClientOps.Parts(writes, watches, recovery, scrubs));
+        WatchTimeoutHandler expiry = new WatchTimeoutHandler(this, writes, scrubs::holds);
+        watches = new PgWatches(host, expiry, host::nextNotifyId);
+        ops = new PgClientOpQueue(this, host, new PgClientOpQueue.PgComponents(writes, watches, recovery, scrubs));
         environment = makeEnvironment();
         hooks = host.hooks().of(pool());
     }
 
     @Override
-    public GroupStatistics statistics() {
+    public PgStatsTracker statistics() {
         return statistics;
     }
 
@@ -92,7 +92,7 @@ public final class PlacementGroup extends PgContext {
     }
 
     @Override
-    public PoolHooks hooks() {
+    public PoolHookSettings hooks() {
         return hooks;
     }
 
@@ -116,14 +116,14 @@ public final class PlacementGroup extends PgContext {
     /**
      * Passes an object's change in statistics to a running recount or scrub, which may have counted the object already.
      */
-    private void changing(ObjectId object, StatDelta delta) {
+    private void changing(ObjectId object, ObjectStatSumDelta delta) {
         recount.changed(object, delta);
         scrubs.changed(object, delta);
     }
 
     @Override
-    public void isDamagedAt(PgShard member, ObjectId object) {
-        scrubs.repair().mendThere(member, object);
+    public void reportDamagedCopy(PgShard member, ObjectId object) {
+        scrubs.repair().repairPeerCopy(member, object);
     }
 
     /** Starts a PG whose peering has been created, or loaded, at a map. */
@@ -133,11 +133,11 @@ public final class PlacementGroup extends PgContext {
         return pg;
     }
 
-    public ClientOps ops() {
+    public PgClientOpQueue ops() {
         return ops;
     }
 
-    public Watches watches() {
+    public PgWatches watches() {
         return watches;
     }
 
@@ -149,7 +149,7 @@ public final class PlacementGroup extends PgContext {
         return scrubs;
     }
 
-    GroupWrites writes() {
+    PgWriteReplicator writes() {
         return writes;
     }
 
@@ -167,7 +167,7 @@ public final class PlacementGroup extends PgContext {
      * Returns the reply to {@code pg list_unfound}.
      *
      * @param offset the last object of the previous page in JSON, or null for the first page
-     * @throws io.spirula.common.command.Refusal if the offset is malformed
+     * @throws io.spirula.common.command.CommandException if the offset is malformed
      */
     public Json listUnfound(@Nullable String offset) {
         return UnfoundListing.of(members(), offset, peering.queryUnfound());
@@ -176,11 +176,11 @@ public final class PlacementGroup extends PgContext {
     /**
      * Marks the PG's unfound objects as lost, and calls {@code done} once that is committed.
      *
-     * @throws io.spirula.common.command.Refusal if an OSD that might have them was not queried yet, or for a revert in
-     *     an erasure-coded pool
+     * @throws io.spirula.common.command.CommandException if an OSD that might have them was not queried yet, or for a
+     *     revert in an erasure-coded pool
      */
     public void markUnfoundLost(boolean revert, Consumer<Outcome> done) {
-        LostObjects.mark(this, recovery, revert, done);
+        MarkUnfoundLost.mark(this, recovery, revert, done);
     }
 
     /** Returns the latest state transitions, oldest first. */
@@ -199,11 +199,11 @@ public final class PlacementGroup extends PgContext {
 
     // Peering
 
-    /** Advances the PG to the next OSD map. The last map of a batch is followed by a call of {@link #mapsAreIn}. */
+    /** Advances the PG to the next OSD map. The last map of a batch is followed by a call of {@link #activateMap}. */
     void advance(OsdMap map) {
         driver.advance(map, _ -> {});
         recovery.mapAdvanced();
-        ShardReads shards = writes.backend().shards();
+        ShardReader shards = writes.backend().shards();
         if (shards != null) {
             shards.mapAdvanced(map::isUp);
         }
@@ -230,7 +230,7 @@ public final class PlacementGroup extends PgContext {
         driver.advance(map, transaction -> transaction.addAll(merged.ops()));
     }
 
-    void mapsAreIn() {
+    void activateMap() {
         handle(new PeeringEvent.ActMap());
         environment = makeEnvironment();
         hooks = host.hooks().of(pool());
@@ -254,19 +254,19 @@ public final class PlacementGroup extends PgContext {
      * Activates the PG, resumes requests or starts a recount as peering's notices demand. Called after the event's
      * transaction is submitted and its messages are sent.
      */
-    void noticed(Set<Effects.Notice> notices) {
-        if (notices.contains(Effects.Notice.ACTIVE)) {
+    void noticed(Set<PeeringEffects.Notice> notices) {
+        if (notices.contains(PeeringEffects.Notice.ACTIVE)) {
             activate();
-        } else if (isServing() && notices.contains(Effects.Notice.READABLE)) {
+        } else if (isServing() && notices.contains(PeeringEffects.Notice.READABLE)) {
             ops.activated();
         }
-        if (notices.contains(Effects.Notice.CLEAN)) {
+        if (notices.contains(PeeringEffects.Notice.CLEAN)) {
             recount.start();
         }
     }
 
     /** Resumes client operations, recovery, scrubs and trimming after all effects of a peering event. */
-    void handled(Set<Effects.Notice> notices) {
+    void handled(Set<PeeringEffects.Notice> notices) {
         if (!notices.isEmpty()) {
             stateChanged();
         }

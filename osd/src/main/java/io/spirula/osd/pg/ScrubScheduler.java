@@ -4,10 +4,10 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.pg.OsdScrub2;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.peering.RecoveryState;
-import io.spirula.osd.scrub.OsdScrubs;
-import io.spirula.osd.scrub.ScrubPlan;
+import io.spirula.osd.scrub.OsdScrubResources;
+import io.spirula.osd.scrub.ScrubFlags;
+import io.spirula.osd.scrub.ScrubSchedule;
 import io.spirula.osd.scrub.ScrubSettings;
-import io.spirula.osd.scrub.ScrubTimes;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * OSD::sched_scrub, PG::verify_scrub_mode.
  */
 public final class ScrubScheduler {
-    private record Candidate(PlacementGroup pg, Instant due, ScrubPlan plan) {}
+    private record Candidate(PlacementGroup pg, Instant due, ScrubFlags plan) {}
 
     private final PgHost host;
-    private final SortedMap<ShardPgId, PlacementGroup> groups;
+    private final SortedMap<ShardPgId, PlacementGroup> pgs;
     private final DoubleSupplier load;
 
     /**
@@ -33,18 +33,18 @@ public final class ScrubScheduler {
      *
      * @param load supplies the host's load average per processor
      */
-    public ScrubScheduler(PgHost host, PlacementGroups groups, DoubleSupplier load) {
+    public ScrubScheduler(PgHost host, PgRegistry pgs, DoubleSupplier load) {
         this.host = host;
-        this.groups = groups.byId();
+        this.pgs = pgs.byId();
         this.load = load;
     }
 
     /** Handles a request to scrub PGs of which this OSD is the primary. */
     public void request(OsdScrub2 message) {
         for (ShardPgId id : message.pgs()) {
-            PlacementGroup pg = groups.get(id);
+            PlacementGroup pg = pgs.get(id);
             if (pg != null && pg.isPrimary()) {
-                pg.scrubs().request(ScrubPlan.requested(message.deep(), message.repair()));
+                pg.scrubs().request(ScrubFlags.requested(message.deep(), message.repair()));
             }
         }
         tick();
@@ -52,13 +52,13 @@ public final class ScrubScheduler {
 
     /** Starts the scrubs that may start now. Called about every second. */
     public void tick() {
-        OsdScrubs scrubs = host.scrubs();
+        OsdScrubResources scrubs = host.scrubs();
         if (!scrubs.canReserve()) {
             return;
         }
         Instant now = host.clock().now();
         List<Candidate> candidates = new ArrayList<>();
-        for (PlacementGroup pg : groups.values()) {
+        for (PlacementGroup pg : pgs.values()) {
             Candidate candidate = pg.scrubs().isReady(now) ? candidate(pg, now) : null;
             if (candidate != null) {
                 candidates.add(candidate);
@@ -71,7 +71,7 @@ public final class ScrubScheduler {
             if (!c.plan.required() && recovering && !scrubs.settings().duringRecovery()) {
                 return;
             }
-            if (!scrubs.reserve(OsdScrubs.Role.PRIMARY)) {
+            if (!scrubs.reserve(OsdScrubResources.Role.PRIMARY)) {
                 return;
             }
             c.pg.scrubs().start(c.plan);
@@ -83,34 +83,35 @@ public final class ScrubScheduler {
      *
      * @param forced whether the scrub was requested
      */
-    public record Scheduled(ShardPgId pg, Instant due, Instant deadline, boolean forced) {}
+    public record ScheduledScrub(ShardPgId pg, Instant due, Instant deadline, boolean forced) {}
 
     /** Returns the next scrubs of all PGs of which this OSD is the primary, earliest first. */
-    public List<Scheduled> scheduled() {
-        List<Scheduled> all = new ArrayList<>();
-        for (PlacementGroup pg : groups.values()) {
+    public List<ScheduledScrub> scheduled() {
+        List<ScheduledScrub> all = new ArrayList<>();
+        for (PlacementGroup pg : pgs.values()) {
             PgPool pool = pg.pool();
             if (!pg.isPrimary() || pool == null) {
                 continue;
             }
-            ScrubTimes times = host.scrubs().settings().times();
-            ScrubTimes.Due due = times.due(pg.id().pg(), pool, pg.scrubs().history());
+            ScrubSchedule times = host.scrubs().settings().times();
+            ScrubSchedule.DueTime due =
+                    times.due(pg.id().pg(), pool, pg.scrubs().history());
             boolean forced = pg.scrubs().wanted() != null;
-            all.add(new Scheduled(
+            all.add(new ScheduledScrub(
                     pg.id(), forced ? Instant.EPOCH : due.at(), forced ? Instant.EPOCH : due.deadline(), forced));
         }
-        all.sort(Comparator.comparing(Scheduled::due));
+        all.sort(Comparator.comparing(ScheduledScrub::due));
         return all;
     }
 
     private boolean isRecovering() {
-        return groups.values().stream()
+        return pgs.values().stream()
                 .anyMatch(pg -> pg.state() instanceof RecoveryState.Recovering
                         || pg.state() instanceof RecoveryState.Backfilling);
     }
 
     private @Nullable Candidate candidate(PlacementGroup pg, Instant now) {
-        ScrubPlan wanted = pg.scrubs().wanted();
+        ScrubFlags wanted = pg.scrubs().wanted();
         if (wanted != null) {
             return new Candidate(pg, Instant.EPOCH, wanted);
         }
@@ -119,25 +120,25 @@ public final class ScrubScheduler {
             return null;
         }
         ScrubSettings settings = host.scrubs().settings();
-        ScrubTimes times = settings.times();
-        ScrubTimes.Due due = times.due(pg.id().pg(), pool, pg.scrubs().history());
+        ScrubSchedule times = settings.times();
+        ScrubSchedule.DueTime due = times.due(pg.id().pg(), pool, pg.scrubs().history());
         if (due.at().isAfter(now) || due.deadline().isAfter(now) && !isGoodTime(times, now)) {
             return null;
         }
         boolean deep = pg.scrubs().hasDeepErrors()
                 || times.isTimeForDeep(pg.id().pg(), pool, pg.scrubs().history(), now);
-        if (deep && !ScrubTimes.mayScrub(host.map(), pool, true)) {
+        if (deep && !ScrubSchedule.mayScrub(host.map(), pool, true)) {
             if (pg.scrubs().hasDeepErrors()) {
                 return null; // a shallow scrub would reset the deep errors
             }
             deep = false;
         }
-        return ScrubTimes.mayScrub(host.map(), pool, deep)
-                ? new Candidate(pg, due.at(), ScrubPlan.scheduled(deep, settings.autoRepair()))
+        return ScrubSchedule.mayScrub(host.map(), pool, deep)
+                ? new Candidate(pg, due.at(), ScrubFlags.scheduled(deep, settings.autoRepair()))
                 : null;
     }
 
-    private boolean isGoodTime(ScrubTimes times, Instant now) {
+    private boolean isGoodTime(ScrubSchedule times, Instant now) {
         return times.permits(now, ZoneId.systemDefault()) && load.getAsDouble() < times.loadThreshold();
     }
 }

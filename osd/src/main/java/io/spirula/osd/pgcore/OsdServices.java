@@ -6,7 +6,7 @@ import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.message.Message;
 import io.spirula.common.monclient.ClusterLog;
-import io.spirula.osd.queue.Hedging;
+import io.spirula.osd.queue.HedgedReadPolicy;
 import io.spirula.osd.queue.OpQueue;
 import io.spirula.osd.store.ObjectStore;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +22,8 @@ public interface OsdServices {
     }
 
     /**
-     * Returns the OSD's configuration. Use {@link io.spirula.common.config.Live} to follow an option's changes at run
-     * time.
+     * Returns the OSD's configuration. Use {@link io.spirula.common.config.LiveSettings} to follow an option's changes
+     * at run time.
      */
     Config config();
 
@@ -46,13 +46,13 @@ public interface OsdServices {
      * Returns the policy for hedged reads, which decides when an erasure-coded read tries other shards instead of a
      * slow one.
      */
-    Hedging hedging();
+    HedgedReadPolicy hedging();
 
     /** Returns how full this OSD's store is. */
-    Fullness fullness();
+    OsdFullState fullness();
 
     /** Returns the free space of this OSD and of its peers. */
-    SpaceLedger space();
+    FreeSpaceLedger space();
 
     /** Sends a message over the cluster network. Does nothing if the OSD is down in the newest map. */
     void sendToOsd(int osd, Message message);

@@ -2,7 +2,7 @@ package io.spirula.osd.pgcore;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.maps.PgLineage;
+import io.spirula.common.maps.PgSplitMerge;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.message.Message;
 import io.spirula.common.pg.PgHistory;
@@ -12,9 +12,9 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.hook.PoolHooks;
+import io.spirula.osd.hook.PoolHookSettings;
 import io.spirula.osd.op.ObjectContext;
-import io.spirula.osd.op.ObjectContexts;
+import io.spirula.osd.op.ObjectContextCache;
 import io.spirula.osd.op.OpEnvironment;
 import io.spirula.osd.peering.PeeringEvent;
 import io.spirula.osd.peering.PeeringMap;
@@ -22,8 +22,8 @@ import io.spirula.osd.peering.PeeringState;
 import io.spirula.osd.peering.PgMembers;
 import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.pglog.PgLog;
-import io.spirula.osd.queue.Work;
 import io.spirula.osd.queue.WorkClass;
+import io.spirula.osd.queue.WorkItem;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -48,7 +48,7 @@ public abstract class PgContext {
     private final PgPeering peering;
     private final PgMembers members;
     private final OsdServices osd;
-    private final ObjectContexts contexts;
+    private final ObjectContextCache contexts;
     private boolean serving;
     private boolean ended;
 
@@ -58,7 +58,7 @@ public abstract class PgContext {
         this.osd = osd;
         collection = CollectionId.of(id);
         members = peering.members();
-        contexts = new ObjectContexts(osd.store(), collection, IDLE_CONTEXTS, peering.members()::oldestValid);
+        contexts = new ObjectContextCache(osd.store(), collection, IDLE_CONTEXTS, peering.members()::oldestValid);
     }
 
     public OsdServices osd() {
@@ -66,7 +66,7 @@ public abstract class PgContext {
     }
 
     /** Returns the PG's cache of object contexts. */
-    public ObjectContexts contexts() {
+    public ObjectContextCache contexts() {
         return contexts;
     }
 
@@ -74,12 +74,12 @@ public abstract class PgContext {
         return members.log();
     }
 
-    public abstract GroupStatistics statistics();
+    public abstract PgStatsTracker statistics();
 
     /** Returns the environment in which client operations execute, as of the newest OSD map. */
     public abstract OpEnvironment environment();
 
-    public abstract PoolHooks hooks();
+    public abstract PoolHookSettings hooks();
 
     public ShardPgId id() {
         return id;
@@ -172,7 +172,7 @@ public abstract class PgContext {
 
     /** Adds an internal task to the op queue. It may run before this call returns. */
     public void enqueue(WorkClass kind, long bytes, Runnable task) {
-        osd.queue().add(new Work.Task(kind, osd.whoami(), bytes, task));
+        osd.queue().add(new WorkItem.Task(kind, osd.whoami(), bytes, task));
     }
 
     /** Runs a task once it has an object's exclusive lock, unless the interval has ended by then. */
@@ -230,7 +230,7 @@ public abstract class PgContext {
      */
     public void requireOwn(ObjectId object) {
         PgId own = id.pg();
-        if (object.pool() != own.pool() || PgLineage.parent(object.hash(), map().pgNum()) != own.seed()) {
+        if (object.pool() != own.pool() || PgSplitMerge.parent(object.hash(), map().pgNum()) != own.seed()) {
             throw new MalformedInput("object " + object + " is not in placement group " + own);
         }
     }
@@ -301,7 +301,7 @@ public abstract class PgContext {
     }
 
     /** On the primary: marks a peer's damaged copy of an object as missing, so that recovery replaces it. */
-    public abstract void isDamagedAt(PgShard member, ObjectId object);
+    public abstract void reportDamagedCopy(PgShard member, ObjectId object);
 
     @Override
     public String toString() {

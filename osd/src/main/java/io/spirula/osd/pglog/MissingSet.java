@@ -107,7 +107,7 @@ public final class MissingSet {
      * the object is not missing.
      */
     public boolean isSkippedBy(PgLogEntry entry, int shard) {
-        return PartialWrites.skips(entry, shard) && !contains(entry.object());
+        return EcPartialWrites.skips(entry, shard) && !contains(entry.object());
     }
 
     /** Marks an object as missing with no clean regions, so that recovery copies all of it. */

@@ -4,13 +4,13 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PgStats;
-import io.spirula.osd.op.StatDelta;
+import io.spirula.osd.op.ObjectStatSumDelta;
 
 /**
  * The statistics of a placement group that clients' operations change. Every operation adds to them, and every write
  * stores and replicates them.
  */
-public final class PgCounters extends StatDelta {
+public final class PgCounters extends ObjectStatSumDelta {
     private static final int ESTIMATED = 1;
     private static final int HAS_CLONES = 2;
 
@@ -67,7 +67,7 @@ public final class PgCounters extends StatDelta {
     private boolean estimated;
 
     /** Replaces the object and byte counts with recounted ones, and clears their mark as estimates. */
-    public void set(StatDelta counted) {
+    public void set(ObjectStatSumDelta counted) {
         objects = counted.objects;
         bytes = counted.bytes;
         omaps = counted.omaps;
@@ -77,14 +77,14 @@ public final class PgCounters extends StatDelta {
     }
 
     /** Marks the object and byte counts as estimates, so that the PG recounts them. */
-    public void guess() {
+    public void markEstimated() {
         estimated = true;
     }
 
     /** Returns the counters in a PG's statistics. */
-    public static PgCounters of(PgStats group) {
+    public static PgCounters of(PgStats pgStats) {
         PgCounters c = new PgCounters();
-        ObjectStats stats = group.stats();
+        ObjectStats stats = pgStats.stats();
         c.objects = stats.get(Counter.OBJECTS);
         c.bytes = stats.get(Counter.BYTES);
         c.omaps = stats.get(Counter.OBJECTS_OMAP);
@@ -94,14 +94,14 @@ public final class PgCounters extends StatDelta {
         c.readKb = stats.get(Counter.READ_KIB);
         c.writes = stats.get(Counter.WRITES);
         c.writeKb = stats.get(Counter.WRITE_KIB);
-        c.estimated = group.invalid().stats();
+        c.estimated = pgStats.invalid().stats();
         return c;
     }
 
     /** Returns a PG's statistics with these counters. */
-    public PgStats into(PgStats group) {
-        ObjectStats stats = group.stats()
+    public PgStats into(PgStats pgStats) {
+        ObjectStats stats = pgStats.stats()
                 .with(COUNTERS, objects, bytes, reads, readKb, writes, writeKb, objects, omaps, clones, whiteouts);
-        return group.withStats(stats, estimated);
+        return pgStats.withStats(stats, estimated);
     }
 }

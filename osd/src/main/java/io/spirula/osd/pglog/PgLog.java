@@ -6,7 +6,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.pg.OpReturn;
 import io.spirula.common.pg.PgLogDup;
 import io.spirula.common.pg.PgLogEntry;
-import io.spirula.common.pg.PgLogRecord;
+import io.spirula.common.pg.PgLogSlice;
 import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
@@ -47,7 +47,7 @@ public final class PgLog {
     }
 
     /** The logged result of a completed request, with which a resend of the request is answered. */
-    public record Answer(EVersion version, long userVersion, int returnCode, List<OpReturn> opReturns) {}
+    public record LoggedResult(EVersion version, long userVersion, int returnCode, List<OpReturn> opReturns) {}
 
     /** The key of the stored tail, which is the version before the oldest entry. */
     public static final Bytes TAIL_KEY = Bytes.of("_log_tail");
@@ -62,7 +62,7 @@ public final class PgLog {
     /** The key of the list of dups that {@link #storeAsLists} writes. */
     private static final Bytes DUP_LIST_KEY = Bytes.of("_dups");
 
-    private static final int LOAD_AT_ONCE = 1000;
+    private static final int LOAD_BATCH_SIZE = 1000;
     private static final int LOAD_BYTES_MAX = 4 << 20;
 
     /**
@@ -81,9 +81,9 @@ public final class PgLog {
 
     private final PgMeta meta;
     private final Supplier<Limits> limits;
-    private final Rollbacks rollbacks;
+    private final EcRollbackRecords rollbacks;
     private final ArrayDeque<PgLogEntry> entries = new ArrayDeque<>();
-    private final LogIndex index = new LogIndex(entries);
+    private final PgLogIndex index = new PgLogIndex(entries);
     private final LinkedHashMap<ReqId, PgLogDup> dups = new LinkedHashMap<>();
     /** The number of dups, counted from the oldest, that are stored together under {@link #DUP_LIST_KEY}. */
     private int listedDups;
@@ -114,11 +114,11 @@ public final class PgLog {
     public PgLog(PgMeta meta, Supplier<Limits> limits) {
         this.meta = meta;
         this.limits = limits;
-        rollbacks = new Rollbacks(meta);
+        rollbacks = new EcRollbackRecords(meta);
     }
 
     /** Creates a log in memory from another OSD's, for comparison. */
-    static PgLog of(PgLogRecord record) {
+    static PgLog of(PgLogSlice record) {
         PgLog log = new PgLog(new PgMeta(ShardPgId.replica(new PgId(0, 0))), () -> Limits.DEFAULT);
         log.tail = record.tail();
         log.head = record.tail();
@@ -128,7 +128,7 @@ public final class PgLog {
     }
 
     /** Returns the rollback records of the newest writes; empty in a replicated PG. */
-    public Rollbacks rollbacks() {
+    public EcRollbackRecords rollbacks() {
         return rollbacks;
     }
 
@@ -169,27 +169,29 @@ public final class PgLog {
      * Returns the result of a request that was carried out before, or null if it is unknown. A resent request gets the
      * same reply.
      */
-    public @Nullable Answer answerTo(ReqId request) {
+    public @Nullable LoggedResult resultOf(ReqId request) {
         PgLogEntry entry = index.find(request);
         if (entry != null) {
             return answer(entry, request);
         }
         PgLogDup dup = dups.get(request);
-        return dup == null ? null : new Answer(dup.version(), dup.userVersion(), dup.returnCode(), dup.opReturns());
+        return dup == null
+                ? null
+                : new LoggedResult(dup.version(), dup.userVersion(), dup.returnCode(), dup.opReturns());
     }
 
     /** Returns the result of one of the requests that an entry includes. */
-    private static Answer answer(PgLogEntry entry, ReqId request) {
+    private static LoggedResult answer(PgLogEntry entry, ReqId request) {
         for (PgLogEntry.ExtraReqId extra : entry.extraReqIds()) {
             if (extra.reqId().equals(request)) {
-                return new Answer(entry.version(), extra.userVersion(), extra.returnCode(), List.of());
+                return new LoggedResult(entry.version(), extra.userVersion(), extra.returnCode(), List.of());
             }
         }
-        return new Answer(entry.version(), entry.userVersion(), entry.returnCode(), entry.opReturns());
+        return new LoggedResult(entry.version(), entry.userVersion(), entry.returnCode(), entry.opReturns());
     }
 
     public void append(PgLogEntry entry) {
-        append(LogRecord.of(entry, null));
+        append(EncodedLogEntry.of(entry, null));
     }
 
     /**
@@ -197,7 +199,7 @@ public final class PgLog {
      *
      * @throws IllegalStateException if it is not newer than the head
      */
-    public void append(LogRecord record) {
+    public void append(EncodedLogEntry record) {
         PgLogEntry entry = record.entry();
         if (entry.version().compareTo(head) <= 0) {
             throw new IllegalStateException("log entry " + entry.version() + " does not follow " + head);
@@ -389,9 +391,9 @@ public final class PgLog {
      * Returns the entries newer than {@code since}, and all dups, for a message. The tail is an entry of this log, so
      * that a peer that asks with a version unknown here finds out where its log diverged. Ceph: copy_after.
      */
-    public PgLogRecord copyAfter(EVersion since) {
+    public PgLogSlice copyAfter(EVersion since) {
         EVersion from = newestUpTo(since);
-        return new PgLogRecord(head, from, after(from), head, tail, List.copyOf(dups.values()));
+        return new PgLogSlice(head, from, after(from), head, tail, List.copyOf(dups.values()));
     }
 
     /** Returns the newest version in the log that is not above {@code version}, or the tail if there is none. */
@@ -406,7 +408,7 @@ public final class PgLog {
     }
 
     /** Returns the newest {@code count} entries for a message. Ceph: copy_up_to. */
-    public PgLogRecord copyNewest(int count) {
+    public PgLogSlice copyNewest(int count) {
         List<PgLogEntry> all = List.copyOf(entries);
         if (all.size() <= count) {
             return copyAfter(tail);
@@ -447,7 +449,7 @@ public final class PgLog {
     }
 
     /** Replaces the contents with another log's. */
-    void replace(PgLogRecord other) {
+    void replace(PgLogSlice other) {
         detachDups();
         rewind(EVersion.ZERO);
         tail = other.tail();
@@ -556,12 +558,12 @@ public final class PgLog {
      * @param lastUpdate the log's head when the PG info was last stored
      * @return the fast info of the newest write; null if the stored PG info is up to date
      */
-    public @Nullable FastInfo load(ObjectStore store, EVersion lastUpdate, MissingSet missing) {
+    public @Nullable PgFastInfo load(ObjectStore store, EVersion lastUpdate, MissingSet missing) {
         List<PgLogDup> own = new ArrayList<>();
         Bytes encodedTail = store.omapValues(meta.collection(), meta.object(), List.of(TAIL_KEY))
                 .get(TAIL_KEY);
         EVersion storedTail = encodedTail == null ? EVersion.ZERO : EVersion.CODEC.fromBytes(encodedTail);
-        FastInfo newest = null;
+        PgFastInfo newest = null;
         head = lastUpdate; // the newest entry may be older, if a split moved later ones to another PG
         Bytes after = null;
         for (SortedMap<Bytes, Bytes> page = page(store, null); !page.isEmpty(); page = page(store, after)) {
@@ -570,9 +572,9 @@ public final class PgLog {
                 Bytes value = pair.getValue();
                 if (key.startsWith(DUP_PREFIX)) {
                     own.add(PgLogDup.CODEC.fromBytes(value));
-                } else if (key.startsWith(Rollbacks.PREFIX)) {
+                } else if (key.startsWith(EcRollbackRecords.PREFIX)) {
                     rollbacks.load(key, value);
-                } else if (key.equals(Rollbacks.SETTLED_KEY)) {
+                } else if (key.equals(EcRollbackRecords.SETTLED_KEY)) {
                     rollbacks.loadSettled(value);
                 } else if (key.equals(ENTRY_LIST_KEY)) {
                     new Decoder(value).list(in -> in.get(PgLogEntry.CODEC)).forEach(entry -> {
@@ -584,7 +586,7 @@ public final class PgLog {
                     new Decoder(value).list(in -> in.get(PgLogDup.CODEC)).forEach(dup -> dups.put(dup.reqId(), dup));
                     listedDups = dups.size();
                 } else if (!key.isEmpty() && key.get(0) >= '0' && key.get(0) <= '9') {
-                    LogRecord record = LogRecord.decode(value);
+                    EncodedLogEntry record = EncodedLogEntry.decode(value);
                     boolean isTrimmed = record.entry().version().compareTo(storedTail) <= 0;
                     entries.addLast(isTrimmed ? shortened(record.entry()) : record.entry());
                     index.appended(entries.getLast());
@@ -622,7 +624,7 @@ public final class PgLog {
     }
 
     private SortedMap<Bytes, Bytes> page(ObjectStore store, @Nullable Bytes after) {
-        return store.omap(meta.collection(), meta.object(), after, LOAD_AT_ONCE, LOAD_BYTES_MAX);
+        return store.omap(meta.collection(), meta.object(), after, LOAD_BATCH_SIZE, LOAD_BYTES_MAX);
     }
 
     /** Returns a dup's omap key. It includes the request id, because merged PGs have versions in common. */

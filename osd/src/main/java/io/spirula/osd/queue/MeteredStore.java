@@ -1,7 +1,7 @@
 package io.spirula.osd.queue;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.metrics.Latency;
+import io.spirula.common.metrics.LatencyCounter;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
@@ -24,15 +24,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store that counts its load in a {@link StoreLoad}: writes until they are durable, and reads until they are
+ * A store that counts its load in a {@link StoreInFlightBytes}: writes until they are durable, and reads until they are
  * completed. It also measures how long writes take.
  */
 public final class MeteredStore implements ObjectStore {
     private final ObjectStore store;
-    private final StoreLoad load;
+    private final StoreInFlightBytes load;
     private final LongSupplier nanoTime;
     private final PerfCounters counters = new PerfCounters("bluestore");
-    private final Latency commits =
+    private final LatencyCounter commits =
             counters.latency("commit_lat", PerfCounters.Description.shown("Average commit latency", "c_l", 10));
 
     /**
@@ -40,18 +40,18 @@ public final class MeteredStore implements ObjectStore {
      *
      * @param nanoTime the clock for latencies
      */
-    public MeteredStore(ObjectStore store, StoreLoad load, LongSupplier nanoTime) {
+    public MeteredStore(ObjectStore store, StoreInFlightBytes load, LongSupplier nanoTime) {
         this.store = store;
         this.load = load;
         this.nanoTime = nanoTime;
         counters.total(
                 "onode_hits",
                 PerfCounters.Description.shown("Sum for onode-lookups hit in the cache", "o_ht", 5),
-                () -> store.cacheUse().hits());
+                () -> store.cacheStats().hits());
         counters.total(
                 "onode_misses",
                 PerfCounters.Description.shown("Sum for onode-lookups missed in the cache", "o_ms", 5),
-                () -> store.cacheUse().misses());
+                () -> store.cacheStats().misses());
     }
 
     /** Returns the store's performance counters. They have the names of BlueStore's. */
@@ -66,7 +66,7 @@ public final class MeteredStore implements ObjectStore {
     }
 
     /** Returns the commit latency counter: the time from submitting a transaction until it is durable. */
-    public Latency commits() {
+    public LatencyCounter commits() {
         return commits;
     }
 
@@ -88,7 +88,7 @@ public final class MeteredStore implements ObjectStore {
     }
 
     @Override
-    public void stage(List<ObjectChange.Write> writes, Consumer<Staged> ready) {
+    public void stage(List<ObjectChange.Write> writes, Consumer<StagedWrites> ready) {
         long bytes = writes.stream().mapToLong(write -> write.data().size()).sum();
         load.began(bytes);
         store.stage(writes, staged -> {
@@ -103,7 +103,7 @@ public final class MeteredStore implements ObjectStore {
     }
 
     @Override
-    public void read(CollectionId collection, ObjectId object, long offset, long length, ReadDone done) {
+    public void read(CollectionId collection, ObjectId object, long offset, long length, ReadCallback done) {
         long bytes = bytes(collection, object, offset, length);
         load.began(bytes);
         MeteredRead read = new MeteredRead(bytes, done);
@@ -118,12 +118,12 @@ public final class MeteredStore implements ObjectStore {
     /**
      * A read callback that subtracts the read from the store's load exactly once, even if the wrapped callback throws.
      */
-    private final class MeteredRead implements ReadDone {
+    private final class MeteredRead implements ReadCallback {
         private final long bytes;
-        private final ReadDone reader;
+        private final ReadCallback reader;
         private boolean ended;
 
-        MeteredRead(long bytes, ReadDone reader) {
+        MeteredRead(long bytes, ReadCallback reader) {
             this.bytes = bytes;
             this.reader = reader;
         }
@@ -254,13 +254,13 @@ public final class MeteredStore implements ObjectStore {
     }
 
     @Override
-    public CacheUse cacheUse() {
-        return store.cacheUse();
+    public CacheStats cacheStats() {
+        return store.cacheStats();
     }
 
     @Override
-    public void forgetCached() {
-        store.forgetCached();
+    public void dropCaches() {
+        store.dropCaches();
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.spirula.osd.queue;
 
 import io.spirula.common.command.Json;
-import io.spirula.common.config.Live;
+import io.spirula.common.config.LiveSettings;
 import io.spirula.common.env.Reactor;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -14,36 +14,36 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OpQueue {
     /** The maximum number of work items per reactor task, so that messages and completions are handled in between. */
-    private static final int AT_ONCE = 64;
+    private static final int BATCH_SIZE = 64;
 
     private final Reactor reactor;
-    private final StoreLoad load;
+    private final StoreInFlightBytes load;
     private WorkScheduler scheduler;
     private boolean mclock;
     private boolean running;
     private boolean scheduled;
     private Reactor.@Nullable Timer timer;
 
-    public OpQueue(Reactor reactor, StoreLoad load, Live<QueueSettings> settings) {
+    public OpQueue(Reactor reactor, StoreInFlightBytes load, LiveSettings<OpQueueSettings> settings) {
         this.reactor = reactor;
         this.load = load;
         mclock = settings.get().mclock();
         scheduler = scheduler(settings.get());
-        load.whenEased(this::runSoon);
+        load.whenBelowLimit(this::runSoon);
         settings.whenChanged(this::configure);
     }
 
-    private static WorkScheduler scheduler(QueueSettings settings) {
-        return settings.mclock() ? new DmClock(settings) : new WeightedQueue(settings);
+    private static WorkScheduler scheduler(OpQueueSettings settings) {
+        return settings.mclock() ? new DmClockScheduler(settings) : new WeightedScheduler(settings);
     }
 
     /** Applies changed shares. As in Ceph, a change of the scheduler itself takes effect after a restart. */
-    private void configure(QueueSettings settings) {
+    private void configure(OpQueueSettings settings) {
         scheduler.configure(settings);
         runSoon();
     }
 
-    public void add(Work work) {
+    public void add(WorkItem work) {
         if (!mclock && !running && scheduler.size() == 0 && load.takesMore()) {
             work.run();
             return;
@@ -58,7 +58,7 @@ public final class OpQueue {
         return scheduler.size();
     }
 
-    public void forEach(Consumer<Work> visitor) {
+    public void forEach(Consumer<WorkItem> visitor) {
         scheduler.forEach(visitor);
     }
 
@@ -79,8 +79,8 @@ public final class OpQueue {
     private void run() {
         running = true;
         try {
-            for (int i = 0; i < AT_ONCE && load.takesMore(); i++) {
-                Work work = scheduler.next(reactor.clock().nanoTime());
+            for (int i = 0; i < BATCH_SIZE && load.takesMore(); i++) {
+                WorkItem work = scheduler.next(reactor.clock().nanoTime());
                 if (work == null) {
                     waitForTime();
                     return;

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
  * a monotonic time in nanoseconds.
  */
 interface WorkScheduler {
-    void add(Work work, long nowNanos);
+    void add(WorkItem work, long nowNanos);
 
     /** Removes and returns the next work item, or null if there is none or the limits allow none yet. */
     @Nullable
-    Work next(long nowNanos);
+    WorkItem next(long nowNanos);
 
     /**
      * Returns the time in nanoseconds at which the limits allow the next work item. Called only if there is waiting
@@ -24,9 +24,9 @@ interface WorkScheduler {
     int size();
 
     /** Applies changed weights and mClock parameters to the work that is dequeued from now on. */
-    void configure(QueueSettings settings);
+    void configure(OpQueueSettings settings);
 
-    void forEach(Consumer<Work> visitor);
+    void forEach(Consumer<WorkItem> visitor);
 
     /** Returns the state for dump_op_pq_state. */
     Json dump();

@@ -27,12 +27,12 @@ final class Backfill {
     private final PgShard target;
     private final PgMembers members;
     private final RecoveryPlan.Env env;
-    private final RepeatedRead listRead = new RepeatedRead();
-    private final RepeatedRead versionRead = new RepeatedRead();
+    private final RetriedLookup listRead = new RetriedLookup();
+    private final RetriedLookup versionRead = new RetriedLookup();
 
     private ObjectId position;
-    private ObjectId toldOf;
-    private int sinceTold;
+    private ObjectId reportedPosition;
+    private int sinceReported;
     /** The backfill target's objects after {@code position} and up to {@code scannedTo}, with their versions. */
     private final TreeMap<ObjectId, EVersion> theirs = new TreeMap<>();
 
@@ -40,7 +40,7 @@ final class Backfill {
     private boolean scanning;
     private List<ObjectId> mine = List.of();
     private int nextMine;
-    private boolean mineGoOn;
+    private boolean hasMoreLocal;
     private EVersion listedAt = EVersion.MAX;
     /** The objects whose pushes are in flight, each with the backfill position before it. */
     private final TreeMap<ObjectId, ObjectId> inFlight = new TreeMap<>();
@@ -50,7 +50,7 @@ final class Backfill {
         this.members = members;
         this.env = env;
         position = theirs.lastBackfill();
-        toldOf = position;
+        reportedPosition = position;
         scannedTo = position;
         members.countBackfilled(target, 0);
     }
@@ -78,19 +78,19 @@ final class Backfill {
     /** Records that the backfill target has committed a pushed object. */
     void arrived(ObjectId object) {
         if (inFlight.remove(object) != null) {
-            members.isOnItsWay(target, object, false);
-            sinceTold++;
+            members.setBackfillInFlight(target, object, false);
+            sinceReported++;
             members.countBackfilled(target, 1);
         }
     }
 
     /**
-     * Advances the backfill. Adds the objects to push to {@code pushes}, up to a size of {@code room}, and scans,
+     * Advances the backfill. Adds the objects to push to {@code pushes}, up to a size of {@code limit}, and scans,
      * removals and progress messages to {@code steps}.
      */
-    void next(int room, List<ObjectId> pushes, List<RecoveryStep> steps) {
+    void next(int limit, List<ObjectId> pushes, List<RecoveryStep> steps) {
         TreeMap<ObjectId, EVersion> surplus = new TreeMap<>();
-        while (pushes.size() < room && !position.max() && listOurs()) {
+        while (pushes.size() < limit && !position.max() && listOurs()) {
             ObjectId ours = nextMine < mine.size() ? mine.get(nextMine) : null;
             ObjectId other = theirs.isEmpty() ? null : theirs.firstKey();
             if (ours == null && other == null) {
@@ -107,7 +107,7 @@ final class Backfill {
                 EVersion had = ours.equals(other) ? theirs.firstEntry().getValue() : null;
                 EVersion have = had == null
                         ? EVersion.ZERO
-                        : versionRead.get(() -> StoredVersions.of(env.store(), members.collection(), ours));
+                        : versionRead.get(() -> BackfillInterval.of(env.store(), members.collection(), ours));
                 if (have == null) {
                     break;
                 }
@@ -120,22 +120,22 @@ final class Backfill {
                     theirs.pollFirstEntry();
                 }
                 if (same) {
-                    sinceTold++;
+                    sinceReported++;
                     members.countBackfilled(target, 1);
                 } else {
                     inFlight.put(ours, position);
-                    members.isOnItsWay(target, ours, true);
+                    members.setBackfillInFlight(target, ours, true);
                     pushes.add(ours);
                 }
                 position = ours;
             }
         }
-        members.backfilledThere(target, position);
+        members.backfilledOnPeer(target, position);
         if (!surplus.isEmpty()) {
-            sinceTold += surplus.size();
+            sinceReported += surplus.size();
             steps.add(new RecoveryStep.Remove(target, surplus));
         }
-        tell(steps);
+        sendProgress(steps);
     }
 
     /**
@@ -143,7 +143,7 @@ final class Backfill {
      * disk. The retry finds the data in the store's cache. Damaged blocks never enter the cache, so the third attempt
      * blocks.
      */
-    private final class RepeatedRead {
+    private final class RetriedLookup {
         private int misses;
 
         /**
@@ -181,7 +181,7 @@ final class Backfill {
     /** Updates the list of the primary's objects. Returns false if it has to be read from the disk. */
     private boolean listOurs() {
         EVersion now = members.info().lastUpdate();
-        if (listedAt.equals(now) && (nextMine < mine.size() || !mineGoOn)) {
+        if (listedAt.equals(now) && (nextMine < mine.size() || !hasMoreLocal)) {
             return true;
         }
         int least = env.settings().get().scanMin();
@@ -192,7 +192,7 @@ final class Backfill {
             return false;
         }
         listedAt = now;
-        mineGoOn = some.size() > least;
+        hasMoreLocal = some.size() > least;
         mine = some.stream()
                 .filter(o -> o.compareTo(position) > 0 && !o.name().isEmpty())
                 .toList();
@@ -203,11 +203,11 @@ final class Backfill {
     /**
      * Adds a step that sends the target its new last_backfill, after a batch of objects and at the end of the backfill.
      */
-    private void tell(List<RecoveryStep> steps) {
+    private void sendProgress(List<RecoveryStep> steps) {
         ObjectId reached = inFlight.isEmpty() ? position : inFlight.firstEntry().getValue();
-        if (!reached.equals(toldOf) && (reached.max() || sinceTold >= OBJECTS_BETWEEN_NOTES)) {
-            toldOf = reached;
-            sinceTold = 0;
+        if (!reached.equals(reportedPosition) && (reached.max() || sinceReported >= OBJECTS_BETWEEN_NOTES)) {
+            reportedPosition = reached;
+            sinceReported = 0;
             steps.add(new RecoveryStep.Progress(target, reached));
         }
     }

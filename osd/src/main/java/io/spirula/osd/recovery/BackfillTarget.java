@@ -19,7 +19,7 @@ record BackfillTarget(PgContext pg, RecoveryDriver driver) {
         int most = driver.resources.settings().scanMax() + 1;
         ObjectId begin = message.begin();
         pg.lookUp(
-                () -> StoredVersions.scan(pg.store(), pg.collection(), begin, most),
+                () -> BackfillInterval.scan(pg.store(), pg.collection(), begin, most),
                 found -> driver.messages.scan(message.from(), OsdPgScan.DIGEST, begin, found));
     }
 
@@ -38,7 +38,7 @@ record BackfillTarget(PgContext pg, RecoveryDriver driver) {
      */
     void progressed(PgShard primary, OsdPgBackfill message) {
         Transaction transaction = new Transaction();
-        pg.members().backfilledHere(message.lastBackfill(), message.stats(), transaction);
+        pg.members().backfilledLocally(message.lastBackfill(), message.stats(), transaction);
         pg.store().submit(transaction, pg.inThisInterval(() -> {
             if (message.op() == OsdPgBackfill.FINISH) {
                 driver.messages.position(primary, OsdPgBackfill.FINISH_ACK, message.lastBackfill());

@@ -23,7 +23,7 @@ import io.spirula.common.pg.dump.PgDump;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.backend.GroupWrites;
+import io.spirula.osd.backend.PgWriteReplicator;
 import io.spirula.osd.peering.PeeringState;
 import io.spirula.osd.peering.PgMembers;
 import io.spirula.osd.peering.RecoveryEvent;
@@ -39,20 +39,20 @@ import org.jspecify.annotations.Nullable;
  * Recovers and backfills the objects of a PG: carries out the steps of its {@link RecoveryPlan} and reports the results
  * to the plan, handles recovery messages from peers, and lets operations wait for missing objects.
  */
-public final class RecoveryDriver implements RecoveryThrottle.Work {
-    private static final StoredVersions NO_OBJECTS = new StoredVersions(new TreeMap<>(), ObjectId.MIN);
+public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
+    private static final BackfillInterval NO_OBJECTS = new BackfillInterval(new TreeMap<>(), ObjectId.MIN);
 
     private final PgContext pg;
     final RecoveryResources resources;
-    final GroupWrites writes;
-    final AwaitedObjects awaited;
-    final RecoveryMessages messages;
+    final PgWriteReplicator writes;
+    final RecoveryWaitList awaited;
+    final RecoveryMessageBatcher messages;
     private final BackfillLocks locks;
-    final RecoverySpace space;
-    final IncomingObjects incoming;
-    private final OutgoingObjects outgoing;
+    final RecoverySpaceThrottle space;
+    final PushReceiver incoming;
+    private final PushSender outgoing;
     private final BackfillTarget target;
-    private final Reversion reversion;
+    private final LostObjectRevert reversion;
     private @Nullable RecoveryPlan plan;
     private boolean proceeding;
     private boolean repairing;
@@ -66,20 +66,20 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
     public RecoveryDriver(
             PgContext pg,
             RecoveryResources resources,
-            GroupWrites writes,
+            PgWriteReplicator writes,
             Runnable repaired,
             Consumer<ObjectId> available) {
         this.pg = pg;
         this.resources = resources;
         this.writes = writes;
-        awaited = new AwaitedObjects(pg, available);
-        messages = new RecoveryMessages(pg, this);
+        awaited = new RecoveryWaitList(pg, available);
+        messages = new RecoveryMessageBatcher(pg, this);
         locks = new BackfillLocks(pg, this::proceed);
-        space = new RecoverySpace(pg);
-        incoming = new IncomingObjects(pg, this, repaired);
-        outgoing = new OutgoingObjects(pg, this);
+        space = new RecoverySpaceThrottle(pg);
+        incoming = new PushReceiver(pg, this, repaired);
+        outgoing = new PushSender(pg, this);
         target = new BackfillTarget(pg, this);
-        reversion = new Reversion(pg, this);
+        reversion = new LostObjectRevert(pg, this);
     }
 
     /** Stops recovery, because the interval has ended. */
@@ -126,21 +126,21 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
      * recovered.
      *
      * @param write whether the operation writes, or is ordered with writes
-     * @param place the operation's sequence number in its PG, which orders the retries
+     * @param sequence the operation's sequence number in its PG, which orders the retries
      */
-    public boolean mustWait(ObjectId object, boolean write, long place, Runnable again) {
+    public boolean mustWait(ObjectId object, boolean write, long sequence, Runnable again) {
         RecoveryPlan current = plan;
         boolean wait = members().isMissing(object)
-                || !members().areCopies()
+                || !members().isReplicated()
                         && members().isDegraded(object)
                         && !members().isReadable(object)
                 || awaited.contains(object) // a read does not overtake its client's write
-                || write && (members().isDegraded(object) || current != null && current.isUnderWay(object));
+                || write && (members().isDegraded(object) || current != null && current.isInFlight(object));
         if (wait) {
-            awaited.await(object, place, again);
+            awaited.await(object, sequence, again);
             if (current != null) {
                 current.prioritize(object);
-                outgoing.goFirst(object);
+                outgoing.prioritize(object);
                 pg.soon(this::proceed);
             }
         }
@@ -185,7 +185,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
         carryOut(now.urgent());
         resources.throttle().count(this);
         if (!isRecovering()) {
-            locks.releaseAllBut(now::isUnderWay);
+            locks.releaseAllBut(now::isInFlight);
             return;
         }
         if (pg.state() instanceof RecoveryState.Recovering && now.isRecovered()) {
@@ -193,9 +193,9 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
         } else if (pg.state() instanceof RecoveryState.Backfilling && now.isRecovered() && now.isBackfilled()) {
             pg.handle(new RecoveryEvent.Backfilled());
         } else if (!pg.osd().map().has(OsdMapFlag.NORECOVER)) {
-            resources.throttle().wants(this);
+            resources.throttle().enqueue(this);
         } else {
-            locks.releaseAllBut(now::isUnderWay);
+            locks.releaseAllBut(now::isInFlight);
         }
     }
 
@@ -213,11 +213,11 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
         int before = now.active();
         List<RecoveryStep> steps = now.next(most, backfill);
         carryOut(steps);
-        locks.releaseAllBut(now::isUnderWay); // operations that waited for the objects may have removed them
+        locks.releaseAllBut(now::isInFlight); // operations that waited for the objects may have removed them
         if (now.active() > before) {
-            resources.throttle().wants(this);
+            resources.throttle().enqueue(this);
         } else if (steps.isEmpty() && now.isStuck()) {
-            now.lookAgain();
+            now.rescanMissing();
             pg.handle(new RecoveryEvent.Unfound());
         }
         return steps.stream().mapToLong(this::estimatedBytes).sum();
@@ -248,7 +248,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
      * Returns the JSON field {@code recovery_progress} of {@code pg query}. Source: PrimaryLogPG::dump_recovery_info.
      */
     public Json progress() {
-        List<Object> underWay = plan == null ? List.of() : Json.list(plan.underWay(), ObjectId::toString);
+        List<Object> inFlight = plan == null ? List.of() : Json.list(plan.inFlight(), ObjectId::toString);
         boolean backfilling = pg.state() instanceof RecoveryState.Backfilling;
         Json interval = Json.object()
                 .put("begin", ObjectId.MIN.toString())
@@ -260,8 +260,8 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
                 .put("last_backfill_started", members().lastBackfillStarted().toString())
                 .put("backfill_info", interval)
                 .put("peer_backfill_info", List.of())
-                .put("backfills_in_flight", backfilling ? underWay : List.of())
-                .put("recovering", backfilling ? List.of() : underWay)
+                .put("backfills_in_flight", backfilling ? inFlight : List.of())
+                .put("recovering", backfilling ? List.of() : inFlight)
                 .put(
                         "pg_backend",
                         Json.object().put("pull_from_peer", List.of()).put("pushing", List.of()));
@@ -328,7 +328,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
      * clients, and all its writes are from earlier intervals.
      */
     private void whenSettled(EVersion version, Runnable task) {
-        if (members().areCopies() || !pg.isServing() || version.equals(EVersion.MAX) || writes.isDurable(version)) {
+        if (members().isReplicated() || !pg.isServing() || version.equals(EVersion.MAX) || writes.isDurable(version)) {
             task.run();
         } else {
             writes.whenDurable(version, pg.inThisInterval(task));
@@ -336,13 +336,14 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
     }
 
     /** Returns the initial push state of an object on an OSD, with the missing items that allow an incremental push. */
-    ObjectPush.Target targetAt(PgShard member, ObjectId object) {
-        return members().areCopies()
-                ? ObjectPush.Target.before(RecoveryBases.describe(members().missingAt(member), object))
-                : ObjectPush.Target.EMPTY;
+    PushBuilder.TargetProgress targetAt(PgShard member, ObjectId object) {
+        return members().isReplicated()
+                ? PushBuilder.TargetProgress.before(
+                        IncrementalPushBases.describe(members().missingAt(member), object))
+                : PushBuilder.TargetProgress.EMPTY;
     }
 
-    void pull(PgShard from, ObjectId object, EVersion need, ObjectPush.Target here) {
+    void pull(PgShard from, ObjectId object, EVersion need, PushBuilder.TargetProgress here) {
         RecoveryInfo wanted = new RecoveryInfo(
                 object, need, 0, ObjectInfo.of(object), SnapSet.EMPTY, IntervalSet.EMPTY, Map.of(), true);
         messages.pull(
@@ -360,13 +361,13 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
         if (current == null) {
             return;
         }
-        if (!members().areCopies()) {
+        if (!members().isReplicated()) {
             current.pushFailed(object); // the shards that could not be read were reported
             pg.soon(this::proceed);
             return;
         }
         EVersion needed = version.equals(EVersion.MAX) || members().log().latest(object) != null
-                ? StoredVersions.needed(pg, object)
+                ? BackfillInterval.needed(pg, object)
                 : version;
         pg.submit(transaction -> current.unreadableHere(object, needed, transaction));
         proceed();
@@ -379,7 +380,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
             return;
         }
         current.pushed(to, object);
-        if (!current.isUnderWay(object)) {
+        if (!current.isInFlight(object)) {
             locks.release(object);
         }
         members().countRecovered(bytes, keys);
@@ -408,7 +409,7 @@ public final class RecoveryDriver implements RecoveryThrottle.Work {
     /** Handles a backfill target's reply to a scan: the objects it has in the requested range. */
     private void scanned(OsdPgScan message) {
         if (plan != null) {
-            plan.scanned(message.from(), StoredVersions.decode(message.objects()), message.end());
+            plan.scanned(message.from(), BackfillInterval.decode(message.objects()), message.end());
             proceed();
         }
     }

@@ -68,7 +68,7 @@ public final class RecoveryPlan {
     }
 
     /** Returns whether a pull or push of an object is in flight, so that writes to it wait. */
-    public boolean isUnderWay(ObjectId object) {
+    public boolean isInFlight(ObjectId object) {
         return pulling.containsKey(object) || pushing.containsKey(object);
     }
 
@@ -78,7 +78,7 @@ public final class RecoveryPlan {
     }
 
     /** Returns all objects that are being copied, in order. */
-    public SortedSet<ObjectId> underWay() {
+    public SortedSet<ObjectId> inFlight() {
         TreeSet<ObjectId> all = new TreeSet<>(pulling.keySet());
         all.addAll(pushing.keySet());
         return all;
@@ -105,15 +105,15 @@ public final class RecoveryPlan {
     /**
      * Returns the recovery and backfill steps that may start now.
      *
-     * @param room the number of further objects that may be copied
+     * @param limit the number of further objects that may be copied
      * @param backfill whether backfill may continue
      */
-    public List<RecoveryStep> next(int room, boolean backfill) {
+    public List<RecoveryStep> next(int limit, boolean backfill) {
         List<RecoveryStep> steps = new ArrayList<>();
-        int most = active() + room;
-        cloneByHead.values().removeIf(clone -> !isUnderWay(clone));
+        int most = active() + limit;
+        cloneByHead.values().removeIf(clone -> !isInFlight(clone));
         for (int i = again.size(); i > 0 && active() < most; i--) {
-            recoverInTurn(again.remove(), steps);
+            recoverOrDefer(again.remove(), steps);
         }
         goThrough(members.self(), most, steps);
         for (PgShard peer : members.others()) {
@@ -136,7 +136,7 @@ public final class RecoveryPlan {
                 return;
             }
             if (!e.getKey().equals(from)) {
-                recoverInTurn(e.getValue(), steps);
+                recoverOrDefer(e.getValue(), steps);
                 passed.put(whose, e.getKey());
             }
         }
@@ -156,11 +156,11 @@ public final class RecoveryPlan {
         return active() == 0
                 && again.isEmpty()
                 && wanted.isEmpty()
-                && (members.areCopies() ? !members.missing().isEmpty() : !isRecovered());
+                && (members.isReplicated() ? !members.missing().isEmpty() : !isRecovered());
     }
 
     /** Restarts the traversal of the missing sets, so that unfound objects are tried again. */
-    public void lookAgain() {
+    public void rescanMissing() {
         passed.clear();
     }
 
@@ -168,24 +168,24 @@ public final class RecoveryPlan {
      * Starts the recovery of an object, or defers it while a clone of the same head is being recovered, because either
      * may be the other's {@link RecoveryBase}.
      */
-    private void recoverInTurn(ObjectId object, List<RecoveryStep> steps) {
+    private void recoverOrDefer(ObjectId object, List<RecoveryStep> steps) {
         ObjectId head = object.withSnap(ObjectId.HEAD);
-        if (cloneByHead.containsKey(head) && !isUnderWay(object)) {
+        if (cloneByHead.containsKey(head) && !isInFlight(object)) {
             again.add(object);
             return;
         }
         recover(object, steps);
-        if (members.areCopies() && object.snap() != ObjectId.HEAD && isUnderWay(object)) {
+        if (members.isReplicated() && object.snap() != ObjectId.HEAD && isInFlight(object)) {
             cloneByHead.put(head, object);
         }
     }
 
     private void recover(ObjectId object, List<RecoveryStep> steps) {
-        if (isUnderWay(object)) {
+        if (isInFlight(object)) {
             return;
         }
         PgMissing.Item mine = members.missing().find(object);
-        if (mine != null && members.areCopies()) {
+        if (mine != null && members.isReplicated()) {
             List<PgShard> sources = members.unfound().sources(object, mine.need());
             if (!sources.isEmpty()) {
                 // The source depends on the object, so that pulls are spread over the peers.
@@ -216,7 +216,7 @@ public final class RecoveryPlan {
                 targets.putIfAbsent(target, EVersion.ZERO);
             }
         }
-        if (!targets.isEmpty() && !members.areCopies() && !members.unfound().isRecoverable(object, newest)) {
+        if (!targets.isEmpty() && !members.isReplicated() && !members.unfound().isRecoverable(object, newest)) {
             return;
         }
         if (!targets.isEmpty() && !members.isDegraded(object) && !env.mayCopy.test(object)) {
@@ -231,7 +231,7 @@ public final class RecoveryPlan {
     /** Completes a pull: removes the object from the local missing set, in the transaction that stores it. */
     public void pulled(ObjectId object, EVersion version, Transaction transaction) {
         pulling.remove(object);
-        members.recoveredHere(object, version, transaction);
+        members.recoveredLocally(object, version, transaction);
         again.add(object); // others may miss the object and have waited for it to arrive here
     }
 
@@ -244,7 +244,7 @@ public final class RecoveryPlan {
             pulling.remove(object);
             PgMissing.Item mine = members.missing().find(object);
             if (mine != null && !from.equals(members.self())) {
-                members.hasNone(from, object, mine.need());
+                members.markUnavailableOnPeer(from, object, mine.need());
             }
             again.add(object);
         }
@@ -278,7 +278,7 @@ public final class RecoveryPlan {
     /** Marks this OSD's copy of an object as damaged, so that it is pulled from another OSD. */
     public void unreadableHere(ObjectId object, EVersion version, Transaction transaction) {
         pushing.remove(object);
-        members.lostHere(object, version, transaction);
+        members.markMissingLocally(object, version, transaction);
         again.add(object);
     }
 
@@ -292,12 +292,12 @@ public final class RecoveryPlan {
         if (targets.isEmpty()) {
             pushing.remove(object);
         }
-        members.recoveredThere(peer, object, version);
+        members.recoveredOnPeer(peer, object, version);
         Backfill backfill = backfills.get(peer);
         if (backfill != null) {
             backfill.arrived(object);
         }
-        if (!members.areCopies() && !isUnderWay(object) && members.missingAnywhere(object) != null) {
+        if (!members.isReplicated() && !isInFlight(object) && members.missingAnywhere(object) != null) {
             again.add(object); // another shard turned out to be damaged when it was read for this push
         }
     }

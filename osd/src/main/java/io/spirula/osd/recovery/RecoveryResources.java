@@ -1,7 +1,7 @@
 package io.spirula.osd.recovery;
 
 import io.spirula.common.config.Config;
-import io.spirula.common.config.Live;
+import io.spirula.common.config.LiveSettings;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.types.ShardPgId;
 import java.util.TreeMap;
@@ -11,10 +11,10 @@ import java.util.TreeMap;
  * copied at a time. Changed options take effect immediately.
  */
 public final class RecoveryResources {
-    private final Live<RecoverySettings> settings;
-    private final Reserver<ShardPgId> local;
-    private final Reserver<ShardPgId> remote;
-    private final Reserver<ShardPgId> counts;
+    private final LiveSettings<RecoverySettings> settings;
+    private final AsyncReserver<ShardPgId> local;
+    private final AsyncReserver<ShardPgId> remote;
+    private final AsyncReserver<ShardPgId> counts;
     private final RecoveryThrottle throttle;
     private final TreeMap<ShardPgId, Long> expected = new TreeMap<>();
 
@@ -24,10 +24,10 @@ public final class RecoveryResources {
      * @param rotating whether the store is on a rotational disk
      */
     public RecoveryResources(Config config, Reactor reactor, boolean rotating) {
-        settings = Live.of(config, c -> RecoverySettings.of(c, rotating));
-        local = new Reserver<>(reactor, settings().maxBackfills());
-        remote = new Reserver<>(reactor, settings().maxBackfills());
-        counts = new Reserver<>(reactor, 1);
+        settings = LiveSettings.of(config, c -> RecoverySettings.of(c, rotating));
+        local = new AsyncReserver<>(reactor, settings().maxBackfills());
+        remote = new AsyncReserver<>(reactor, settings().maxBackfills());
+        counts = new AsyncReserver<>(reactor, 1);
         throttle = new RecoveryThrottle(reactor, settings);
         settings.whenChanged(_ -> settingsChanged());
     }
@@ -43,17 +43,17 @@ public final class RecoveryResources {
     }
 
     /** Returns the reservations for PGs whose primary is this OSD. Ceph: local_reserver. */
-    public Reserver<ShardPgId> local() {
+    public AsyncReserver<ShardPgId> local() {
         return local;
     }
 
     /** Returns the reservations for PGs whose primary is another OSD. Ceph: remote_reserver. */
-    public Reserver<ShardPgId> remote() {
+    public AsyncReserver<ShardPgId> remote() {
         return remote;
     }
 
     /** Returns the reserver that lets one PG at a time recount its statistics. */
-    public Reserver<ShardPgId> counts() {
+    public AsyncReserver<ShardPgId> counts() {
         return counts;
     }
 
@@ -62,11 +62,11 @@ public final class RecoveryResources {
     }
 
     /** Sets the number of bytes that a PG's backfill may add to this OSD's store; 0 if there is no backfill. */
-    public void expect(ShardPgId group, long bytes) {
+    public void expect(ShardPgId pg, long bytes) {
         if (bytes == 0) {
-            expected.remove(group);
+            expected.remove(pg);
         } else {
-            expected.put(group, bytes);
+            expected.put(pg, bytes);
         }
     }
 

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  * OSD::do_recovery.
  *
  * <p>Without clients, only osd_recovery_max_active limits recovery. While clients are served here, their latency limits
- * the data that is being copied ({@link ClientLatency}). At the lowest limit, recovery takes about half of the time
- * (see osd_recovery_pause_ratio). It then runs in rounds of as many objects as one message holds, and pauses after each
- * round for as long as the round took. That includes the whole way through both OSDs' processors and disks, so the
+ * the data that is being copied ({@link AdaptiveRecoveryLimit}). At the lowest limit, recovery takes about half of the
+ * time (see osd_recovery_pause_ratio). It then runs in rounds of as many objects as one message holds, and pauses after
+ * each round for as long as the round took. That includes the whole way through both OSDs' processors and disks, so the
  * pauses grow with the load on either of them.
  */
 public final class RecoveryThrottle {
     /** A PG's recovery, as the throttle schedules it. */
-    public interface Work {
+    public interface RecoveringPg {
         /** Starts the recovery of up to {@code most} objects. Returns their estimated size in bytes. */
         long start(int most);
 
@@ -34,12 +34,12 @@ public final class RecoveryThrottle {
     /** How long after the last client request the OSD still counts as having client load. */
     private static final Duration RECENTLY = Duration.ofSeconds(1);
     /** The timeout after which an object that is still in flight no longer delays the next round of recovery. */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration ROUND_TIMEOUT = Duration.ofSeconds(2);
     /** The time for which a peer's recovery message keeps this OSD busy, as an estimate. */
     private static final long PEER_WORK_NANOS = Duration.ofMillis(100).toNanos();
 
     /** The size in bytes at which a round of throttled recovery is full, however few objects it has. */
-    private static final long ROUND_BYTES = ClientLatency.LEAST_BYTES;
+    private static final long ROUND_BYTES = AdaptiveRecoveryLimit.LEAST_BYTES;
     /**
      * The chunk size for large objects while recovery yields to clients. On the sender's and the receiver's reactor, a
      * chunk takes as long as a few requests.
@@ -48,9 +48,9 @@ public final class RecoveryThrottle {
 
     private final Reactor reactor;
     private final Supplier<RecoverySettings> settings;
-    private final ArrayDeque<Work> line = new ArrayDeque<>();
-    private final IdentityHashMap<Work, Integer> counted = new IdentityHashMap<>();
-    private final ClientLatency latency = new ClientLatency();
+    private final ArrayDeque<RecoveringPg> waitingPgs = new ArrayDeque<>();
+    private final IdentityHashMap<RecoveringPg, Integer> counted = new IdentityHashMap<>();
+    private final AdaptiveRecoveryLimit latency = new AdaptiveRecoveryLimit();
     private int active;
     /** The estimated size of the objects that were started last. */
     private long objectBytes;
@@ -71,7 +71,7 @@ public final class RecoveryThrottle {
     /** A batch of objects that are started together while recovery yields to clients. A pause follows each round. */
     private static final class Round {
         private final long beganNanos;
-        private final Reactor.Timer patience;
+        private final Reactor.Timer timeout;
         /**
          * The nanoseconds of this round that pauses between chunks have accounted for already, including those pauses.
          */
@@ -80,10 +80,10 @@ public final class RecoveryThrottle {
         private int objectsLeft;
         private long bytesLeft = ROUND_BYTES;
 
-        Round(long beganNanos, int objectsLeft, Reactor.Timer patience) {
+        Round(long beganNanos, int objectsLeft, Reactor.Timer timeout) {
             this.beganNanos = beganNanos;
             this.objectsLeft = objectsLeft;
-            this.patience = patience;
+            this.timeout = timeout;
         }
     }
 
@@ -119,20 +119,22 @@ public final class RecoveryThrottle {
         }
     }
 
-    /** Queues a PG that has more objects to recover. {@link Work#start} is called when the throttle admits it. */
-    public void wants(Work work) {
-        if (!line.contains(work)) {
+    /**
+     * Queues a PG that has more objects to recover. {@link RecoveringPg#start} is called when the throttle admits it.
+     */
+    public void enqueue(RecoveringPg work) {
+        if (!waitingPgs.contains(work)) {
             if (work.isForced()) {
-                line.addFirst(work);
+                waitingPgs.addFirst(work);
             } else {
-                line.addLast(work);
+                waitingPgs.addLast(work);
             }
         }
         schedule();
     }
 
     /** Updates the number of objects that a PG is copying. */
-    public void count(Work work) {
+    public void count(RecoveringPg work) {
         int now = work.active();
         Integer before = now == 0 ? counted.remove(work) : counted.put(work, now);
         active += now - (before == null ? 0 : before);
@@ -152,8 +154,8 @@ public final class RecoveryThrottle {
     }
 
     /** Removes a PG that does not recover any more. */
-    public void leave(Work work) {
-        line.remove(work);
+    public void leave(RecoveringPg work) {
+        waitingPgs.remove(work);
         count(work);
     }
 
@@ -181,7 +183,7 @@ public final class RecoveryThrottle {
      * Runs the task that pushes an object's next chunk: immediately, or, while recovery yields to clients, after a
      * pause proportional to the time since the last chunk was sent ({@code sinceNanos}).
      */
-    public void goOn(long sinceNanos, Runnable task) {
+    public void afterChunkPause(long sinceNanos, Runnable task) {
         long took = reactor.clock().nanoTime() - sinceNanos;
         long rest = yields() ? (long) (took * settings.get().pauseRatio()) : 0;
         if (rest <= 0) {
@@ -201,28 +203,28 @@ public final class RecoveryThrottle {
 
     /** Returns whether recovery inserts pauses, because clients are slow even at the lowest recovery limit. */
     private boolean yields() {
-        return latency.limitBytes() == ClientLatency.LEAST_BYTES
+        return latency.limitBytes() == AdaptiveRecoveryLimit.LEAST_BYTES
                 && settings.get().pauseRatio() > 0
                 && !settings.get().sleep().isPositive()
                 && hasClients();
     }
 
     /** Returns how many more objects may start recovery now. */
-    private int room() {
-        int room = settings.get().maxActive() - active;
+    private int freeSlots() {
+        int slots = settings.get().maxActive() - active;
         Round now = round;
         if (now == null) {
             // With pauses, the next round has its own limit, and objects that are overdue do not delay it.
             boolean isLimited = hasClients() && !yields() && objectBytes > 0;
             return isLimited
-                    ? (int) Math.min(room, Math.ceilDiv(latency.limitBytes(), objectBytes) - active + overdue)
-                    : room;
+                    ? (int) Math.min(slots, Math.ceilDiv(latency.limitBytes(), objectBytes) - active + overdue)
+                    : slots;
         }
-        return now.bytesLeft > 0 ? Math.min(room, now.objectsLeft) : 0;
+        return now.bytesLeft > 0 ? Math.min(slots, now.objectsLeft) : 0;
     }
 
     private void schedule() {
-        if (!scheduled && sleep == null && !line.isEmpty() && room() > 0) {
+        if (!scheduled && sleep == null && !waitingPgs.isEmpty() && freeSlots() > 0) {
             scheduled = true;
             reactor.execute(this::run);
         }
@@ -230,11 +232,11 @@ public final class RecoveryThrottle {
 
     private void run() {
         scheduled = false;
-        while (sleep == null && !line.isEmpty() && room() > 0) {
+        while (sleep == null && !waitingPgs.isEmpty() && freeSlots() > 0) {
             Round now = yields() && round == null ? beginRound() : round;
             int before = active;
-            Work next = line.removeFirst();
-            long bytes = next.start(Math.min(room(), settings.get().maxSingleStart()));
+            RecoveringPg next = waitingPgs.removeFirst();
+            long bytes = next.start(Math.min(freeSlots(), settings.get().maxSingleStart()));
             count(next);
             started += Math.max(0, active - before);
             if (active > before) {
@@ -249,12 +251,12 @@ public final class RecoveryThrottle {
     }
 
     private Round beginRound() {
-        Reactor.Timer patience = reactor.schedule(PATIENCE, () -> {
+        Reactor.Timer timeout = reactor.schedule(ROUND_TIMEOUT, () -> {
             overdue = active;
             endRound();
             schedule();
         });
-        Round now = new Round(reactor.clock().nanoTime(), settings.get().maxPushObjects(), patience);
+        Round now = new Round(reactor.clock().nanoTime(), settings.get().maxPushObjects(), timeout);
         round = now;
         return now;
     }
@@ -262,7 +264,7 @@ public final class RecoveryThrottle {
     private void endRound() {
         Round over = round;
         if (over != null) {
-            over.patience.cancel();
+            over.timeout.cancel();
             round = null;
             if (yields()) {
                 long took = reactor.clock().nanoTime() - over.beganNanos - over.settledNanos;

@@ -3,8 +3,8 @@ package io.spirula.osd.recovery;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.pg.PgMissing;
@@ -30,7 +30,7 @@ public final class UnfoundListing {
      *
      * @param offset the last object of the previous page, in JSON; null for the first page
      * @param search the JSON fields that describe the search for the objects
-     * @throws Refusal if the offset is malformed
+     * @throws CommandException if the offset is malformed
      */
     public static Json of(PgMembers members, @Nullable String offset, Json search) {
         ObjectId after = offset == null ? ObjectId.MIN : read(offset);
@@ -69,7 +69,7 @@ public final class UnfoundListing {
         try {
             JsonNode n = MAPPER.readTree(text);
             if (n == null || !n.isObject()) {
-                throw new Refusal(Errno.EINVAL, "error parsing offset: bad json");
+                throw new CommandException(Errno.EINVAL, "error parsing offset: bad json");
             }
             return new ObjectId(
                     n.path("pool").asLong(),
@@ -80,7 +80,7 @@ public final class UnfoundListing {
                     (int) n.path("hash").asLong(),
                     n.path("max").asInt() != 0);
         } catch (JsonProcessingException e) {
-            throw new Refusal(Errno.EINVAL, "error parsing offset: bad json");
+            throw new CommandException(Errno.EINVAL, "error parsing offset: bad json");
         }
     }
 }

@@ -37,17 +37,17 @@ final class PrimaryScrub {
     private final PgContext pg;
     private final ScrubDriver driver;
     private final ScrubRun run;
-    private final ScrubPlan plan;
+    private final ScrubFlags plan;
     private final ScrubSettings settings;
     private final TreeMap<Long, Runnable> waiting = new TreeMap<>();
     private final TreeSet<PgShard> reserved = new TreeSet<>();
     private ScrubState state = new ScrubState.Finished();
-    private @Nullable MapBuilder builder;
+    private @Nullable ScrubMapBuilder builder;
     private int preemptionsLeft;
     private int divisor = 1;
     private boolean scrubbing;
 
-    PrimaryScrub(PgContext pg, ScrubDriver driver, ScrubRun run, ScrubPlan plan) {
+    PrimaryScrub(PgContext pg, ScrubDriver driver, ScrubRun run, ScrubFlags plan) {
         this.pg = pg;
         this.driver = driver;
         this.run = run;
@@ -56,7 +56,7 @@ final class PrimaryScrub {
         preemptionsLeft = settings.maxPreemptions();
     }
 
-    ScrubPlan plan() {
+    ScrubFlags plan() {
         return plan;
     }
 
@@ -198,7 +198,8 @@ final class PrimaryScrub {
                             0,
                             plan.required()));
         }
-        builder = new MapBuilder(pg, range, plan.deep(), settings.reading(), driver::inTurn, this::mapBuilt).start();
+        builder = new ScrubMapBuilder(pg, range, plan.deep(), settings.reading(), driver::enqueue, this::mapBuilt)
+                .start();
     }
 
     private void mapBuilt(ScrubMap map) {
@@ -251,14 +252,14 @@ final class PrimaryScrub {
                 settings.maxObjectSize(),
                 settings.digestAge(),
                 pg.log()::latest);
-        Findings findings = comparison.compare(s.maps(), pg.osd().clock().now());
+        ScrubFindings findings = comparison.compare(s.maps(), pg.osd().clock().now());
         ObjectId next = s.range().end();
         transition(new ScrubState.WaitDigestUpdate(next));
         divisor = 1;
         preemptionsLeft = settings.maxPreemptions();
         run.compared(findings, next);
         run.updateDigests(findings.digests, inThisState(() -> nextOrEnd(next))); // before other writes
-        letGo();
+        wakeWaitingWrites();
     }
 
     private void nextOrEnd(ObjectId next) {
@@ -273,9 +274,9 @@ final class PrimaryScrub {
 
     /**
      * Returns whether a write has to wait because its object is being scrubbed; it preempts the scrub instead while
-     * that is allowed. If it waits, {@code again} runs after the comparison, in the order of {@code place}.
+     * that is allowed. If it waits, {@code again} runs after the comparison, in the order of {@code sequence}.
      */
-    boolean mustWait(ObjectId object, long place, Runnable again) {
+    boolean mustWait(ObjectId object, long sequence, Runnable again) {
         if (!holds(object)) {
             return false;
         }
@@ -285,7 +286,7 @@ final class PrimaryScrub {
             drain(false);
             return false;
         }
-        waiting.put(place, again);
+        waiting.put(sequence, again);
         return true;
     }
 
@@ -325,7 +326,7 @@ final class PrimaryScrub {
         SortedSet<PgShard> maps = state instanceof ScrubState.ReservingReplicas ? new TreeSet<>() : state.awaited();
         ScrubState.DrainReplMaps next = new ScrubState.DrainReplMaps(from, maps, last);
         transition(next);
-        letGo();
+        wakeWaitingWrites();
         drained(next);
     }
 
@@ -340,7 +341,7 @@ final class PrimaryScrub {
         }
     }
 
-    private void letGo() {
+    private void wakeWaitingWrites() {
         List<Runnable> ready = List.copyOf(waiting.values());
         waiting.clear();
         ready.forEach(Runnable::run);
@@ -368,7 +369,7 @@ final class PrimaryScrub {
     private void end(boolean complete) {
         transition(new ScrubState.Finished());
         scrubbing = false;
-        letGo();
+        wakeWaitingWrites();
         reserved.forEach(other -> reserve(other, OsdScrubReserve.RELEASE));
         driver.ended(run, complete);
     }

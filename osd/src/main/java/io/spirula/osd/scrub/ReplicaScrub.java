@@ -20,25 +20,25 @@ final class ReplicaScrub {
         /** Waits until this replica has all writes up to the version that the primary has requested. */
         record ReplicaWaitUpdates(OsdRepScrub wanted) implements State {}
 
-        record ActiveReplica(MapBuilder builder) implements State {}
+        record ActiveReplica(ScrubMapBuilder builder) implements State {}
     }
 
     private final PgContext pg;
-    private final OsdScrubs scrubs;
-    private final Executor turns;
+    private final OsdScrubResources scrubs;
+    private final Executor opQueue;
     private State state = new State.NotActive();
     private boolean reserved;
 
-    ReplicaScrub(PgContext pg, OsdScrubs scrubs, Executor turns) {
+    ReplicaScrub(PgContext pg, OsdScrubResources scrubs, Executor opQueue) {
         this.pg = pg;
         this.scrubs = scrubs;
-        this.turns = turns;
+        this.opQueue = opQueue;
     }
 
     /** Takes a scrub reservation on this replica for the primary. Returns false if none is left. */
     boolean reserve() {
         if (!reserved) {
-            reserved = scrubs.reserve(OsdScrubs.Role.REPLICA);
+            reserved = scrubs.reserve(OsdScrubResources.Role.REPLICA);
         }
         return reserved;
     }
@@ -48,7 +48,7 @@ final class ReplicaScrub {
         cancel();
         if (reserved) {
             reserved = false;
-            scrubs.release(OsdScrubs.Role.REPLICA);
+            scrubs.release(OsdScrubResources.Role.REPLICA);
         }
     }
 
@@ -76,9 +76,9 @@ final class ReplicaScrub {
         if (state instanceof State.ReplicaWaitUpdates(OsdRepScrub wanted)
                 && pg.lastUpdate().compareTo(wanted.scrubTo()) >= 0) {
             ScrubRange range = new ScrubRange(wanted.start(), wanted.end());
-            MapBuilder.Limits limits = scrubs.settings().reading();
+            ScrubMapBuilder.Limits limits = scrubs.settings().reading();
             state = new State.ActiveReplica(
-                    new MapBuilder(pg, range, wanted.deep(), limits, turns, map -> send(wanted, map)).start());
+                    new ScrubMapBuilder(pg, range, wanted.deep(), limits, opQueue, map -> send(wanted, map)).start());
         }
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares several OSDs' copies of a range of objects. The errors, their names and their texts are those of Ceph's
- * PGBackend::be_compare_scrubmaps. {@link CopyComparison#repair} decides which copies are correct.
+ * PGBackend::be_compare_scrubmaps. {@link ObjectCopyComparison#repair} decides which copies are correct.
  *
  * @param self the primary, whose copy is preferred if nothing else decides
  * @param plan the kind of scrub
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public record ScrubComparison(
         ShardPgId pg,
         PgShard self,
-        ScrubPlan plan,
+        ScrubFlags plan,
         Redundancy redundancy,
         long maxObjectSize,
         Duration digestAge,
@@ -40,8 +40,8 @@ public record ScrubComparison(
      *
      * @param maps the scrub maps of all OSDs that should have the objects, including the primary's
      */
-    public Findings compare(SortedMap<PgShard, ScrubMap> maps, Instant now) {
-        Findings findings = new Findings();
+    public ScrubFindings compare(SortedMap<PgShard, ScrubMap> maps, Instant now) {
+        ScrubFindings findings = new ScrubFindings();
         TreeSet<ObjectId> objects = new TreeSet<>();
         maps.values().forEach(map -> objects.addAll(map.objects().keySet()));
         for (ObjectId object : objects) {
@@ -49,9 +49,9 @@ public record ScrubComparison(
             for (Map.Entry<PgShard, ScrubMap> e : maps.entrySet()) {
                 copies.put(e.getKey(), e.getValue().objects().get(object));
             }
-            new CopyComparison(this, object, copies, findings).run(now);
+            new ObjectCopyComparison(this, object, copies, findings).run(now);
         }
-        SnapSetCheck.run(this, findings.right, findings);
+        SnapSetCheck.run(this, findings.authoritative, findings);
         return findings;
     }
 }

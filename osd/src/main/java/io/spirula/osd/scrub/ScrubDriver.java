@@ -9,18 +9,18 @@ import io.spirula.common.message.pg.OsdRepScrub;
 import io.spirula.common.message.pg.OsdRepScrubMap;
 import io.spirula.common.message.pg.OsdScrubReserve;
 import io.spirula.common.pg.ObjectStats.Counter;
-import io.spirula.common.pg.PgActivity;
-import io.spirula.common.pg.PgActivity.NextScrub;
-import io.spirula.common.pg.PgActivity.Status;
+import io.spirula.common.pg.PgScrubTrimStats;
+import io.spirula.common.pg.PgScrubTrimStats.NextScrub;
+import io.spirula.common.pg.PgScrubTrimStats.ScrubScheduleStatus;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.pg.ScrubHistory;
 import io.spirula.common.pg.scrub.ScrubListing;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.backend.GroupWrites;
+import io.spirula.osd.backend.PgWriteReplicator;
+import io.spirula.osd.op.ObjectStatSumDelta;
 import io.spirula.osd.op.OpExecution;
-import io.spirula.osd.op.StatDelta;
 import io.spirula.osd.peering.PeeringState;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.pglog.PgMeta;
@@ -45,31 +45,31 @@ public final class ScrubDriver {
 
     private final PgContext pg;
 
-    final OsdScrubs scrubs;
-    final GroupWrites writes;
+    final OsdScrubResources scrubs;
+    final PgWriteReplicator writes;
     private final RecoveryDriver recovery;
     private final ReplicaScrub replica;
-    final ScrubResults results;
+    final ScrubResultStore results;
     private final ScrubRepair repair;
-    private @Nullable ScrubPlan wanted;
+    private @Nullable ScrubFlags wanted;
     private @Nullable ScrubRun run;
     private Instant notBefore = Instant.EPOCH;
-    private PgActivity.Work lastScrub = PgActivity.Work.NONE;
+    private PgScrubTrimStats.ObjectsProcessed lastScrub = PgScrubTrimStats.ObjectsProcessed.NONE;
     private boolean failedRepair;
     private boolean checkAfterRecovery;
 
-    public ScrubDriver(PgContext pg, OsdScrubs scrubs, GroupWrites writes, RecoveryDriver recovery) {
+    public ScrubDriver(PgContext pg, OsdScrubResources scrubs, PgWriteReplicator writes, RecoveryDriver recovery) {
         this.pg = pg;
         this.scrubs = scrubs;
         this.writes = writes;
         this.recovery = recovery;
-        replica = new ReplicaScrub(pg, scrubs, this::inTurn);
-        results = new ScrubResults(pg.store(), pg.collection(), PgMeta.objectOf(pg.id()));
+        replica = new ReplicaScrub(pg, scrubs, this::enqueue);
+        results = new ScrubResultStore(pg.store(), pg.collection(), PgMeta.objectOf(pg.id()));
         repair = new ScrubRepair(pg, recovery);
     }
 
     /** Adds a step of a scrub to the op queue as best-effort work. Returns before the step runs. */
-    void inTurn(Runnable step) {
+    void enqueue(Runnable step) {
         long bytes = scrubs.settings().reading().strideBytes();
         pg.osd().reactor().execute(() -> pg.enqueue(WorkClass.BACKGROUND_BEST_EFFORT, bytes, step));
     }
@@ -77,14 +77,14 @@ public final class ScrubDriver {
     // Scheduling
 
     /** Requests a scrub. It begins as soon as possible. */
-    public void request(ScrubPlan plan) {
+    public void request(ScrubFlags plan) {
         wanted = wanted == null ? plan : wanted.with(plan);
         notBefore = Instant.EPOCH;
     }
 
     /** Returns the kind of the requested scrub that has not begun yet, or null if there is none. */
     @Nullable
-    public ScrubPlan wanted() {
+    public ScrubFlags wanted() {
         return wanted;
     }
 
@@ -124,7 +124,7 @@ public final class ScrubDriver {
     }
 
     /** Starts a scrub. The caller must have made a reservation for it at this OSD. */
-    public void start(ScrubPlan plan) {
+    public void start(ScrubFlags plan) {
         wanted = null;
         ScrubRun fresh = new ScrubRun(pg, this, plan);
         run = fresh;
@@ -136,7 +136,7 @@ public final class ScrubDriver {
         if (run != null) {
             run.scrub().stop();
             run = null;
-            scrubs.release(OsdScrubs.Role.PRIMARY);
+            scrubs.release(OsdScrubResources.Role.PRIMARY);
         }
         replica.release();
         wanted = null;
@@ -155,7 +155,7 @@ public final class ScrubDriver {
             repair.recovered();
             if (checkAfterRecovery && run == null) {
                 checkAfterRecovery = false;
-                request(ScrubPlan.CHECK_REPAIR);
+                request(ScrubFlags.CHECK_REPAIR);
             }
         }
         if (run != null && isWhole()) {
@@ -172,17 +172,17 @@ public final class ScrubDriver {
         if (current != null
                 && pool != null
                 && !current.plan().required()
-                && !ScrubTimes.mayScrub(pg.osd().map(), pool, current.plan().deep())) {
+                && !ScrubSchedule.mayScrub(pg.osd().map(), pool, current.plan().deep())) {
             current.abort();
         }
     }
 
     void ended(ScrubRun ended, boolean complete) {
         run = null;
-        scrubs.release(OsdScrubs.Role.PRIMARY);
-        ScrubPlan plan = ended.scrub().plan();
+        scrubs.release(OsdScrubResources.Role.PRIMARY);
+        ScrubFlags plan = ended.scrub().plan();
         if (complete) {
-            lastScrub = new PgActivity.Work(ended.objects(), ended.elapsed());
+            lastScrub = new PgScrubTrimStats.ObjectsProcessed(ended.objects(), ended.elapsed());
             conclude(plan, ended.finish());
         } else {
             notBefore = pg.osd().clock().now().plus(PAUSE);
@@ -195,7 +195,7 @@ public final class ScrubDriver {
     }
 
     /** Decides whether another scrub has to follow, to check or to make repairs. Source: PgScrubber::scrub_finish. */
-    private void conclude(ScrubPlan plan, ScrubRun.Outcome found) {
+    private void conclude(ScrubFlags plan, ScrubRun.Outcome found) {
         if (plan.repair()) {
             if (found.fixed() == found.errors()) {
                 failedRepair = false;
@@ -209,7 +209,7 @@ public final class ScrubDriver {
         } else if (plan.autoRepair()
                 && found.repairs() > 0
                 && found.repairs() <= scrubs.settings().autoRepairErrors()) {
-            request(ScrubPlan.requested(true, true));
+            request(ScrubFlags.requested(true, true));
         }
     }
 
@@ -256,7 +256,7 @@ public final class ScrubDriver {
     }
 
     /** Adds an operation's change of an object to the counts of a running scrub. */
-    public void changed(ObjectId object, StatDelta delta) {
+    public void changed(ObjectId object, ObjectStatSumDelta delta) {
         if (run != null) {
             run.count.changed(object, delta);
         }
@@ -266,8 +266,8 @@ public final class ScrubDriver {
      * Returns whether a client's write has to wait because its object is being scrubbed. If so, {@code again} runs
      * then.
      */
-    public boolean mustWait(ObjectId object, long place, Runnable again) {
-        return run != null && run.scrub().mustWait(object, place, again);
+    public boolean mustWait(ObjectId object, long sequence, Runnable again) {
+        return run != null && run.scrub().mustWait(object, sequence, again);
     }
 
     /** Returns whether an object is in the range that is being scrubbed, so that it must not change. */
@@ -283,23 +283,23 @@ public final class ScrubDriver {
     // Output for clients and operators
 
     /** Returns a page of the inconsistent objects that the last scrub found. Source: PrimaryLogPG::do_scrub_ls. */
-    public OpExecution.Outcome list(ObjectOp op) {
+    public OpExecution.OpResult list(ObjectOp op) {
         ScrubListing.Request request;
         try {
             request = ScrubListing.Request.CODEC.fromBytes(op.input());
         } catch (MalformedInput e) {
-            return OpExecution.Outcome.failed(Errno.EINVAL);
+            return OpExecution.OpResult.failed(Errno.EINVAL);
         }
         if (request.interval() != 0 && request.interval() != pg.interval()) {
-            return OpExecution.Outcome.failed(Errno.EAGAIN);
+            return OpExecution.OpResult.failed(Errno.EAGAIN);
         }
         if (!results.isKnown()) {
-            return OpExecution.Outcome.failed(Errno.ENOENT);
+            return OpExecution.OpResult.failed(Errno.ENOENT);
         }
         try {
-            return new OpExecution.Outcome(0, ScrubListing.CODEC.toBytes(results.list(request, pg.interval())));
+            return new OpExecution.OpResult(0, ScrubListing.CODEC.toBytes(results.list(request, pg.interval())));
         } catch (StoreException e) {
-            return OpExecution.Outcome.failed(Errno.EIO);
+            return OpExecution.OpResult.failed(Errno.EIO);
         }
     }
 
@@ -319,7 +319,8 @@ public final class ScrubDriver {
             bits |= PgState.INCONSISTENT | (failedRepair ? PgState.FAILED_REPAIR : 0);
         }
         long state = stats.state() | bits;
-        PgActivity.Work work = run == null ? lastScrub : new PgActivity.Work(run.objects(), lastScrub.took());
+        PgScrubTrimStats.ObjectsProcessed work =
+                run == null ? lastScrub : new PgScrubTrimStats.ObjectsProcessed(run.objects(), lastScrub.took());
         return stats.with(b -> {
             b.state = state;
             b.activity = b.activity.withScrubs(nextScrub(), work);
@@ -327,21 +328,21 @@ public final class ScrubDriver {
     }
 
     private NextScrub nextScrub() {
-        ScrubPlan plan = run == null ? wanted : run.scrub().plan();
+        ScrubFlags plan = run == null ? wanted : run.scrub().plan();
         if (run != null && run.scrub().isScrubbing()) {
             int seconds = (int) run.elapsed().toSeconds();
-            return new NextScrub(Status.ACTIVE, run.scrub().plan().deep(), Instant.EPOCH, seconds);
+            return new NextScrub(ScrubScheduleStatus.ACTIVE, run.scrub().plan().deep(), Instant.EPOCH, seconds);
         }
         if (plan != null) {
-            return new NextScrub(Status.QUEUED, plan.deep(), Instant.EPOCH, 0);
+            return new NextScrub(ScrubScheduleStatus.QUEUED, plan.deep(), Instant.EPOCH, 0);
         }
         PgPool pool = pg.pool();
         if (pool == null || !pg.isActive() || !isWhole()) {
-            return new NextScrub(Status.NOT_QUEUED, false, Instant.EPOCH, 0);
+            return new NextScrub(ScrubScheduleStatus.NOT_QUEUED, false, Instant.EPOCH, 0);
         }
-        ScrubTimes times = scrubs.settings().times();
+        ScrubSchedule times = scrubs.settings().times();
         Instant at = times.due(pg.id().pg(), pool, history()).at();
         boolean deep = hasDeepErrors() || times.isTimeForDeep(pg.id().pg(), pool, history(), at);
-        return new NextScrub(Status.SCHEDULED, deep, at, 0);
+        return new NextScrub(ScrubScheduleStatus.SCHEDULED, deep, at, 0);
     }
 }

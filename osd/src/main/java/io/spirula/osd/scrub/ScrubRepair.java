@@ -11,8 +11,8 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.peering.RecoveryEvent;
 import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.recovery.BackfillInterval;
 import io.spirula.osd.recovery.RecoveryDriver;
-import io.spirula.osd.recovery.StoredVersions;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.StoreException;
 import java.time.Duration;
@@ -31,9 +31,9 @@ public final class ScrubRepair {
     private static final int RECENT = 1000;
     private static final Duration AGAIN = Duration.ofMinutes(1);
 
-    private record Mended(EVersion version, Instant when) {}
+    private record RecentRepair(EVersion version, Instant when) {}
 
-    private final TreeMap<ObjectId, Mended> recent = new TreeMap<>();
+    private final TreeMap<ObjectId, RecentRepair> recent = new TreeMap<>();
     private final PgContext pg;
     private final RecoveryDriver recovery;
     private boolean wanted;
@@ -58,9 +58,9 @@ public final class ScrubRepair {
 
     /**
      * Marks the corrupt and absent copies that a scrub has found as missing, or removes a leftover object. Recovery
-     * begins when {@link #go} is called.
+     * begins when {@link #startRecovery} is called.
      */
-    void mend(Findings.Repair repair) {
+    void repair(ScrubFindings.Repair repair) {
         if (repair.isRemoval()) {
             repair.bad().forEach(shard -> remove(shard, repair.object()));
             return;
@@ -85,15 +85,15 @@ public final class ScrubRepair {
      * Marks this OSD's unreadable or wrong copy of an object as missing, so that recovery replaces it. Returns false if
      * no OSD has a good copy and no member is absent. Ceph: rep_repair_primary_object.
      */
-    public boolean mendHere(ObjectId object) {
+    public boolean repairLocalCopy(ObjectId object) {
         if (pg.members().isMissing(object)) {
             return true; // another operation has found the damage before
         }
-        if (!pg.members().areCopies() && hasValidMetadata(object)) {
+        if (!pg.members().isReplicated() && hasValidMetadata(object)) {
             return pg.members().isDegraded(object); // the bad shards were reported when they were read
         }
-        EVersion version = StoredVersions.needed(pg, object);
-        if (hasJustMended(object, version)) {
+        EVersion version = BackfillInterval.needed(pg, object);
+        if (wasJustRepaired(object, version)) {
             return false; // the copies on the other OSDs are bad, too
         }
         List<PgShard> others = pg.members().unfound().sources(object, version).stream()
@@ -102,11 +102,11 @@ public final class ScrubRepair {
         String copies = others.stream().map(PgShard::toString).collect(Collectors.joining(","));
         pg.logError("missing primary copy of " + object
                 + (others.isEmpty() ? ", unfound" : ", will try copies on " + copies));
-        if (others.isEmpty() && pg.members().isWhole()) {
+        if (others.isEmpty() && pg.members().isFullSize()) {
             return false;
         }
         lost(pg.self(), object, version);
-        go();
+        startRecovery();
         return true;
     }
 
@@ -129,16 +129,16 @@ public final class ScrubRepair {
      * Marks a peer's damaged copy of an object as missing, after the peer failed to apply a write to it. The peer has
      * the write's log entry, and receives the current object unless it has been deleted since.
      */
-    public void mendThere(PgShard member, ObjectId object) {
+    public void repairPeerCopy(PgShard member, ObjectId object) {
         PgLogEntry latest = pg.log().latest(object);
         if (latest != null && latest.isDelete()
                 || pg.members().missingAt(member).contains(object)) {
             return;
         }
-        EVersion version = StoredVersions.needed(pg, object);
+        EVersion version = BackfillInterval.needed(pg, object);
         pg.logError("damaged copy of " + object + " on " + member + ", will be replaced");
         lost(member, object, version);
-        pg.soon(this::go);
+        pg.soon(this::startRecovery);
     }
 
     /** Notes that this OSD's copy of an object was read without an error, so that later damage counts as new. */
@@ -152,9 +152,9 @@ public final class ScrubRepair {
      * Returns whether recovery replaced this OSD's copy of this version less than a minute ago, so that the new copy is
      * bad as well. Must be called once for each time that the copy is found to be bad.
      */
-    private boolean hasJustMended(ObjectId object, EVersion version) {
-        Mended now = new Mended(version, pg.osd().clock().now());
-        Mended before = recent.put(object, now);
+    private boolean wasJustRepaired(ObjectId object, EVersion version) {
+        RecentRepair now = new RecentRepair(version, pg.osd().clock().now());
+        RecentRepair before = recent.put(object, now);
         if (recent.size() > RECENT) {
             recent.clear();
         }
@@ -172,7 +172,7 @@ public final class ScrubRepair {
     }
 
     /** Starts recovery if copies have been marked as missing. */
-    void go() {
+    void startRecovery() {
         if (wanted) {
             wanted = false;
             pg.handle(new RecoveryEvent.DoRecovery());

@@ -9,7 +9,7 @@ import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.pg.ScrubHistory;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.backend.ShardReads;
+import io.spirula.osd.backend.ShardReader;
 import io.spirula.osd.pgcore.PgContext;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,15 +34,15 @@ final class ScrubRun {
     private final PgContext pg;
     private final ScrubDriver driver;
     /** The repair of inconsistent erasure-coded shards; null if the pool is replicated. */
-    private final @Nullable ShardRepairs shardRepairs;
+    private final @Nullable EcShardRepair shardRepairs;
 
     private final PrimaryScrub scrub;
-    final ScrubCount count = new ScrubCount();
+    final ScrubStatsCheck count = new ScrubStatsCheck();
     private long begunNanos;
     private int shallow;
     private int deep;
     private int repairs;
-    private int mended;
+    private int repairedCopies;
     private int absent;
     private int bad;
 
@@ -50,12 +50,12 @@ final class ScrubRun {
      * Creates a scrub, which begins with {@link PrimaryScrub#start}. The caller must have made a reservation at this
      * OSD.
      */
-    ScrubRun(PgContext pg, ScrubDriver driver, ScrubPlan plan) {
+    ScrubRun(PgContext pg, ScrubDriver driver, ScrubFlags plan) {
         this.pg = pg;
         this.driver = driver;
-        ShardReads shards = driver.writes.backend().shards();
+        ShardReader shards = driver.writes.backend().shards();
         long strideBytes = driver.scrubs.settings().reading().strideBytes();
-        shardRepairs = shards == null ? null : new ShardRepairs(pg, shards, driver.repair(), strideBytes);
+        shardRepairs = shards == null ? null : new EcShardRepair(pg, shards, driver.repair(), strideBytes);
         scrub = new PrimaryScrub(pg, driver, this, plan);
     }
 
@@ -88,7 +88,7 @@ final class ScrubRun {
         ScrubRange range = scrub.state() instanceof ScrubState.WithRange s
                 ? s.range()
                 : new ScrubRange(ObjectId.MIN, ObjectId.MIN);
-        ScrubPlan plan = scrub.plan();
+        ScrubFlags plan = scrub.plan();
         return json.put("start", range.start().toString())
                 .put("end", range.end().toString())
                 .put("m_max_end", range.end().toString())
@@ -105,7 +105,7 @@ final class ScrubRun {
                 .put("deep_scrub_on_error", !plan.deep() && plan.autoRepair())
                 .put("shallow_errors", shallow)
                 .put("deep_errors", deep)
-                .put("fixed", mended)
+                .put("fixed", repairedCopies)
                 .put("waiting_on_whom", Json.list(scrub.state().awaited(), PgShard::toString));
     }
 
@@ -130,7 +130,7 @@ final class ScrubRun {
      * Logs the findings for the range before {@code end}, and repairs or stores its inconsistencies. No write to the
      * range can happen during the call.
      */
-    void compared(Findings findings, ObjectId end) {
+    void compared(ScrubFindings findings, ObjectId end) {
         count.add(findings.counted, end);
         shallow += findings.shallow;
         deep += findings.deep;
@@ -140,11 +140,11 @@ final class ScrubRun {
         findings.lines.forEach(line -> pg.osd().clusterLog().log(LogEntry.Level.ERROR, line));
         findings.notices.forEach(line -> pg.osd().clusterLog().log(LogEntry.Level.INFO, line));
         if (scrub.plan().repair()) {
-            for (Findings.Repair one : findings.repairs) {
-                mended += one.copies();
-                driver.repair().mend(one);
+            for (ScrubFindings.Repair one : findings.repairs) {
+                repairedCopies += one.copies();
+                driver.repair().repair(one);
             }
-            driver.repair().go();
+            driver.repair().startRecovery();
             if (shardRepairs != null) {
                 findings.mismatched.forEach(shardRepairs::add);
             }
@@ -154,7 +154,7 @@ final class ScrubRun {
     }
 
     /** Counts an inconsistent object for the scrub's summary line: as missing, as inconsistent, or as both. */
-    private void count(Findings.Repair one) {
+    private void count(ScrubFindings.Repair one) {
         if (one.isRemoval()) {
             return; // an object that should not exist has no right copy
         }
@@ -163,14 +163,15 @@ final class ScrubRun {
     }
 
     /** Stores digests in objects' infos, then runs {@code done}. */
-    void updateDigests(List<Findings.Digests> found, Runnable done) {
-        new DigestUpdates(pg, driver.writes).note(found, shardRepairs == null ? done : () -> shardRepairs.run(done));
+    void updateDigests(List<ScrubFindings.DigestUpdate> found, Runnable done) {
+        new ScrubDigestWriter(pg, driver.writes)
+                .note(found, shardRepairs == null ? done : () -> shardRepairs.run(done));
     }
 
     /** Logs and stores the results of a complete scrub, and returns them. Source: PgScrubber::scrub_finish. */
     Outcome finish() {
-        ScrubPlan plan = scrub.plan();
-        int fixed = checkStatistics(plan) + mended + (shardRepairs == null ? 0 : shardRepairs.mended());
+        ScrubFlags plan = scrub.plan();
+        int fixed = checkStatistics(plan) + repairedCopies + (shardRepairs == null ? 0 : shardRepairs.repaired());
         int errors = shallow + deep;
         if (absent + bad > 0) {
             log(LogEntry.Level.ERROR, plan.modeText() + " " + absent + " missing, " + bad + " inconsistent objects");
@@ -198,7 +199,7 @@ final class ScrubRun {
      * Compares the counted objects with the PG's statistics, unless these are being counted anew. A repairing scrub
      * corrects the statistics. Returns the number of corrected errors. Source: PrimaryLogScrub::_scrub_finish.
      */
-    private int checkStatistics(ScrubPlan plan) {
+    private int checkStatistics(ScrubFlags plan) {
         PgStats stats = pg.members().info().stats();
         String mismatch = stats.invalid().stats() ? null : count.mismatch(stats.stats());
         if (mismatch == null) {

@@ -48,8 +48,8 @@ public record ScrubSettings(
         long autoRepairErrors,
         Duration digestAge,
         long maxObjectSize,
-        MapBuilder.Limits reading,
-        ScrubTimes times) {
+        ScrubMapBuilder.Limits reading,
+        ScrubSchedule times) {
 
     /**
      * Reads the scrub options from the configuration.
@@ -69,19 +69,19 @@ public record ScrubSettings(
                 config.get(OSD_SCRUB_AUTO_REPAIR_NUM_ERRORS),
                 Duration.ofSeconds(config.get(OSD_DEEP_SCRUB_UPDATE_DIGEST_MIN_AGE)),
                 config.get(OSD_MAX_OBJECT_SIZE),
-                new MapBuilder.Limits(
+                new ScrubMapBuilder.Limits(
                         Math.max(4096, config.get(OSD_DEEP_SCRUB_STRIDE)),
                         (int) Math.max(1, config.get(OSD_DEEP_SCRUB_KEYS)),
                         config.get(OSD_DEEP_SCRUB_LARGE_OMAP_OBJECT_KEY_THRESHOLD),
                         config.get(OSD_DEEP_SCRUB_LARGE_OMAP_OBJECT_VALUE_SUM_THRESHOLD)),
-                ScrubTimes.of(config));
+                ScrubSchedule.of(config));
     }
 
     /**
      * Returns the time to sleep between two scrub chunks. A scheduled scrub that runs outside the permitted hours may
      * sleep longer. Source: OSD::scrub_sleep_time.
      */
-    public Duration pause(ScrubPlan plan, Instant now, ZoneId zone) {
+    public Duration pause(ScrubFlags plan, Instant now, ZoneId zone) {
         boolean late = !plan.required() && !times.permits(now, zone);
         return late && extendedSleep.compareTo(sleep) > 0 ? extendedSleep : sleep;
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class SnapSetCheck {
     private final ScrubComparison scrub;
     private final ObjectId head;
-    private final Findings findings;
+    private final ScrubFindings findings;
     /** The snap set's clones that have not been found yet, newest first. */
     private final Deque<Long> expected = new ArrayDeque<>();
 
@@ -37,7 +37,7 @@ final class SnapSetCheck {
     private long errors;
     private boolean hasBadClones;
 
-    private SnapSetCheck(ScrubComparison scrub, ObjectId head, Findings findings) {
+    private SnapSetCheck(ScrubComparison scrub, ObjectId head, ScrubFindings findings) {
         this.scrub = scrub;
         this.head = head;
         this.findings = findings;
@@ -48,7 +48,10 @@ final class SnapSetCheck {
      *
      * @param objects the authoritative copy of each object, or the primary's if there is none
      */
-    static void run(ScrubComparison scrub, NavigableMap<ObjectId, Findings.Right> objects, Findings findings) {
+    static void run(
+            ScrubComparison scrub,
+            NavigableMap<ObjectId, ScrubFindings.AuthoritativeCopy> objects,
+            ScrubFindings findings) {
         SnapSetCheck check = null;
         for (var e : objects.descendingMap().entrySet()) {
             ObjectId object = e.getKey();

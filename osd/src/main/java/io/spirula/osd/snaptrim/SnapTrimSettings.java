@@ -11,12 +11,12 @@ import java.time.Duration;
 /**
  * An OSD's options for snap trimming. All can change at run time.
  *
- * @param maxGroups osd_max_trimming_pgs
+ * @param maxPgs osd_max_trimming_pgs
  * @param maxObjects osd_pg_max_concurrent_snap_trims, the number of objects that a PG trims at a time
  * @param cost osd_snap_trim_cost, the bytes that one object counts for in the queue of operations
  * @param pause osd_snap_trim_sleep, the time between two steps
  */
-record SnapTrimSettings(int maxGroups, int maxObjects, long cost, Duration pause) {
+record SnapTrimSettings(int maxPgs, int maxObjects, long cost, Duration pause) {
     static SnapTrimSettings of(Config config) {
         return new SnapTrimSettings(
                 (int) Math.max(1, config.get(OSD_MAX_TRIMMING_PGS)),

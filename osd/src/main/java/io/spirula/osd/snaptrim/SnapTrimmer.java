@@ -1,15 +1,15 @@
 package io.spirula.osd.snaptrim;
 
 import io.spirula.common.maps.OsdMapFlag;
-import io.spirula.common.pg.PgActivity;
+import io.spirula.common.pg.PgScrubTrimStats;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.backend.GroupWrites;
-import io.spirula.osd.op.LoggedChange;
+import io.spirula.osd.backend.PgWriteReplicator;
+import io.spirula.osd.op.LogEntryWithChanges;
 import io.spirula.osd.op.ObjectContext;
-import io.spirula.osd.op.SnapshotRemoval;
+import io.spirula.osd.op.ObjectSnapTrim;
 import io.spirula.osd.pgcore.PgContext;
 import io.spirula.osd.queue.WorkClass;
 import io.spirula.osd.scrub.ScrubDriver;
@@ -25,7 +25,7 @@ import java.util.Map;
 public final class SnapTrimmer {
     private static final Duration AGAIN = Duration.ofMillis(200);
     /** The maximum number of snapshots without clones that are checked in one reactor task. */
-    private static final int SNAPSHOTS_AT_ONCE = 64;
+    private static final int SNAPSHOT_BATCH_SIZE = 64;
 
     private enum Phase {
         IDLE,
@@ -40,8 +40,8 @@ public final class SnapTrimmer {
     }
 
     private final PgContext pg;
-    private final OsdSnapTrims trims;
-    private final GroupWrites writes;
+    private final SnapTrimReserver trims;
+    private final PgWriteReplicator writes;
     private final ScrubDriver scrubs;
     /** The removed snapshots of which the PG has no data any more. */
     private IntervalSet purged = IntervalSet.EMPTY;
@@ -59,7 +59,7 @@ public final class SnapTrimmer {
     private long trimmedObjects;
     private Duration lastDuration = Duration.ZERO;
 
-    public SnapTrimmer(PgContext pg, OsdSnapTrims trims, GroupWrites writes, ScrubDriver scrubs) {
+    public SnapTrimmer(PgContext pg, SnapTrimReserver trims, PgWriteReplicator writes, ScrubDriver scrubs) {
         this.pg = pg;
         this.trims = trims;
         this.writes = writes;
@@ -128,7 +128,7 @@ public final class SnapTrimmer {
      * @param empty the snapshots that have no clones in this PG
      * @param snapshot the next snapshot that has clones, or 0 if none was found
      */
-    private record Search(IntervalSet empty, long snapshot) {}
+    private record SnapSearchResult(IntervalSet empty, long snapshot) {}
 
     /** Continues with the oldest snapshot that may still have data. */
     private void next() {
@@ -141,7 +141,7 @@ public final class SnapTrimmer {
         pg.lookUp(() -> search(left), this::searched);
     }
 
-    private void searched(Search found) {
+    private void searched(SnapSearchResult found) {
         purged = purged.plus(found.empty);
         incomplete = false;
         foundDamage = false;
@@ -152,21 +152,21 @@ public final class SnapTrimmer {
         }
     }
 
-    private Search search(IntervalSet left) {
+    private SnapSearchResult search(IntervalSet left) {
         IntervalSet empty = IntervalSet.EMPTY;
         int looks = 0;
         for (Map.Entry<Long, Long> range : left.ranges().entrySet()) {
             for (long id = range.getKey(); id < range.getKey() + range.getValue(); id++) {
                 if (!find(id, ObjectId.MIN, 1).isEmpty()) {
-                    return new Search(empty, id);
+                    return new SnapSearchResult(empty, id);
                 }
                 empty = empty.plus(id, 1);
-                if (++looks == SNAPSHOTS_AT_ONCE) {
-                    return new Search(empty, 0);
+                if (++looks == SNAPSHOT_BATCH_SIZE) {
+                    return new SnapSearchResult(empty, 0);
                 }
             }
         }
-        return new Search(empty, 0);
+        return new SnapSearchResult(empty, 0);
     }
 
     private List<ObjectId> find(long snapshot, ObjectId from, int most) {
@@ -227,7 +227,7 @@ public final class SnapTrimmer {
     private void trim(ObjectId id, long snapshot, Runnable done) {
         ObjectContext head = pg.contexts().load(id);
         pg.whenLocked(head, () -> {
-            SnapshotRemoval removal = new SnapshotRemoval(head);
+            ObjectSnapTrim removal = new ObjectSnapTrim(head);
             ObjectId clone = removal.clone(snapshot);
             if (mustWait(head) || clone == null) {
                 head.release();
@@ -246,7 +246,7 @@ public final class SnapTrimmer {
     private boolean mustWait(ObjectContext object) {
         boolean wait = !mayTrim() || pg.members().isDegraded(object.id()) || scrubs.holds(object.id());
         if (!wait && (object.isDamaged() || !pg.isChangeable(object.id()))) {
-            if (!scrubs.repair().mendHere(object.id())) {
+            if (!scrubs.repair().repairLocalCopy(object.id())) {
                 pg.osd().clusterLog().error(pg.id().pg() + " can't trim " + object.id() + ": its snap set is damaged");
                 foundDamage = true;
                 return true;
@@ -257,7 +257,7 @@ public final class SnapTrimmer {
         return wait;
     }
 
-    private void trim(SnapshotRemoval removal, ObjectContext head, ObjectContext clone, long snapshot, Runnable done) {
+    private void trim(ObjectSnapTrim removal, ObjectContext head, ObjectContext clone, long snapshot, Runnable done) {
         Runnable finished = () -> {
             clone.release();
             head.release();
@@ -267,7 +267,7 @@ public final class SnapTrimmer {
             finished.run();
             return;
         }
-        List<LoggedChange> steps = removal.seal(
+        List<LogEntryWithChanges> steps = removal.seal(
                 clone,
                 snapshot,
                 pg.environment().snapshots(),
@@ -295,7 +295,7 @@ public final class SnapTrimmer {
             b.state = state;
             b.snapTrimQueueLength = (int) removed.minus(done).size();
             b.purgedSnaps = removed.isEmpty() ? b.purgedSnaps : done;
-            b.activity = b.activity.withTrimmed(new PgActivity.Work(trimmedObjects, lastDuration));
+            b.activity = b.activity.withTrimmed(new PgScrubTrimStats.ObjectsProcessed(trimmedObjects, lastDuration));
         });
     }
 }

@@ -1,7 +1,7 @@
 package io.spirula.osd.store;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
 import java.time.Duration;
@@ -49,8 +49,8 @@ public interface ObjectStore extends AutoCloseable {
     long MAX_OBJECT_BYTES = 4L << 30;
 
     /**
-     * Applies {@code transaction}, and runs {@code committed} once it is durable. Data in {@linkplain LentBuffer pooled
-     * buffers} is not used after that, unless the store has retained or copied it.
+     * Applies {@code transaction}, and runs {@code committed} once it is durable. Data in {@linkplain PooledBuffer
+     * pooled buffers} is not used after that, unless the store has retained or copied it.
      *
      * @throws IllegalStateException without any effect, if the transaction names a collection that does not exist, or
      *     an object outside its collection's range
@@ -102,7 +102,7 @@ public interface ObjectStore extends AutoCloseable {
      * never after the store was closed or has failed. The caller passes it to {@link Transaction#use}, and closes it
      * when the transaction has been submitted or never will be.
      */
-    void stage(List<ObjectChange.Write> writes, Consumer<Staged> ready);
+    void stage(List<ObjectChange.Write> writes, Consumer<StagedWrites> ready);
 
     /**
      * Reads without blocking the reactor on the disk. {@code reads} calls read methods of this store, has no other
@@ -131,7 +131,7 @@ public interface ObjectStore extends AutoCloseable {
      * call, and none that were submitted later. {@code done} is called on the reactor, before this method returns if
      * the data is in memory. Reads may complete in another order than they began.
      */
-    void read(CollectionId collection, ObjectId object, long offset, long length, ReadDone done);
+    void read(CollectionId collection, ObjectId object, long offset, long length, ReadCallback done);
 
     @Nullable
     Bytes attribute(CollectionId collection, ObjectId object, Bytes name);
@@ -274,12 +274,12 @@ public interface ObjectStore extends AutoCloseable {
      * @param hits the number of look-ups that found their onode there
      * @param misses the number of look-ups that read it from the database
      */
-    record CacheUse(int objects, long hits, long misses) {}
+    record CacheStats(int objects, long hits, long misses) {}
 
-    CacheUse cacheUse();
+    CacheStats cacheStats();
 
     /** Drops the cached metadata, so that the next access to an object reads the database. */
-    void forgetCached();
+    void dropCaches();
 
     /**
      * Frees the space of up to {@code most} objects that were removed together with their collection. Readers do not
@@ -294,8 +294,8 @@ public interface ObjectStore extends AutoCloseable {
     void close();
 
     /** Data that {@link #stage} has written to the disk and that belongs to no object yet. */
-    interface Staged extends AutoCloseable {
-        Staged NONE = () -> {};
+    interface StagedWrites extends AutoCloseable {
+        StagedWrites NONE = () -> {};
 
         /** Frees the data that no transaction has used. */
         @Override
@@ -310,7 +310,8 @@ public interface ObjectStore extends AutoCloseable {
      *
      * @param totalBytes the store's capacity, including the used space
      * @param availableBytes the free part of the capacity, without the reserve for deletions and compactions
-     * @param databaseRoomBytes the further metadata that fits on the database's own device; Long.MAX_VALUE without one
+     * @param databaseAvailableBytes the further metadata that fits on the database's own device; Long.MAX_VALUE without
+     *     one
      * @param compressedBytes the length of all compressed data
      */
     record Usage(
@@ -319,11 +320,11 @@ public interface ObjectStore extends AutoCloseable {
             long dataBytes,
             long omapBytes,
             long metadataBytes,
-            long databaseRoomBytes,
+            long databaseAvailableBytes,
             long compressedBytes) {}
 
     /** Receives the result of a read. */
-    interface ReadDone {
+    interface ReadCallback {
         void done(Bytes data);
 
         /** Called if the object does not exist or its data is damaged. */
@@ -331,14 +332,14 @@ public interface ObjectStore extends AutoCloseable {
 
         /**
          * Returns whether the data is read only to be sent to a client or a primary, so that it may come from the page
-         * cache, or be delivered in a {@linkplain LentBuffer#wrap pooled buffer}.
+         * cache, or be delivered in a {@linkplain PooledBuffer#wrap pooled buffer}.
          */
         default boolean isForClient() {
             return false;
         }
 
         /**
-         * Returns whether the data may be delivered in a {@linkplain LentBuffer#wrap pooled buffer}. Recovery allows
+         * Returns whether the data may be delivered in a {@linkplain PooledBuffer#wrap pooled buffer}. Recovery allows
          * that without being {@linkplain #isForClient for a client}: it reads from the disk, and bypasses the caches.
          */
         default boolean mayLend() {

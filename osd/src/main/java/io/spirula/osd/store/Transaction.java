@@ -54,7 +54,7 @@ public final class Transaction {
             implements CollectionOp {}
 
     private final List<Op> ops = new ArrayList<>();
-    private ObjectStore.Staged staged = ObjectStore.Staged.NONE;
+    private ObjectStore.StagedWrites staged = ObjectStore.StagedWrites.NONE;
     private @Nullable CollectionId follows;
 
     public Transaction add(Op op) {
@@ -80,7 +80,7 @@ public final class Transaction {
     }
 
     /** Uses staged data, which {@link ObjectStore#stage} has written to the disk, for the transaction's writes. */
-    public Transaction use(ObjectStore.Staged data) {
+    public Transaction use(ObjectStore.StagedWrites data) {
         staged = data;
         return this;
     }
@@ -132,7 +132,7 @@ public final class Transaction {
         return all;
     }
 
-    public ObjectStore.Staged staged() {
+    public ObjectStore.StagedWrites staged() {
         return staged;
     }
 

@@ -27,8 +27,8 @@ public final class Watch {
     private final ObjectId object;
     private final ObjectContext.Watch stored;
     private final Reactor reactor;
-    private final Consumer<Watch> silent;
-    private final Map<Long, Notification> underWay = new LinkedHashMap<>(2);
+    private final Consumer<Watch> onTimeout;
+    private final Map<Long, InFlightNotify> inFlightNotifies = new LinkedHashMap<>(2);
     private @Nullable Connection connection;
     private @Nullable Runnable release;
     private boolean pings;
@@ -38,14 +38,14 @@ public final class Watch {
     /**
      * Creates a disconnected watch and starts its timeout.
      *
-     * @param silent called when the client has neither pinged nor reconnected within the timeout
+     * @param onTimeout called when the client has neither pinged nor reconnected within the timeout
      */
-    Watch(ObjectId object, ObjectContext.Watch stored, Reactor reactor, Consumer<Watch> silent) {
+    Watch(ObjectId object, ObjectContext.Watch stored, Reactor reactor, Consumer<Watch> onTimeout) {
         this.object = object;
         this.stored = stored;
         this.reactor = reactor;
-        this.silent = silent;
-        expectSign();
+        this.onTimeout = onTimeout;
+        restartTimeout();
     }
 
     public ObjectId object() {
@@ -80,13 +80,13 @@ public final class Watch {
         pings = willPing;
         overdue = false;
         if (pings) {
-            expectSign();
+            restartTimeout();
         } else {
-            expectNothing();
+            cancelTimeout();
         }
         if (!known) {
-            underWay.values().forEach(this::send);
-        } else if (!underWay.isEmpty()) {
+            inFlightNotifies.values().forEach(this::send);
+        } else if (!inFlightNotifies.isEmpty()) {
             LOG.debug("a watcher reconnects over the connection that has its notifications: {}", client);
         }
     }
@@ -101,14 +101,14 @@ public final class Watch {
     void disconnected() {
         connection = null;
         if (!pings) {
-            expectSign();
+            restartTimeout();
         }
     }
 
     void pinged() {
         if (isConnected()) {
             overdue = false;
-            expectSign();
+            restartTimeout();
         }
     }
 
@@ -116,7 +116,7 @@ public final class Watch {
      * Marks the watch as timed out. It lasts until its removal has committed, and is kept if the client reconnects
      * first.
      */
-    void giveUp() {
+    void markTimedOut() {
         overdue = true;
     }
 
@@ -124,47 +124,49 @@ public final class Watch {
         return overdue;
     }
 
-    private void expectSign() {
-        expectNothing();
-        timer = reactor.schedule(Duration.ofSeconds(stored.timeoutSeconds()), () -> silent.accept(this));
+    private void restartTimeout() {
+        cancelTimeout();
+        timer = reactor.schedule(Duration.ofSeconds(stored.timeoutSeconds()), () -> onTimeout.accept(this));
     }
 
-    private void expectNothing() {
+    private void cancelTimeout() {
         if (timer != null) {
             timer.cancel();
             timer = null;
         }
     }
 
-    void begin(Notification notification) {
-        underWay.put(notification.id(), notification);
+    void begin(InFlightNotify notification) {
+        inFlightNotifies.put(notification.id(), notification);
         send(notification);
     }
 
-    private void send(Notification notification) {
+    private void send(InFlightNotify notification) {
         if (connection != null && !connection.isClosed()) {
             connection.send(notification.toWatcher(stored.cookie()));
         }
     }
 
     void acknowledged(Connection from, long notification, Bytes reply) {
-        Notification known = underWay.remove(notification);
+        InFlightNotify known = inFlightNotifies.remove(notification);
         if (known != null) {
             known.answered(from, this, reply);
         }
     }
 
-    void forget(Notification notification) {
-        underWay.remove(notification.id());
+    void forget(InFlightNotify notification) {
+        inFlightNotifies.remove(notification.id());
     }
 
-    /** Ends a watch that is removed from the object. If {@code tell}, the client is sent a disconnect message. */
-    void end(boolean tell) {
-        if (tell && connection != null && !connection.isClosed()) {
+    /**
+     * Ends a watch that is removed from the object. If {@code sendDisconnect}, the client is sent a disconnect message.
+     */
+    void end(boolean sendDisconnect) {
+        if (sendDisconnect && connection != null && !connection.isClosed()) {
             connection.send(
                     new WatchNotify(stored.cookie(), 0, 0, WatchNotify.Op.DISCONNECT, Bytes.EMPTY, 0, 0, Bytes.EMPTY));
         }
-        new ArrayList<>(underWay.values()).forEach(n -> n.left(this));
+        new ArrayList<>(inFlightNotifies.values()).forEach(n -> n.left(this));
         stop();
     }
 
@@ -174,8 +176,8 @@ public final class Watch {
             release.run();
             release = null;
         }
-        expectNothing();
+        cancelTimeout();
         connection = null;
-        underWay.clear();
+        inFlightNotifies.clear();
     }
 }

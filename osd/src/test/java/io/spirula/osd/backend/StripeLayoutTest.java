@@ -6,7 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.ObjectId;
 import io.spirula.erasure.ErasureCode;
-import io.spirula.osd.layout.CodingShares;
+import io.spirula.osd.layout.ParityContributionDigests;
 import io.spirula.osd.layout.StripeLayout;
 import io.spirula.osd.store.ObjectChange;
 import java.util.Map;
@@ -43,7 +43,7 @@ class StripeLayoutTest {
         shards.forEach((shard, stored) -> {
             Bytes data = Bytes.copyOf(stored);
             digests.put(shard, data.crc32c(-1));
-            CodingShares own = layout.codingShares(shard);
+            ParityContributionDigests own = layout.codingShares(shard);
             int stride = (int) layout.stride(100);
             for (int at = 0; own != null && at < data.size(); at += stride) {
                 own.add(data.slice(at, Math.min(stride, data.size() - at)));
@@ -52,7 +52,7 @@ class StripeLayoutTest {
                 shares.put(shard, own.digests());
             }
         });
-        return layout.belongTogether(digests, shares, size);
+        return layout.shardsAreConsistent(digests, shares, size);
     }
 
     @ParameterizedTest

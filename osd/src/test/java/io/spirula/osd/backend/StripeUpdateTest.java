@@ -157,7 +157,7 @@ class StripeUpdateTest {
                     data.put(offset, Bytes.copyOf(Arrays.copyOfRange(was, (int) offset, end)));
                 }
             }
-            OldObject old = new OldObject(was.length, new TreeMap<>(), data);
+            PreWriteObjectState old = new PreWriteObjectState(was.length, new TreeMap<>(), data);
             UndoableWrite write = UndoableWrite.of(new EVersion(1, 1), encoded.get(shard), Map.of(OBJECT, old));
             Map<ObjectId, byte[]> objects = new HashMap<>(Map.of(OBJECT, was));
             write.changes().forEach(change -> applyTo(objects, change));

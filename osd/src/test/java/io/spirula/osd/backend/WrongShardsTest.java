@@ -8,8 +8,8 @@ import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.erasure.ErasureCode;
+import io.spirula.osd.layout.CorruptShardLocator;
 import io.spirula.osd.layout.StripeLayout;
-import io.spirula.osd.layout.WrongShards;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -66,7 +66,7 @@ class WrongShardsTest {
                 }
             }
         }
-        WrongShards wrong = new WrongShards(layout, info(data, hasDigest));
+        CorruptShardLocator wrong = new CorruptShardLocator(layout, info(data, hasDigest));
         int stride = (int) layout.stride(100);
         for (int at = 0; at < wrong.length(); at += stride) {
             int length = (int) Math.min(stride, wrong.length() - at);

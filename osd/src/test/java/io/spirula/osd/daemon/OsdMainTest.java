@@ -23,8 +23,8 @@ class OsdMainTest {
     @Test
     void noDatabaseIsCreatedInThePlaceOfADiskThatIsNotMounted() throws IOException {
         Path database = Files.createDirectory(temporary.resolve("mnt")).resolve("osd.0");
-        Path folder = Files.createDirectory(temporary.resolve("osd"));
-        Files.createSymbolicLink(folder.resolve("block.db"), database);
+        Path directory = Files.createDirectory(temporary.resolve("osd"));
+        Files.createSymbolicLink(directory.resolve("block.db"), database);
 
         assertThat(mkfs()).isEqualTo(1);
         assertThat(database).doesNotExist();
@@ -35,13 +35,13 @@ class OsdMainTest {
 
     @Test
     void theMetadataNamesTheDisksOfTheDatabase() throws IOException {
-        Path folder = Files.createDirectory(temporary.resolve("osd"));
+        Path directory = Files.createDirectory(temporary.resolve("osd"));
         Path database = Files.createDirectory(temporary.resolve("fast"));
-        assertThat(StoreFacts.read(folder, BlockDevice.UNKNOWN)).doesNotContainKey("bluefs_db_devices");
-        Files.createSymbolicLink(folder.resolve("block.db"), database);
+        assertThat(StoreMetadata.read(directory, BlockDevice.UNKNOWN)).doesNotContainKey("bluefs_db_devices");
+        Files.createSymbolicLink(directory.resolve("block.db"), database);
 
         assertThat(mkfs()).isZero();
-        assertThat(StoreFacts.read(folder, BlockDevice.UNKNOWN))
+        assertThat(StoreMetadata.read(directory, BlockDevice.UNKNOWN))
                 .containsEntry(
                         "bluefs_db_devices",
                         String.join(",", BlockDevice.under(database).disks()));

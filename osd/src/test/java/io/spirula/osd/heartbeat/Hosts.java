@@ -1,7 +1,7 @@
 package io.spirula.osd.heartbeat;
 
-import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
@@ -24,11 +24,11 @@ final class Hosts {
             crush.setTypeName(type, types.get(type));
         }
         crush.setItemName(crush.addBucket(0, Optional.empty(), 2, new int[0], new int[0]), "default");
-        List<Osd> osds = new ArrayList<>();
+        List<OsdMapEntry> osds = new ArrayList<>();
         for (int osd = 0; osd < hosts * osdsPerHost; osd++) {
             crush.insertItem(osd, 1, "osd." + osd, Map.of("root", "default", "host", "h" + osd / osdsPerHost), false);
             int state = OsdState.EXISTS | (down.contains(osd) ? 0 : OsdState.UP);
-            osds.add(Osd.NONE.withState(state).withUpAddrs(addrs(osd, 1), addrs(osd, 2), addrs(osd, 3)));
+            osds.add(OsdMapEntry.NONE.withState(state).withUpAddrs(addrs(osd, 1), addrs(osd, 2), addrs(osd, 3)));
         }
         return OsdMap.builder().epoch(5).osds(osds).crush(crush.build()).build();
     }

@@ -1,8 +1,8 @@
 package io.spirula.osd.op;
 
-import static io.spirula.osd.op.OneObject.call;
-import static io.spirula.osd.op.OneObject.omapSet;
-import static io.spirula.osd.op.OneObject.stat;
+import static io.spirula.osd.op.SingleObjectFixture.call;
+import static io.spirula.osd.op.SingleObjectFixture.omapSet;
+import static io.spirula.osd.op.SingleObjectFixture.stat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
@@ -11,7 +11,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ObjectClasses;
+import io.spirula.osd.cls.ObjectClassRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -31,7 +31,8 @@ class ClassMethodsTest {
     private static final int SHARED = 2;
     private static final int EPHEMERAL = 3;
 
-    private final OneObject object = new OneObject(ObjectClasses.installed(), OpLimits.DEFAULT);
+    private final SingleObjectFixture object =
+            new SingleObjectFixture(ObjectClassRegistry.installed(), OpLimits.DEFAULT);
 
     private static Bytes struct(int version, Consumer<Encoder> body) {
         return new Encoder().struct(version, 1, body).toBytes();
@@ -50,7 +51,7 @@ class ClassMethodsTest {
         return object.result(call("lock", "lock", input));
     }
 
-    private OneObject.Executed lockInfo() {
+    private SingleObjectFixture.Executed lockInfo() {
         return object.run(call("lock", "get_info", struct(1, out -> out.string("l"))));
     }
 
@@ -218,8 +219,8 @@ class ClassMethodsTest {
                         "client_unregister",
                         new Encoder().string("b").toBytes())))
                 .isZero();
-        assertThat(OneObject.listing(
-                        object.run(OneObject.omapKeys("client_a", 1)).output(0), false))
+        assertThat(SingleObjectFixture.listing(
+                        object.run(SingleObjectFixture.omapKeys("client_a", 1)).output(0), false))
                 .containsExactly("tag_0", "more");
     }
 
@@ -230,7 +231,7 @@ class ClassMethodsTest {
     }
 
     private boolean hasParentLink() {
-        return new Decoder(object.run(OneObject.omapByKeys(OsdOpCode.OMAPGETVALSBYKEYS, "parent"))
+        return new Decoder(object.run(SingleObjectFixture.omapByKeys(OsdOpCode.OMAPGETVALSBYKEYS, "parent"))
                                 .output(0))
                         .i32()
                 > 0;

@@ -1,19 +1,19 @@
 package io.spirula.osd.op;
 
-import static io.spirula.osd.op.OneObject.append;
-import static io.spirula.osd.op.OneObject.omapKeys;
-import static io.spirula.osd.op.OneObject.omapSet;
-import static io.spirula.osd.op.OneObject.omapValues;
-import static io.spirula.osd.op.OneObject.write;
-import static io.spirula.osd.op.OneObject.writeFull;
-import static io.spirula.osd.op.OneObject.xattr;
+import static io.spirula.osd.op.SingleObjectFixture.append;
+import static io.spirula.osd.op.SingleObjectFixture.omapKeys;
+import static io.spirula.osd.op.SingleObjectFixture.omapSet;
+import static io.spirula.osd.op.SingleObjectFixture.omapValues;
+import static io.spirula.osd.op.SingleObjectFixture.write;
+import static io.spirula.osd.op.SingleObjectFixture.writeFull;
+import static io.spirula.osd.op.SingleObjectFixture.xattr;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.maps.ObjectLocator;
-import io.spirula.common.message.op.CopyChunk;
+import io.spirula.common.message.op.CopyGetChunk;
 import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOpCode;
@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The errors and versions are those of Ceph 16.2.15. */
 class CopyTest {
-    private final OneObject source = new OneObject();
-    private final OneObject copy = new OneObject();
+    private final SingleObjectFixture source = new SingleObjectFixture();
+    private final SingleObjectFixture copy = new SingleObjectFixture();
 
     @BeforeEach
     void make() {
@@ -48,8 +48,8 @@ class CopyTest {
         return from(OsdOpCode.COPY_FROM, name, version, 0, Bytes.EMPTY);
     }
 
-    private long version(OneObject object) {
-        return object.contexts.load(OneObject.ID).userVersion();
+    private long version(SingleObjectFixture object) {
+        return object.contexts.load(SingleObjectFixture.ID).userVersion();
     }
 
     @Test
@@ -63,7 +63,7 @@ class CopyTest {
         assertThat(copy.result(xattr(OsdOpCode.GETXATTR, "z", ""))).isEqualTo(-Errno.ENODATA);
         assertThat(copy.run(xattr(OsdOpCode.GETXATTR, "a", "")).output(0).utf8())
                 .isEqualTo("1");
-        assertThat(OneObject.listing(copy.run(omapValues("", 10, "")).output(0), true))
+        assertThat(SingleObjectFixture.listing(copy.run(omapValues("", 10, "")).output(0), true))
                 .containsExactly("k=v", "l=w");
         assertThat(copy.run(new ObjectOp(OsdOpCode.OMAPGETHEADER)).output(0).utf8())
                 .isEqualTo("head");
@@ -86,7 +86,8 @@ class CopyTest {
         }
         assertThat(copy.result(from("source", 0))).isZero();
         assertThat(copy.contents()).isEqualTo(large);
-        assertThat(OneObject.listing(copy.run(omapKeys("key12990", 1000)).output(0), false))
+        assertThat(SingleObjectFixture.listing(
+                        copy.run(omapKeys("key12990", 1000)).output(0), false))
                 .hasSize(10); // nine of the keys, and l
     }
 
@@ -121,7 +122,7 @@ class CopyTest {
         ObjectOp get = new ObjectOp(
                 OsdOpCode.COPY_GET,
                 new Encoder(64)
-                        .put(CopyChunk.Cursor.CODEC, CopyChunk.Cursor.START)
+                        .put(CopyGetChunk.Cursor.CODEC, CopyGetChunk.Cursor.START)
                         .u64(4)
                         .toBytes());
         source.run(xattr(OsdOpCode.SETXATTR, "b", "22"));
@@ -141,10 +142,10 @@ class CopyTest {
         OpExecution execution =
                 copy.run(new ObjectOp(code, zeros, from("source", 0).input())).execution();
 
-        OpScope scope = OpScope.of(code);
-        assertThat(copy.hasReadOthers).isEqualTo(scope == OpScope.COPY_SOURCE);
-        assertThat(code.isPg()).isEqualTo(scope == OpScope.NAMESPACE || scope == OpScope.POOL);
+        OpAccessScope scope = OpAccessScope.of(code);
+        assertThat(copy.hasReadOthers).isEqualTo(scope == OpAccessScope.COPY_SOURCE);
+        assertThat(code.isPg()).isEqualTo(scope == OpAccessScope.NAMESPACE || scope == OpAccessScope.POOL);
         assertThat(execution.changes())
-                .allMatch(change -> code.modifies() && change.object().equals(OneObject.ID));
+                .allMatch(change -> code.modifies() && change.object().equals(SingleObjectFixture.ID));
     }
 }

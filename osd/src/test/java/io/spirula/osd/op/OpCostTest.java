@@ -19,7 +19,7 @@ import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityId;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.cls.ObjectClasses;
+import io.spirula.osd.cls.ObjectClassRegistry;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.Collections;
@@ -29,8 +29,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the bounds of the work that a small request can cause. */
 class OpCostTest {
-    private final OneObject object = new OneObject();
-    private final OneObject small = new OneObject(ObjectClasses.installed(), OpLimits.of(Config.defaults(), 1 << 20));
+    private final SingleObjectFixture object = new SingleObjectFixture();
+    private final SingleObjectFixture small =
+            new SingleObjectFixture(ObjectClassRegistry.installed(), OpLimits.of(Config.defaults(), 1 << 20));
 
     private static ObjectOp checksum(int length, int chunk) {
         var args = new ObjectOpArgs.Checksum(0, length, chunk, ObjectOpArgs.Checksum.CRC32C);
@@ -39,9 +40,9 @@ class OpCostTest {
 
     @Test
     void tooManyChecksumsAreRefusedBeforeTheyAreComputed() {
-        object.run(OneObject.write(Checksums.MAX_COUNT, "x"));
+        object.run(SingleObjectFixture.write(ChecksumOps.MAX_COUNT, "x"));
 
-        OneObject.Executed run = object.run(checksum(1, 1), checksum(Checksums.MAX_COUNT, 1));
+        SingleObjectFixture.Executed run = object.run(checksum(1, 1), checksum(ChecksumOps.MAX_COUNT, 1));
 
         assertThat(run.result()).isEqualTo(-Errno.EMSGSIZE);
         assertThat(run.execution().checksums).isOne();
@@ -49,9 +50,9 @@ class OpCostTest {
 
     @Test
     void aVectorReadsOnlySoMuchEvenIfItReturnsLittle() {
-        object.run(OneObject.write(1 << 20, "x"));
+        object.run(SingleObjectFixture.write(1 << 20, "x"));
 
-        OneObject.Executed run =
+        SingleObjectFixture.Executed run =
                 object.run(Collections.nCopies(321, checksum(1 << 20, 0)).toArray(ObjectOp[]::new));
 
         assertThat(run.result()).isEqualTo(-Errno.EMSGSIZE);
@@ -60,12 +61,12 @@ class OpCostTest {
 
     @Test
     void aListingOfLargeValuesEndsEarly() {
-        String value = "v".repeat(OmapReads.MAX_PAGE_BYTES / 8);
+        String value = "v".repeat(OmapReadOps.MAX_PAGE_BYTES / 8);
         for (int i = 0; i < 9; i++) {
-            object.run(OneObject.omapSet("key" + i, value));
+            object.run(SingleObjectFixture.omapSet("key" + i, value));
         }
 
-        Bytes page = object.run(OneObject.omapValues("", 100, "")).output(0);
+        Bytes page = object.run(SingleObjectFixture.omapValues("", 100, "")).output(0);
 
         assertThat(new Decoder(page).i32()).isEqualTo(8);
         assertThat(page.get(page.size() - 1)).as("more").isOne();
@@ -75,43 +76,48 @@ class OpCostTest {
     void anObjectHasOnlySoManyBytesOfAttributes() {
         String value = "v".repeat(3 << 19);
         assertThat(List.of("a", "b", "c"))
-                .map(name -> object.result(OneObject.xattr(OsdOpCode.SETXATTR, name, value)))
+                .map(name -> object.result(SingleObjectFixture.xattr(OsdOpCode.SETXATTR, name, value)))
                 .containsExactly(0, 0, -Errno.EFBIG);
-        assertThat(object.result(OneObject.xattr(OsdOpCode.RMXATTR, "a", ""))).isZero();
+        assertThat(object.result(SingleObjectFixture.xattr(OsdOpCode.RMXATTR, "a", "")))
+                .isZero();
     }
 
     @Test
     void theMetadataOfAWriteFitsIntoAMessageToTheReplicas() {
-        ObjectOp set = OneObject.omapSet("key", "v".repeat(1 << 20));
+        ObjectOp set = SingleObjectFixture.omapSet("key", "v".repeat(1 << 20));
         assertThat(object.result(Collections.nCopies(33, set).toArray(ObjectOp[]::new)))
                 .isEqualTo(-Errno.EMSGSIZE);
     }
 
     @Test
     void aCloneForgetsAnOverlapThatIsTooFragmented() {
-        object.run(OneObject.write(1 << 20, "x"));
+        object.run(SingleObjectFixture.write(1 << 20, "x"));
         object.snaps = new SnapContext(1, List.of(1L));
         object.run(IntStream.range(0, 2000)
-                .mapToObj(i -> OneObject.write(2L * i, "y"))
+                .mapToObj(i -> SingleObjectFixture.write(2L * i, "y"))
                 .toArray(ObjectOp[]::new));
-        assertThat(object.contexts.load(OneObject.ID).snapSet().overlapOf(1).size())
+        assertThat(object.contexts
+                        .load(SingleObjectFixture.ID)
+                        .snapSet()
+                        .overlapOf(1)
+                        .size())
                 .isZero();
     }
 
     @Test
     void whatARequestMayReadAndMakeFollowsTheHeap() {
         Bytes objects = new Encoder().u64(8 << 20).u8(0).toBytes();
-        assertThat(small.result(OneObject.call("rbd", "object_map_resize", objects)))
+        assertThat(small.result(SingleObjectFixture.call("rbd", "object_map_resize", objects)))
                 .isEqualTo(-Errno.EMSGSIZE);
-        small.run(OneObject.write(2 << 20, "x"));
-        List.of("a", "b").forEach(key -> small.run(OneObject.omapSet(key, "v".repeat(400_000))));
+        small.run(SingleObjectFixture.write(2 << 20, "x"));
+        List.of("a", "b").forEach(key -> small.run(SingleObjectFixture.omapSet(key, "v".repeat(400_000))));
         assertThat(List.of(
-                        OneObject.read(0, 0),
+                        SingleObjectFixture.read(0, 0),
                         new ObjectOp(OsdOpCode.WRITESAME, new ObjectOpArgs.WriteSame(0, 2 << 20, 1), Bytes.of("x")),
                         new ObjectOp(OsdOpCode.TMAPPUT, Bytes.zeros(200_000)),
-                        OneObject.call("lock", "lock", Bytes.zeros(200_000)),
-                        OneObject.omapByKeys(OsdOpCode.OMAPGETVALSBYKEYS, "a", "b"),
-                        OneObject.omapByKeys(
+                        SingleObjectFixture.call("lock", "lock", Bytes.zeros(200_000)),
+                        SingleObjectFixture.omapByKeys(OsdOpCode.OMAPGETVALSBYKEYS, "a", "b"),
+                        SingleObjectFixture.omapByKeys(
                                 OsdOpCode.OMAPRMKEYS,
                                 Collections.nCopies(5000, "").toArray(String[]::new))))
                 .map(op -> small.result(op))
@@ -120,18 +126,18 @@ class OpCostTest {
 
     @Test
     void anOmapThatDoesNotFitIntoMemoryIsNotCloned() {
-        List.of("a", "b", "c").forEach(key -> small.run(OneObject.omapSet(key, "v".repeat(400_000))));
+        List.of("a", "b", "c").forEach(key -> small.run(SingleObjectFixture.omapSet(key, "v".repeat(400_000))));
         small.snaps = new SnapContext(1, List.of(1L));
         assertThat(List.of("d", "e", "f"))
-                .map(key -> small.result(OneObject.omapSet(key, "v".repeat(400_000))))
+                .map(key -> small.result(SingleObjectFixture.omapSet(key, "v".repeat(400_000))))
                 .containsOnly(0);
         small.snaps = new SnapContext(2, List.of(2L, 1L));
-        assertThat(small.result(OneObject.write(0, "x"))).isEqualTo(-Errno.EFBIG);
+        assertThat(small.result(SingleObjectFixture.write(0, "x"))).isEqualTo(-Errno.EFBIG);
     }
 
     @Test
     void aKeyThatKeepsTooMuchCannotNotify() {
-        object.run(OneObject.write(0, "x"));
+        object.run(SingleObjectFixture.write(0, "x"));
         object.cost = new RequestCost() {
             @Override
             public boolean mayKeep(long bytes) {
@@ -156,8 +162,8 @@ class OpCostTest {
     @Test
     void omapKeysHaveALimit() {
         String longest = "k".repeat(64 << 10);
-        assertThat(object.result(OneObject.omapSet(longest, "v"))).isZero();
-        ObjectOp set = OneObject.omapSet(longest + "k", "v");
+        assertThat(object.result(SingleObjectFixture.omapSet(longest, "v"))).isZero();
+        ObjectOp set = SingleObjectFixture.omapSet(longest + "k", "v");
         assertThat(object.result(set)).isEqualTo(-Errno.ENAMETOOLONG);
         object.run(new ObjectOp(
                 OsdOpCode.TMAPPUT, new Encoder().string("").raw(set.input()).toBytes()));
@@ -175,13 +181,13 @@ class OpCostTest {
                 .raw(Bytes.zeros(17 * count))
                 .toBytes();
         small.run(new ObjectOp(OsdOpCode.WRITEFULL, new ObjectOpArgs.Extent(0, header.size(), 0, 0), header));
-        assertThat(small.result(OneObject.call("rbd", "snap_list", Bytes.EMPTY)))
+        assertThat(small.result(SingleObjectFixture.call("rbd", "snap_list", Bytes.EMPTY)))
                 .isEqualTo(-Errno.EMSGSIZE);
     }
 
     @Test
     void aComparisonDoesNotCopyItsDefaultValueForEachKey() {
-        small.run(OneObject.write(0, "x"));
+        small.run(SingleObjectFixture.write(0, "x"));
         Bytes input = new Encoder()
                 .struct(1, 1, out -> {
                     out.u8(1).u8(2).u32(2000); // texts, unequal
@@ -191,14 +197,15 @@ class OpCostTest {
                 .toBytes();
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
-        assertThat(small.result(OneObject.call("cmpomap", "cmp_vals", input))).isZero();
+        assertThat(small.result(SingleObjectFixture.call("cmpomap", "cmp_vals", input)))
+                .isZero();
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(100_000_000);
     }
 
     @Test
     void aVectorAcknowledgesForAllWatchesOnlySoOften() {
-        small.run(OneObject.write(0, "x"));
-        ObjectState state = small.contexts.load(OneObject.ID).state();
+        small.run(SingleObjectFixture.write(0, "x"));
+        ObjectState state = small.contexts.load(SingleObjectFixture.ID).state();
         for (int i = 1; i <= 100; i++) {
             state.addWatcher(new ObjectInfo.Watcher(i, EntityId.NONE), new WatchInfo(i, 30, EntityAddr.NONE));
         }
@@ -210,7 +217,7 @@ class OpCostTest {
 
     @Test
     void aStoredNumberWithTooManyDigitsIsTheLargestOne() {
-        object.run(OneObject.xattr(OsdOpCode.SETXATTR, "n", "9".repeat(1000)));
+        object.run(SingleObjectFixture.xattr(OsdOpCode.SETXATTR, "n", "9".repeat(1000)));
         Bytes input = new Encoder().u8('n').u64(-1).toBytes();
         assertThat(object.result(new ObjectOp(OsdOpCode.CMPXATTR, new ObjectOpArgs.Xattr(1, 8, 1, 2), input)))
                 .isOne();
@@ -222,26 +229,30 @@ class OpCostTest {
 
     @Test
     void aWatchDoesNotFollowANotificationOrTheEndOfAWatchInItsVector() {
-        object.run(OneObject.write(0, "x"));
+        object.run(SingleObjectFixture.write(0, "x"));
         ObjectOp watch = watch(ObjectOpArgs.Watch.WATCH, 0);
         var notify = new ObjectOp(OsdOpCode.NOTIFY, new ObjectOpArgs.Notify(1), Bytes.EMPTY);
         assertThat(List.of(
                         object.result(notify, watch),
                         object.result(watch, watch(ObjectOpArgs.Watch.UNWATCH, 0), watch),
-                        object.result(watch, OneObject.remove(), OneObject.createOp(false), watch)))
+                        object.result(watch, SingleObjectFixture.remove(), SingleObjectFixture.createOp(false), watch)))
                 .containsOnly(-Errno.EINVAL);
         assertThat(object.result(watch, notify)).isZero();
     }
 
     @Test
     void theTimeoutOfAWatchIsAtMostAnHour() {
-        object.run(OneObject.write(0, "x"), watch(ObjectOpArgs.Watch.WATCH, -1));
-        assertThat(object.contexts.load(OneObject.ID).watches().getFirst().timeoutSeconds())
+        object.run(SingleObjectFixture.write(0, "x"), watch(ObjectOpArgs.Watch.WATCH, -1));
+        assertThat(object.contexts
+                        .load(SingleObjectFixture.ID)
+                        .watches()
+                        .getFirst()
+                        .timeoutSeconds())
                 .isEqualTo(3600);
     }
 
     @Test
-    void aNotificationCountsAsMemoryWhileItsWriteIsUnderWay() {
+    void aNotificationCountsAsMemoryWhileItsWriteIsInFlight() {
         long[] allocated = {0};
         object.cost = new RequestCost() {
             @Override
@@ -250,18 +261,19 @@ class OpCostTest {
             }
         };
         Bytes input = new Encoder().u32(1).u32(1).bytes(Bytes.zeros(1 << 20)).toBytes();
-        object.run(OneObject.write(0, "x"), new ObjectOp(OsdOpCode.NOTIFY, new ObjectOpArgs.Notify(1), input));
+        object.run(
+                SingleObjectFixture.write(0, "x"), new ObjectOp(OsdOpCode.NOTIFY, new ObjectOpArgs.Notify(1), input));
         assertThat(allocated[0]).isGreaterThan(900_000);
     }
 
     @Test
     void theAttributesThatARollbackRestoresCountForTheLimit() {
         String value = "v".repeat(3 << 20);
-        object.run(OneObject.xattr(OsdOpCode.SETXATTR, "a", value));
+        object.run(SingleObjectFixture.xattr(OsdOpCode.SETXATTR, "a", value));
         object.snaps = new SnapContext(1, List.of(1L));
-        object.run(OneObject.remove());
+        object.run(SingleObjectFixture.remove());
         var rollback = new ObjectOp(OsdOpCode.ROLLBACK, new ObjectOpArgs.Snap(1), Bytes.EMPTY);
-        assertThat(object.result(rollback, OneObject.xattr(OsdOpCode.SETXATTR, "b", value)))
+        assertThat(object.result(rollback, SingleObjectFixture.xattr(OsdOpCode.SETXATTR, "b", value)))
                 .isEqualTo(-Errno.EFBIG);
         assertThat(object.result(rollback)).isZero();
     }
@@ -269,12 +281,13 @@ class OpCostTest {
     @Test
     void aVectorRepeatsOnlyRollbacksOfSmallObjects() {
         var rollback = new ObjectOp(OsdOpCode.ROLLBACK, new ObjectOpArgs.Snap(1), Bytes.EMPTY);
-        OneObject large = new OneObject(ObjectClasses.NONE, OpLimits.of(Config.defaults(), 40 << 20));
-        object.run(OneObject.write(1 << 20, "x"));
-        large.run(OneObject.write(100 << 20, "x"));
-        for (OneObject one : List.of(object, large)) {
+        SingleObjectFixture large =
+                new SingleObjectFixture(ObjectClassRegistry.NONE, OpLimits.of(Config.defaults(), 40 << 20));
+        object.run(SingleObjectFixture.write(1 << 20, "x"));
+        large.run(SingleObjectFixture.write(100 << 20, "x"));
+        for (SingleObjectFixture one : List.of(object, large)) {
             one.snaps = new SnapContext(1, List.of(1L));
-            one.run(OneObject.remove());
+            one.run(SingleObjectFixture.remove());
         }
 
         assertThat(object.result(Collections.nCopies(39, rollback).toArray(ObjectOp[]::new)))
@@ -285,12 +298,14 @@ class OpCostTest {
 
     @Test
     void manySmallChangesCountWithTheDataThatTheyMayDecompress() {
-        OneObject one = new OneObject(ObjectClasses.NONE, OpLimits.of(Config.defaults(), 40 << 20));
-        ObjectOp[] many = Collections.nCopies(1000, OneObject.write(1, "x")).toArray(ObjectOp[]::new);
-        one.run(OneObject.write(32 << 20, "x"));
+        SingleObjectFixture one =
+                new SingleObjectFixture(ObjectClassRegistry.NONE, OpLimits.of(Config.defaults(), 40 << 20));
+        ObjectOp[] many =
+                Collections.nCopies(1000, SingleObjectFixture.write(1, "x")).toArray(ObjectOp[]::new);
+        one.run(SingleObjectFixture.write(32 << 20, "x"));
         assertThat(one.result(many)).isZero();
 
-        one.run(OneObject.write(100 << 20, "x"));
+        one.run(SingleObjectFixture.write(100 << 20, "x"));
         assertThat(one.result(many)).isEqualTo(-Errno.EMSGSIZE);
         assertThat(one.result(Arrays.copyOf(many, 300))).isZero();
     }
@@ -303,21 +318,23 @@ class OpCostTest {
                 .forEach(i -> allEmpty.string("key" + i).string("").u32(1));
         var compare = new ObjectOp(OsdOpCode.OMAP_CMP, allEmpty.toBytes());
 
-        assertThat(object.result(OneObject.omapSet("other", "v"), compare)).isZero();
-        object.run(OneObject.omapSet("key" + (count - 1), "v"));
+        assertThat(object.result(SingleObjectFixture.omapSet("other", "v"), compare))
+                .isZero();
+        object.run(SingleObjectFixture.omapSet("key" + (count - 1), "v"));
         assertThat(object.result(compare)).isEqualTo(-Errno.ECANCELED);
     }
 
     @Test
     void aListingOfKeysEndsEarlyIfTheirValuesAreLarge() {
-        List.of("a", "b", "c").forEach(key -> small.run(OneObject.omapSet(key, "v".repeat(200_000))));
-        assertThat(OneObject.listing(small.run(OneObject.omapKeys("", 100)).output(0), false))
+        List.of("a", "b", "c").forEach(key -> small.run(SingleObjectFixture.omapSet(key, "v".repeat(200_000))));
+        assertThat(SingleObjectFixture.listing(
+                        small.run(SingleObjectFixture.omapKeys("", 100)).output(0), false))
                 .containsExactly("a", "b", "more");
     }
 
     @Test
     void aVectorRemovesOnlySoManyRanges() {
-        object.run(OneObject.omapSet("a", "v"));
+        object.run(SingleObjectFixture.omapSet("a", "v"));
         var range = new ObjectOp(
                 OsdOpCode.OMAPRMKEYRANGE, new Encoder().string("a").string("b").toBytes());
         assertThat(List.of(100, 1000))
@@ -327,8 +344,11 @@ class OpCostTest {
 
     @Test
     void aFailedWriteAddsNoBytesToTheStatistics() {
-        ObjectOp failing = OneObject.zero(0, 1L << 50).withFlags(ObjectOp.FLAG_FAILOK);
-        assertThat(object.run(OneObject.write(0, "x"), failing).execution().stats().writeKb)
+        ObjectOp failing = SingleObjectFixture.zero(0, 1L << 50).withFlags(ObjectOp.FLAG_FAILOK);
+        assertThat(object.run(SingleObjectFixture.write(0, "x"), failing)
+                        .execution()
+                        .stats()
+                        .writeKb)
                 .isOne();
     }
 }

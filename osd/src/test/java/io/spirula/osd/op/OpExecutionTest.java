@@ -1,23 +1,23 @@
 package io.spirula.osd.op;
 
-import static io.spirula.osd.op.OneObject.append;
-import static io.spirula.osd.op.OneObject.assertVersion;
-import static io.spirula.osd.op.OneObject.compareXattr;
-import static io.spirula.osd.op.OneObject.createOp;
-import static io.spirula.osd.op.OneObject.extent;
-import static io.spirula.osd.op.OneObject.omapByKeys;
-import static io.spirula.osd.op.OneObject.omapCompare;
-import static io.spirula.osd.op.OneObject.omapKeys;
-import static io.spirula.osd.op.OneObject.omapSet;
-import static io.spirula.osd.op.OneObject.omapValues;
-import static io.spirula.osd.op.OneObject.read;
-import static io.spirula.osd.op.OneObject.remove;
-import static io.spirula.osd.op.OneObject.stat;
-import static io.spirula.osd.op.OneObject.truncate;
-import static io.spirula.osd.op.OneObject.write;
-import static io.spirula.osd.op.OneObject.writeFull;
-import static io.spirula.osd.op.OneObject.xattr;
-import static io.spirula.osd.op.OneObject.zero;
+import static io.spirula.osd.op.SingleObjectFixture.append;
+import static io.spirula.osd.op.SingleObjectFixture.assertVersion;
+import static io.spirula.osd.op.SingleObjectFixture.compareXattr;
+import static io.spirula.osd.op.SingleObjectFixture.createOp;
+import static io.spirula.osd.op.SingleObjectFixture.extent;
+import static io.spirula.osd.op.SingleObjectFixture.omapByKeys;
+import static io.spirula.osd.op.SingleObjectFixture.omapCompare;
+import static io.spirula.osd.op.SingleObjectFixture.omapKeys;
+import static io.spirula.osd.op.SingleObjectFixture.omapSet;
+import static io.spirula.osd.op.SingleObjectFixture.omapValues;
+import static io.spirula.osd.op.SingleObjectFixture.read;
+import static io.spirula.osd.op.SingleObjectFixture.remove;
+import static io.spirula.osd.op.SingleObjectFixture.stat;
+import static io.spirula.osd.op.SingleObjectFixture.truncate;
+import static io.spirula.osd.op.SingleObjectFixture.write;
+import static io.spirula.osd.op.SingleObjectFixture.writeFull;
+import static io.spirula.osd.op.SingleObjectFixture.xattr;
+import static io.spirula.osd.op.SingleObjectFixture.zero;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
@@ -27,13 +27,13 @@ import io.spirula.common.message.op.ObjectOp;
 import io.spirula.common.message.op.ObjectOpArgs;
 import io.spirula.common.message.op.OsdOpCode;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.ObjectClasses;
+import io.spirula.osd.cls.ObjectClassRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class OpExecutionTest {
-    private final OneObject object = new OneObject();
+    private final SingleObjectFixture object = new SingleObjectFixture();
 
     @Test
     void writtenDataIsRead() {
@@ -128,7 +128,7 @@ class OpExecutionTest {
         object.run(remove());
         object.run(createOp(false));
         assertThat(object.result(xattr(OsdOpCode.GETXATTR, "a", ""))).isEqualTo(-Errno.ENODATA);
-        assertThat(OneObject.listing(object.run(omapKeys("", 10)).output(0), false))
+        assertThat(SingleObjectFixture.listing(object.run(omapKeys("", 10)).output(0), false))
                 .isEmpty();
     }
 
@@ -155,21 +155,22 @@ class OpExecutionTest {
         object.run(writeFull("abc"));
         Decoder in = new Decoder(object.run(stat()).output(0));
         assertThat(in.u64()).isEqualTo(3);
-        assertThat(in.time()).isEqualTo(OneObject.NOW);
+        assertThat(in.time()).isEqualTo(SingleObjectFixture.NOW);
     }
 
     @Test
     void aFailedVectorChangesNothing() {
         object.run(writeFull("before"));
-        OneObject.Executed done = object.run(writeFull("after"), createOp(true), xattr(OsdOpCode.SETXATTR, "a", "1"));
+        SingleObjectFixture.Executed done =
+                object.run(writeFull("after"), createOp(true), xattr(OsdOpCode.SETXATTR, "a", "1"));
         assertThat(done.result()).isEqualTo(-Errno.EEXIST);
-        assertThat(done.outcomes().stream().map(OpExecution.Outcome::code)).containsExactly(0, -Errno.EEXIST, 0);
+        assertThat(done.outcomes().stream().map(OpExecution.OpResult::code)).containsExactly(0, -Errno.EEXIST, 0);
         assertThat(object.contents()).isEqualTo("before");
     }
 
     @Test
     void anOperationWithFailokDoesNotEndTheVector() {
-        OneObject.Executed done = object.run(remove().withFlags(ObjectOp.FLAG_FAILOK), writeFull("x"));
+        SingleObjectFixture.Executed done = object.run(remove().withFlags(ObjectOp.FLAG_FAILOK), writeFull("x"));
         assertThat(done.result()).isZero();
         assertThat(done.outcomes().get(0).code()).isEqualTo(-Errno.ENOENT);
         assertThat(object.contents()).isEqualTo("x");
@@ -217,7 +218,7 @@ class OpExecutionTest {
     @Test
     void assertingAVersionGuardsTheOthers() {
         object.run(writeFull("a"));
-        long version = object.contexts.load(OneObject.ID).userVersion();
+        long version = object.contexts.load(SingleObjectFixture.ID).userVersion();
         assertThat(object.result(assertVersion(version), writeFull("b"))).isZero();
         assertThat(object.result(assertVersion(version))).isEqualTo(-Errno.ERANGE);
         assertThat(object.result(assertVersion(version + 100))).isEqualTo(-Errno.EOVERFLOW);
@@ -246,22 +247,26 @@ class OpExecutionTest {
     @Test
     void pairsAreListedInOrderAndInPieces() {
         object.run(omapSet("a", "1", "b", "2", "c", "3", "pa", "4", "pb", "5"));
-        assertThat(OneObject.listing(object.run(omapValues("", 2, "")).output(0), true))
+        assertThat(SingleObjectFixture.listing(object.run(omapValues("", 2, "")).output(0), true))
                 .containsExactly("a=1", "b=2", "more");
-        assertThat(OneObject.listing(object.run(omapValues("b", 10, "")).output(0), true))
+        assertThat(SingleObjectFixture.listing(
+                        object.run(omapValues("b", 10, "")).output(0), true))
                 .containsExactly("c=3", "pa=4", "pb=5");
-        assertThat(OneObject.listing(object.run(omapValues("", 10, "p")).output(0), true))
+        assertThat(SingleObjectFixture.listing(
+                        object.run(omapValues("", 10, "p")).output(0), true))
                 .containsExactly("pa=4", "pb=5");
-        assertThat(OneObject.listing(object.run(omapValues("pa", 10, "p")).output(0), true))
+        assertThat(SingleObjectFixture.listing(
+                        object.run(omapValues("pa", 10, "p")).output(0), true))
                 .containsExactly("pb=5");
-        assertThat(OneObject.listing(object.run(omapKeys("a", 1)).output(0), false))
+        assertThat(SingleObjectFixture.listing(object.run(omapKeys("a", 1)).output(0), false))
                 .containsExactly("b", "more");
     }
 
     @Test
     void aPrefixThatIsAKeyItselfIsListed() {
         object.run(omapSet("p", "0", "pa", "1"));
-        assertThat(OneObject.listing(object.run(omapValues("", 1, "p")).output(0), true))
+        assertThat(SingleObjectFixture.listing(
+                        object.run(omapValues("", 1, "p")).output(0), true))
                 .containsExactly("p=0", "more");
     }
 
@@ -272,10 +277,10 @@ class OpExecutionTest {
         object.run(new ObjectOp(
                 OsdOpCode.OMAPRMKEYRANGE,
                 new io.spirula.common.encoding.Encoder().string("b").string("d").toBytes()));
-        assertThat(OneObject.listing(object.run(omapKeys("", 10)).output(0), false))
+        assertThat(SingleObjectFixture.listing(object.run(omapKeys("", 10)).output(0), false))
                 .containsExactly("d");
         object.run(new ObjectOp(OsdOpCode.OMAPCLEAR));
-        assertThat(OneObject.listing(object.run(omapKeys("", 10)).output(0), false))
+        assertThat(SingleObjectFixture.listing(object.run(omapKeys("", 10)).output(0), false))
                 .isEmpty();
     }
 
@@ -321,33 +326,35 @@ class OpExecutionTest {
     void unknownOperationsAreNotSupported() {
         assertThat(object.result(new ObjectOp(0x2fff, 0, ObjectOpArgs.Raw.NONE, Bytes.EMPTY)))
                 .isEqualTo(-Errno.EOPNOTSUPP);
-        assertThat(object.result(OneObject.call("lock", "lock", Bytes.EMPTY))).isEqualTo(-Errno.EOPNOTSUPP);
+        assertThat(object.result(SingleObjectFixture.call("lock", "lock", Bytes.EMPTY)))
+                .isEqualTo(-Errno.EOPNOTSUPP);
     }
 
     @Test
     void theDataDigestFollowsWholeWritesAndAppends() {
         object.run(writeFull("ab"));
         object.run(append("cd"));
-        assertThat(object.contexts.load(OneObject.ID).state().dataDigest)
+        assertThat(object.contexts.load(SingleObjectFixture.ID).state().dataDigest)
                 .isEqualTo(Bytes.of("abcd").crc32c(-1));
         object.run(write(1, "X"));
-        assertThat(object.contexts.load(OneObject.ID).state().hasDataDigest()).isFalse();
+        assertThat(object.contexts.load(SingleObjectFixture.ID).state().hasDataDigest())
+                .isFalse();
     }
 
     @Test
     void userVersionsGrowWithEveryChange() {
         object.run(writeFull("a"));
-        long first = object.contexts.load(OneObject.ID).userVersion();
+        long first = object.contexts.load(SingleObjectFixture.ID).userVersion();
         object.run(read(0, 0));
-        assertThat(object.contexts.load(OneObject.ID).userVersion()).isEqualTo(first);
+        assertThat(object.contexts.load(SingleObjectFixture.ID).userVersion()).isEqualTo(first);
         object.run(writeFull("b"));
-        assertThat(object.contexts.load(OneObject.ID).userVersion()).isGreaterThan(first);
+        assertThat(object.contexts.load(SingleObjectFixture.ID).userVersion()).isGreaterThan(first);
     }
 
     @Test
     void aVectorReadsTheDataFromBeforeItsOwnWrites() {
         object.run(writeFull("old"));
-        OneObject.Executed done =
+        SingleObjectFixture.Executed done =
                 object.run(writeFull("longer than before"), read(0, 0), extent(OsdOpCode.SPARSE_READ, 0, 100, ""));
         assertThat(done.result()).isZero();
         assertThat(done.output(1).utf8()).isEqualTo("old");
@@ -408,7 +415,7 @@ class OpExecutionTest {
     @Test
     void theDataThatOneRequestGeneratesIsLimited() {
         OpLimits limits = new OpLimits(1 << 10, 1 << 10, 100, 100, 0, 100, 1024, 100, 64, 100, 160 << 20);
-        OneObject limited = new OneObject(ObjectClasses.NONE, limits);
+        SingleObjectFixture limited = new SingleObjectFixture(ObjectClassRegistry.NONE, limits);
         ObjectOp fill = new ObjectOp(OsdOpCode.WRITESAME, new ObjectOpArgs.WriteSame(0, 1 << 10, 1), Bytes.of("x"));
         assertThat(limited.result(fill)).isZero();
         assertThat(limited.result(fill, fill)).isEqualTo(-Errno.EMSGSIZE);
@@ -422,12 +429,13 @@ class OpExecutionTest {
     @Test
     void valuesCountTowardsTheLimitOfAnOmapListingOnlyIfItHasThem() {
         OpLimits limits = new OpLimits(1 << 20, 1 << 20, 100, 100, 0, 100, 1024, 100, 64, 100, 160 << 20);
-        OneObject limited = new OneObject(ObjectClasses.NONE, limits);
+        SingleObjectFixture limited = new SingleObjectFixture(ObjectClassRegistry.NONE, limits);
         String value = "v".repeat(200);
         limited.run(omapSet("a", value, "b", value, "c", value));
-        assertThat(OneObject.listing(limited.run(omapKeys("", 10)).output(0), false))
+        assertThat(SingleObjectFixture.listing(limited.run(omapKeys("", 10)).output(0), false))
                 .containsExactly("a", "b", "c");
-        assertThat(OneObject.listing(limited.run(omapValues("", 10, "")).output(0), true))
+        assertThat(SingleObjectFixture.listing(
+                        limited.run(omapValues("", 10, "")).output(0), true))
                 .containsExactly("a=" + value, "more");
     }
 }

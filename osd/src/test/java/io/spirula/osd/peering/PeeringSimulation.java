@@ -5,7 +5,7 @@ import io.spirula.common.env.Clock;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.ObjectStore;
-import io.spirula.osd.store.rocks.Contents;
+import io.spirula.osd.store.rocks.ObjectContents;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -41,7 +41,7 @@ final class PeeringSimulation {
     /** Whether recovery and backfill run. False has the effect of the flags norecover and nobackfill. */
     boolean recovers = true;
 
-    ActingCosts costs = ActingCosts.DEFAULT;
+    ActingSetThresholds costs = ActingSetThresholds.DEFAULT;
 
     final Random random;
     final List<SimulatedMap> maps = new ArrayList<>();
@@ -62,7 +62,7 @@ final class PeeringSimulation {
             osds.add(osd);
             osd.boot();
         }
-        osds.getFirst().createGroup();
+        osds.getFirst().createPg();
     }
 
     SimulatedMap map() {
@@ -173,7 +173,7 @@ final class PeeringSimulation {
         if (!store.exists(osd.collection(), object)) {
             return null;
         }
-        return Contents.of(store, osd.collection(), object);
+        return ObjectContents.of(store, osd.collection(), object);
     }
 
     /** Throws AssertionError unless all acting OSDs have the same objects, with contents that clients may expect. */

@@ -36,7 +36,7 @@ class PeeringTest {
     }
 
     @Test
-    void aNewGroupBecomesActiveAndClean() {
+    void aNewPgBecomesActiveAndClean() {
         PeeringSimulation world = started(3, 3, 2);
         assertCleanAndRight(world);
         assertThat(world.primary().pg().transitions())
@@ -158,9 +158,9 @@ class PeeringTest {
     }
 
     @Test
-    void aGroupThatWasNeverActiveIsInactiveSinceItWasMade() {
+    void aPgThatWasNeverActiveIsInactiveSinceItWasMade() {
         PeeringSimulation world = new PeeringSimulation(1, 3, 3, 2);
-        PgStats.Stamps stamps = world.primary()
+        PgStats.StateTimestamps stamps = world.primary()
                 .pg()
                 .report()
                 .stats(SimulatedOsd.GROUP_MADE.plusSeconds(100))
@@ -171,7 +171,7 @@ class PeeringTest {
     }
 
     @Test
-    void allCrashWithWritesUnderWayAndAgreeAfterwards() {
+    void allCrashWithWritesInFlightAndAgreeAfterwards() {
         for (int seed = 0; seed < 50; seed++) {
             PeeringSimulation world = new PeeringSimulation(seed, 3, 3, 2);
             world.settle();
@@ -194,7 +194,7 @@ class PeeringTest {
     }
 
     @Test
-    void aGroupIsDownWhileTheOnlyOsdThatMayHaveWritesIsDown() {
+    void aPgIsDownWhileTheOnlyOsdThatMayHaveWritesIsDown() {
         PeeringSimulation world = started(3, 3, 1);
         writeAll(world, 0, 2);
         world.crash(1);
@@ -242,7 +242,7 @@ class PeeringTest {
         int count = Integer.getInteger("peering.seeds", 60);
         for (long seed = first; seed < first + count; seed++) {
             try {
-                RandomLife.live(seed);
+                RandomPeeringScenario.live(seed);
             } catch (RuntimeException | AssertionError e) {
                 throw new AssertionError(
                         "seed " + seed

@@ -63,16 +63,16 @@ class PgQueryTest {
         }
     }
 
-    private static void assertMembersAreStocks(PeeringSimulation world, String name) {
+    private static void assertMembersMatchUpstream(PeeringSimulation world, String name) {
         TreeSet<String> ours = new TreeSet<>();
         walk(query(world), "", ours);
-        TreeSet<String> stocks = new TreeSet<>(recorded(name));
+        TreeSet<String> upstreamOnly = new TreeSet<>(recorded(name));
         TreeSet<String> more = new TreeSet<>(ours);
-        more.removeAll(stocks);
+        more.removeAll(upstreamOnly);
         more.removeIf(OF_CEPH_20.asPredicate());
-        stocks.removeAll(ours);
+        upstreamOnly.removeAll(ours);
         assertThat(more).as("members that upstream Ceph does not have").isEmpty();
-        assertThat(stocks).as("members that upstream Ceph has").isEmpty();
+        assertThat(upstreamOnly).as("members that upstream Ceph has").isEmpty();
     }
 
     /** Returns two OSDs, the second of which lacks writes that the first has. */
@@ -93,16 +93,16 @@ class PgQueryTest {
     }
 
     @Test
-    void aCleanGroup() {
+    void aCleanPg() {
         PeeringSimulation world = new PeeringSimulation(1, 3, 3, 2);
         world.settle();
-        assertMembersAreStocks(world, "clean");
+        assertMembersMatchUpstream(world, "clean");
     }
 
     @Test
-    void aGroupThatRecovers() {
+    void aPgThatRecovers() {
         PeeringSimulation world = behind();
-        assertMembersAreStocks(world, "recovering");
+        assertMembersMatchUpstream(world, "recovering");
         assertThat(query(world)
                         .at("/recovery_state/0/might_have_unfound/0/status")
                         .asText())
@@ -110,12 +110,12 @@ class PgQueryTest {
     }
 
     @Test
-    void aGroupWithUnfoundObjects() {
+    void aPgWithUnfoundObjects() {
         PeeringSimulation world = behind();
         world.crash(0);
         world.recovers = true;
         world.settle();
-        assertMembersAreStocks(world, "unfound");
+        assertMembersMatchUpstream(world, "unfound");
         JsonNode state = query(world);
         assertThat(state.path("state").asText()).isEqualTo("active+recovery_unfound+undersized+degraded");
         assertThat(state.at("/recovery_state/0/might_have_unfound/0/status").asText())
@@ -124,7 +124,7 @@ class PgQueryTest {
     }
 
     @Test
-    void aGroupThatIsDown() {
+    void aPgThatIsDown() {
         PeeringSimulation world = new PeeringSimulation(1, 2, 2, 1);
         world.settle();
         world.crash(1);
@@ -134,7 +134,7 @@ class PgQueryTest {
         world.crash(0);
         world.restart(1);
         world.settle();
-        assertMembersAreStocks(world, "down");
+        assertMembersMatchUpstream(world, "down");
         JsonNode state = query(world);
         assertThat(state.path("state").asText()).isEqualTo("down");
         assertThat(state.at("/recovery_state/1/peering_blocked_by/0/osd").asInt())

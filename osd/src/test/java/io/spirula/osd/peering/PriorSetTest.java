@@ -36,7 +36,7 @@ class PriorSetTest {
     }
 
     @Test
-    void anErasureCodedGroupWaitsForEnoughShardsOfAPastInterval() {
+    void anErasureCodedPgWaitsForEnoughShardsOfAPastInterval() {
         assertThat(prior(TWO_OF_FOUR, 2, 3).pgDown()).isFalse();
         PriorSet blocked = prior(TWO_OF_FOUR, 1, 2, 3);
         assertThat(blocked.pgDown()).isTrue();

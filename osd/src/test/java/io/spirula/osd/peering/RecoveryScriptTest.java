@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.recovery.Reserver;
+import io.spirula.osd.recovery.AsyncReserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +46,7 @@ class RecoveryScriptTest {
         world.settle();
     }
 
-    private static void occupy(Reserver<ShardPgId> places, int priority) {
+    private static void occupy(AsyncReserver<ShardPgId> places, int priority) {
         places.request(OTHER, priority, () -> {}, () -> {});
     }
 
@@ -113,7 +113,7 @@ class RecoveryScriptTest {
     }
 
     @Test
-    void aGroupWithAHigherPriorityPreemptsTheReservationAndAForcedOneTakesItBack() {
+    void aPgWithAHigherPriorityPreemptsTheReservationAndAForcedOneTakesItBack() {
         write(0, 3);
         world.crash(2);
         world.settle();
@@ -125,7 +125,7 @@ class RecoveryScriptTest {
                 "the replica's reservation is preempted",
                 () -> primaryIs(RecoveryState.WaitRemoteRecoveryReserved.class));
         settled("recovery waits");
-        world.primary().handle(new RecoveryEvent.Force(false, true));
+        world.primary().handle(new RecoveryEvent.ForcePriority(false, true));
         note("an operator forces recovery");
         occupy(world.primary().local, 230);
         settled("another PG asks the primary");

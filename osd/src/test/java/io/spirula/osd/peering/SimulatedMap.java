@@ -1,8 +1,8 @@
 package io.spirula.osd.peering;
 
-import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdInfo;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdState;
 import io.spirula.common.maps.OsdXInfo;
 import io.spirula.common.maps.UpActing;
@@ -118,10 +118,10 @@ record SimulatedMap(
 
     /** Returns this map as peering gets it. */
     PeeringMap view(Redundancy redundancy) {
-        List<Osd> rows = new ArrayList<>();
+        List<OsdMapEntry> rows = new ArrayList<>();
         for (int osd = 0; osd < ups.size(); osd++) {
             boolean isDead = !isUp(osd) && osd != cutOff;
-            rows.add(Osd.NONE
+            rows.add(OsdMapEntry.NONE
                     .withState(OsdState.EXISTS | (isUp(osd) ? OsdState.UP : 0))
                     .withInfo(new OsdInfo(0, 0, upFroms.get(osd), upThrus.get(osd), 0, lost.get(osd)))
                     .withXInfo(OsdXInfo.NONE.withDeadEpoch(isDead ? epoch : 0)));

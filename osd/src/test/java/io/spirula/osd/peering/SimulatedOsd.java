@@ -9,7 +9,7 @@ import io.spirula.common.message.pg.OsdPgLog;
 import io.spirula.common.message.pg.OsdPgNotify2;
 import io.spirula.common.message.pg.OsdPgQuery2;
 import io.spirula.common.pg.CleanRegions;
-import io.spirula.common.pg.LastReport;
+import io.spirula.common.pg.LastPgStatsReport;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgHistory;
@@ -27,17 +27,17 @@ import io.spirula.common.types.EntityType;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.pglog.FastInfo;
-import io.spirula.osd.pglog.LogRecord;
+import io.spirula.osd.pglog.EncodedLogEntry;
 import io.spirula.osd.pglog.PgCounters;
+import io.spirula.osd.pglog.PgFastInfo;
 import io.spirula.osd.pglog.PgLog;
-import io.spirula.osd.recovery.ObjectPush;
-import io.spirula.osd.recovery.RecoveringObjects;
+import io.spirula.osd.recovery.AsyncReserver;
+import io.spirula.osd.recovery.BackfillInterval;
+import io.spirula.osd.recovery.PushBuilder;
+import io.spirula.osd.recovery.PushWriter;
 import io.spirula.osd.recovery.RecoveryPlan;
 import io.spirula.osd.recovery.RecoverySettings;
 import io.spirula.osd.recovery.RecoveryStep;
-import io.spirula.osd.recovery.Reserver;
-import io.spirula.osd.recovery.StoredVersions;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
@@ -76,9 +76,9 @@ final class SimulatedOsd {
     private @Nullable MemoryStore store;
     private @Nullable PgPeering pg;
     private @Nullable RecoveryPlan plan;
-    private final RecoveringObjects recovering = new RecoveringObjects(collection());
-    Reserver<ShardPgId> local = reserver();
-    Reserver<ShardPgId> remote = reserver();
+    private final PushWriter recovering = new PushWriter(collection());
+    AsyncReserver<ShardPgId> local = reserver();
+    AsyncReserver<ShardPgId> remote = reserver();
     /** Whether the disk is too full for backfill. */
     boolean tooFull;
 
@@ -98,8 +98,8 @@ final class SimulatedOsd {
         this.number = number;
     }
 
-    private Reserver<ShardPgId> reserver() {
-        return new Reserver<>(task -> later("t", task), 1);
+    private AsyncReserver<ShardPgId> reserver() {
+        return new AsyncReserver<>(task -> later("t", task), 1);
     }
 
     private void later(String wire, Runnable task) {
@@ -138,9 +138,9 @@ final class SimulatedOsd {
         epoch = world.map().epoch();
         if (opened.exists(collection())) {
             Transaction leftovers = new Transaction();
-            RecoveringObjects.removeLeftovers(opened, collection(), leftovers);
+            PushWriter.removeLeftovers(opened, collection(), leftovers);
             opened.submit(leftovers, () -> {});
-            PgPeering.Stored stored = PgPeering.stored(opened, PG);
+            PgPeering.StoredInfo stored = PgPeering.stored(opened, PG);
             PeeringMap from = world.map(stored.epoch()).view();
             PgPeering loaded = PgPeering.load(PeeringSimulation.shard(number), opened, stored, from, env());
             pg = loaded;
@@ -163,7 +163,7 @@ final class SimulatedOsd {
         acknowledgements.clear();
     }
 
-    void createGroup() {
+    void createPg() {
         PgHistory history = PgHistory.created(1, 1, GROUP_MADE);
         create(history, PastIntervals.EMPTY);
         handle(new PeeringEvent.ActMap());
@@ -211,11 +211,11 @@ final class SimulatedOsd {
 
     void handle(PeeringEvent event) {
         PeeringState before = pg().state();
-        Effects effects = pg().handle(event);
+        PeeringEffects effects = pg().handle(event);
         if (!effects.monitor().isEmpty()) {
             world.trace.add("osd." + number + " asks for " + effects.monitor());
         }
-        if (event instanceof PeeringEvent.Received e
+        if (event instanceof PeeringEvent.MessageReceived e
                 && (e.message().content() instanceof OsdPgNotify2 || e.message().content() instanceof OsdPgLog)) {
             PgMembers m = pg().members();
             world.trace.add("osd." + number + " has " + m.log().tail() + ".."
@@ -225,7 +225,7 @@ final class SimulatedOsd {
             world.trace.add("osd." + number + " e" + epoch + " " + before.cephName() + " -> "
                     + pg().state().cephName());
         }
-        if (effects.notices().contains(Effects.Notice.INTERVAL_CHANGED)) {
+        if (effects.notices().contains(PeeringEffects.Notice.INTERVAL_CHANGED)) {
             serving = false;
             plan = null;
             recovering.clear(effects.transaction());
@@ -241,16 +241,16 @@ final class SimulatedOsd {
                 }
             }));
         }
-        for (Effects.Send send : effects.now()) {
+        for (PeeringEffects.MessageToPeer send : effects.now()) {
             post(send.to(), osd -> osd.received(PeeringSimulation.shard(number), send.message()));
         }
         effects.monitor().forEach(this::askMonitor);
-        if (effects.notices().contains(Effects.Notice.ACTIVE)) {
+        if (effects.notices().contains(PeeringEffects.Notice.ACTIVE)) {
             serving = true;
         }
         effects.reservations().forEach(this::reserve);
         recover();
-        if (effects.notices().contains(Effects.Notice.REMOVE)) {
+        if (effects.notices().contains(PeeringEffects.Notice.REMOVE)) {
             world.trace.add("osd." + number + " removes its copy");
             pg = null;
             plan = null;
@@ -258,24 +258,24 @@ final class SimulatedOsd {
         }
     }
 
-    private void reserve(Effects.Reservation reservation) {
+    private void reserve(PeeringEffects.ReservationRequest reservation) {
         switch (reservation) {
-            case Effects.Reservation.RequestLocal r ->
+            case PeeringEffects.ReservationRequest.RequestLocal r ->
                 local.request(
                         PG,
                         r.priority(),
                         later(new RecoveryEvent.LocalReserved()),
                         later(new RecoveryEvent.LocalPreempted()));
-            case Effects.Reservation.UpdateLocal r -> local.update(PG, r.priority());
-            case Effects.Reservation.CancelLocal r -> local.cancel(PG);
-            case Effects.Reservation.RequestRemote r ->
+            case PeeringEffects.ReservationRequest.UpdateLocal r -> local.update(PG, r.priority());
+            case PeeringEffects.ReservationRequest.CancelLocal r -> local.cancel(PG);
+            case PeeringEffects.ReservationRequest.RequestRemote r ->
                 remote.request(
                         PG,
                         r.priority(),
                         later(new RecoveryEvent.RemoteReserved(tooFull)),
                         later(new RecoveryEvent.RemotePreempted()));
-            case Effects.Reservation.CancelRemote r -> remote.cancel(PG);
-            case Effects.Reservation.Retry r -> retries.add(later(r.event()));
+            case PeeringEffects.ReservationRequest.CancelRemote r -> remote.cancel(PG);
+            case PeeringEffects.ReservationRequest.Retry r -> retries.add(later(r.event()));
         }
     }
 
@@ -288,7 +288,7 @@ final class SimulatedOsd {
         });
     }
 
-    private static String describe(PeerMessage message) {
+    private static String describe(PeeringMessage message) {
         PgShard from = message.from();
         return switch (message.content()) {
             case OsdPgNotify2 m ->
@@ -325,7 +325,7 @@ final class SimulatedOsd {
         });
     }
 
-    private void askMonitor(Effects.MonitorRequest request) {
+    private void askMonitor(PeeringEffects.MonitorRequest request) {
         int now = incarnation;
         int asked = epoch;
         world.send(number + ">m", () -> {
@@ -333,36 +333,36 @@ final class SimulatedOsd {
                 return;
             }
             switch (request) {
-                case Effects.MonitorRequest.UpThru r ->
+                case PeeringEffects.MonitorRequest.UpThru r ->
                     world.publish(world.map().withUpThru(number, asked));
-                case Effects.MonitorRequest.PgTemp r ->
+                case PeeringEffects.MonitorRequest.PgTemp r ->
                     world.publish(world.map().withTemp(r.acting()));
-                case Effects.MonitorRequest.PgCreated r -> {}
+                case PeeringEffects.MonitorRequest.PgCreated r -> {}
             }
         });
     }
 
     private void received(PgShard from, Message content) {
-        PeerMessage message = Objects.requireNonNull(PeerMessage.of(from.osd(), content));
+        PeeringMessage message = Objects.requireNonNull(PeeringMessage.of(from.osd(), content));
         if (message.epochSent() > epoch) {
             waitingForMap.add(() -> received(from, content));
             return;
         }
-        if (pg == null && !makeGroupFor(from, message)) {
+        if (pg == null && !makePgFor(from, message)) {
             return;
         }
-        handle(new PeeringEvent.Received(message, tooFull));
+        handle(new PeeringEvent.MessageReceived(message, tooFull));
     }
 
-    private boolean makeGroupFor(PgShard from, PeerMessage message) {
+    private boolean makePgFor(PgShard from, PeeringMessage message) {
         for (int e = message.epochSent() + 1; e <= epoch; e++) {
-            if (Intervals.isNew(0, world.map(e - 1).view(), world.map(e).view())) {
+            if (PeeringIntervals.isNew(0, world.map(e - 1).view(), world.map(e).view())) {
                 return false;
             }
         }
         switch (message.content()) {
             case OsdPgQuery2 q -> {
-                Message answer = PgPeering.answerWithoutGroup(PG, q.query(), epoch);
+                Message answer = PgPeering.answerWithoutPg(PG, q.query(), epoch);
                 post(from, osd -> osd.received(PeeringSimulation.shard(number), answer));
                 return false;
             }
@@ -403,7 +403,7 @@ final class SimulatedOsd {
             return false;
         }
         PgMembers members = pg.members();
-        if (members.isDegraded(object) || plan.isUnderWay(object)) {
+        if (members.isDegraded(object) || plan.isInFlight(object)) {
             plan.prioritize(object);
             recover();
             return false;
@@ -516,10 +516,11 @@ final class SimulatedOsd {
         }));
     }
 
-    private LogRecord record(PgLogEntry entry) {
+    private EncodedLogEntry record(PgLogEntry entry) {
         PgInfo info = pg().members().info();
         long userVersion = Math.max(info.lastUserVersion(), entry.userVersion());
-        return LogRecord.of(entry, new FastInfo(userVersion, PgCounters.of(info.stats()), LastReport.of(info.stats())));
+        return EncodedLogEntry.of(
+                entry, new PgFastInfo(userVersion, PgCounters.of(info.stats()), LastPgStatsReport.of(info.stats())));
     }
 
     private void acknowledge(PgShard from, EVersion version) {
@@ -563,7 +564,7 @@ final class SimulatedOsd {
         } else if (backfilling && now.isRecovered() && now.isBackfilled()) {
             handle(new RecoveryEvent.Backfilled());
         } else if (now.isStuck()) {
-            now.lookAgain();
+            now.rescanMissing();
             handle(new RecoveryEvent.Unfound());
         }
     }
@@ -590,7 +591,7 @@ final class SimulatedOsd {
     }
 
     private void scan(PgShard primary, ObjectId from) {
-        StoredVersions found = StoredVersions.scan(store(), collection(), from, 3);
+        BackfillInterval found = BackfillInterval.scan(store(), collection(), from, 3);
         PgShard self = PeeringSimulation.shard(number);
         postInInterval(primary, osd -> {
             if (osd.plan != null) {
@@ -608,13 +609,13 @@ final class SimulatedOsd {
 
     private void push(PgShard to, ObjectId object, EVersion version, RecoveryProgress from, boolean answer) {
         PgShard self = PeeringSimulation.shard(number);
-        ObjectPush.read(
+        PushBuilder.read(
                 store(),
                 collection(),
                 object,
                 version,
-                new ObjectPush.Target(from, PgMissing.EMPTY, null),
-                new ObjectPush.Limits(2, 1),
+                new PushBuilder.TargetProgress(from, PgMissing.EMPTY, null),
+                new PushBuilder.ChunkLimits(2, 1),
                 push -> postInInterval(to, osd -> osd.pushed(self, push, version, answer)),
                 why -> {
                     throw why;
@@ -626,11 +627,11 @@ final class SimulatedOsd {
         if (answer && push.version().equals(EVersion.ZERO)) {
             throw new AssertionError("osd." + from + " does not have " + push.object() + "\n" + world.tail());
         }
-        RecoveringObjects.Result result = recovering.take(push, transaction);
-        if (result == RecoveringObjects.Result.STRAY) {
+        PushWriter.ChunkResult result = recovering.take(push, transaction);
+        if (result == PushWriter.ChunkResult.STRAY) {
             throw new AssertionError("a piece of " + push.object() + " too many\n" + world.tail());
         }
-        boolean whole = result == RecoveringObjects.Result.WHOLE;
+        boolean whole = result == PushWriter.ChunkResult.WHOLE;
         PgShard self = PeeringSimulation.shard(number);
         if (answer) {
             if (whole) {
@@ -643,7 +644,7 @@ final class SimulatedOsd {
             return;
         }
         if (whole) {
-            pg().members().recoveredHere(push.object(), push.version(), transaction);
+            pg().members().recoveredLocally(push.object(), push.version(), transaction);
         }
         int interval = interval();
         store().submit(transaction, alive(() -> {
@@ -668,7 +669,7 @@ final class SimulatedOsd {
 
     private void progress(PgShard from, ObjectId lastBackfill) {
         Transaction transaction = new Transaction();
-        pg().members().backfilledHere(lastBackfill, PgStats.EMPTY, transaction);
+        pg().members().backfilledLocally(lastBackfill, PgStats.EMPTY, transaction);
         PgShard self = PeeringSimulation.shard(number);
         int interval = interval();
         store().submit(transaction, alive(() -> {

@@ -22,7 +22,7 @@ import io.spirula.osd.peering.PgMembers;
 import io.spirula.osd.peering.RecoveryState;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectStore;
-import io.spirula.osd.store.rocks.Contents;
+import io.spirula.osd.store.rocks.ObjectContents;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Test;
 class AsyncRecoveryTest {
     private static final int OBJECTS = 5;
 
-    private final ThreeOsds cluster = new ThreeOsds();
-    private final ThreeOsds.Client client = new ThreeOsds.Client();
+    private final ThreeOsdCluster cluster = new ThreeOsdCluster();
+    private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final ShardPgId pg = ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), 0));
     private final ShardPgId other =
             ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), 1));
@@ -48,10 +48,12 @@ class AsyncRecoveryTest {
     private long tid;
 
     @BeforeEach
-    void theGroupIsMadeAndHasObjects() {
+    void thePgIsMadeAndHasObjects() {
         cluster.config.set("osd_async_recovery_min_cost", "3");
         cluster.config.set("osd_force_auth_primary_missing_objects", "3");
-        primary().groups.create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.Created(2, Instant.EPOCH)), Map.of()));
+        primary()
+                .pgs
+                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
         cluster.settle();
         for (int i = 0; i < OBJECTS; i++) {
             write(i, "old");
@@ -63,12 +65,12 @@ class AsyncRecoveryTest {
         return cluster.map.pgToUpActing(pg.pg()).acting();
     }
 
-    private ThreeOsds.Host primary() {
+    private ThreeOsdCluster.Host primary() {
         return cluster.hosts.get(acting().getFirst());
     }
 
-    private PlacementGroup group() {
-        return Objects.requireNonNull(primary().groups.byId().get(pg));
+    private PlacementGroup placementGroup() {
+        return Objects.requireNonNull(primary().pgs.byId().get(pg));
     }
 
     private ObjectId object(int number) {
@@ -76,7 +78,7 @@ class AsyncRecoveryTest {
     }
 
     private void ask(int number, OsdOpCode code, Bytes data) {
-        cluster.ask(client, cluster.map.epoch(), pg, object(number), ++tid, 0, ThreeOsds.op(code, data));
+        cluster.ask(client, cluster.map.epoch(), pg, object(number), ++tid, 0, ThreeOsdCluster.op(code, data));
     }
 
     private void write(int number, String content) {
@@ -140,7 +142,7 @@ class AsyncRecoveryTest {
         if (!store.exists(CollectionId.of(pg), object(number))) {
             return null;
         }
-        return Contents.of(store, CollectionId.of(pg), object(number)).utf8();
+        return ObjectContents.of(store, CollectionId.of(pg), object(number)).utf8();
     }
 
     private void assertAllHave(int number, @Nullable String content) {
@@ -152,7 +154,8 @@ class AsyncRecoveryTest {
     }
 
     private JsonNode query() throws IOException {
-        return new ObjectMapper().readTree(Json.render(group().query(), "json").toArray());
+        return new ObjectMapper()
+                .readTree(Json.render(placementGroup().query(), "json").toArray());
     }
 
     @Test
@@ -165,7 +168,7 @@ class AsyncRecoveryTest {
         recover();
         assertThat(acting()).isEqualTo(before);
         assertThat(query().has("async_recovery_targets")).isFalse();
-        assertThat(group().state()).isInstanceOf(PeeringState.Clean.class);
+        assertThat(placementGroup().state()).isInstanceOf(PeeringState.Clean.class);
         assertAllHave(0, "newer");
     }
 
@@ -199,11 +202,11 @@ class AsyncRecoveryTest {
         comesBackLate(acting().getLast());
         write(4, "newest");
         PgMembers behind = Objects.requireNonNull(
-                        cluster.hosts.get(late).groups.byId().get(pg))
+                        cluster.hosts.get(late).pgs.byId().get(pg))
                 .members();
         assertThat(behind.missing().size()).isEqualTo(OBJECTS);
         assertThat(behind.missing().byNeed().lastKey())
-                .isEqualTo(group().members().info().lastUpdate());
+                .isEqualTo(placementGroup().members().info().lastUpdate());
         cluster.restart();
         cluster.pass(Duration.ofSeconds(20));
         cluster.grantActing();
@@ -231,13 +234,13 @@ class AsyncRecoveryTest {
         cluster.next(cluster.map.toBuilder().flags(OsdMapFlag.NORECOVER.mask()));
         leaveThePlace();
         cluster.settle();
-        assertThat(group().state()).isInstanceOf(RecoveryState.Recovering.class);
+        assertThat(placementGroup().state()).isInstanceOf(RecoveryState.Recovering.class);
         for (int i = 0; i < OBJECTS; i++) {
             delete(i);
         }
         assertThat(cluster.grantActing()).isTrue();
         assertThat(acting()).hasSize(3);
-        assertThat(group().state()).isInstanceOf(PeeringState.Clean.class);
+        assertThat(placementGroup().state()).isInstanceOf(PeeringState.Clean.class);
     }
 
     @Test

@@ -23,17 +23,19 @@ import org.junit.jupiter.api.Test;
  * 2.
  */
 class BackoffTest {
-    private final ThreeOsds cluster = new ThreeOsds();
-    private final ThreeOsds.Client client = new ThreeOsds.Client();
+    private final ThreeOsdCluster cluster = new ThreeOsdCluster();
+    private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final ShardPgId pg = ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), 0));
 
     @BeforeEach
-    void theGroupIsMade() {
-        primary().groups.create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.Created(2, Instant.EPOCH)), Map.of()));
+    void thePgIsMade() {
+        primary()
+                .pgs
+                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
         cluster.settle();
     }
 
-    private ThreeOsds.Host primary() {
+    private ThreeOsdCluster.Host primary() {
         return cluster.hosts.get(primaryId());
     }
 
@@ -59,7 +61,7 @@ class BackoffTest {
                 object("object"),
                 tid,
                 attempt,
-                ThreeOsds.op(OsdOpCode.APPEND, Bytes.of(data)));
+                ThreeOsdCluster.op(OsdOpCode.APPEND, Bytes.of(data)));
     }
 
     private OsdBackoff told(OsdBackoff.Op op) {
@@ -72,7 +74,7 @@ class BackoffTest {
 
     private void acknowledge(OsdBackoff block) {
         primary()
-                .groups
+                .pgs
                 .handle(
                         client,
                         new OsdBackoff(
@@ -101,13 +103,13 @@ class BackoffTest {
         cluster.setUp(
                 true,
                 cluster.hosts.stream()
-                        .map(ThreeOsds.Host::whoami)
+                        .map(ThreeOsdCluster.Host::whoami)
                         .filter(cluster.map::isDown)
                         .toList());
     }
 
     @Test
-    void aGroupWithTooFewMembersTellsItsClientOnceAndHoldsNothing() {
+    void aPgWithTooFewMembersTellsItsClientOnceAndHoldsNothing() {
         loseTwo();
         append(1, 0, "a");
         OsdBackoff block = told(OsdBackoff.Op.BLOCK);
@@ -121,7 +123,7 @@ class BackoffTest {
     }
 
     @Test
-    void aClientThatHeldBackIsServedInItsOrderOnceTheGroupIsActive() {
+    void aClientThatHeldBackIsServedInItsOrderOnceThePgIsActive() {
         loseTwo();
         append(1, 0, "a");
         acknowledge(told(OsdBackoff.Op.BLOCK));
@@ -155,7 +157,7 @@ class BackoffTest {
     }
 
     @Test
-    void whatWaitedWhenTheGroupLostItsMembersGivesUpItsPlace() {
+    void whatWaitedWhenThePgLostItsMembersIsDropped() {
         append(1, 0, "a");
         append(2, 0, "b");
         cluster.deliver(); // submitted to disks that do not complete writes
@@ -190,7 +192,7 @@ class BackoffTest {
         loseTwo();
         append(1, 0, "a");
         told(OsdBackoff.Op.BLOCK);
-        primary().groups.closed(client);
+        primary().pgs.closed(client);
         bringAllBack();
         assertThat(client.answers).isEmpty();
     }

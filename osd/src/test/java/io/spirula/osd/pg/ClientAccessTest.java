@@ -29,10 +29,10 @@ import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.client.ClientOp;
 import io.spirula.osd.op.OpLimits;
-import io.spirula.osd.pgcore.Fullness;
-import io.spirula.osd.pgcore.SpaceNeed;
-import io.spirula.osd.store.ChangesCodec;
+import io.spirula.osd.pgcore.OsdFullState;
+import io.spirula.osd.pgcore.SpaceRequirement;
 import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.ObjectChangeCodec;
 import io.spirula.osd.store.OmapPairs;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -49,8 +49,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what a client's request may access and use. */
 class ClientAccessTest {
-    private final ThreeOsds cluster = new ThreeOsds();
-    private final ThreeOsds.Client client = new ThreeOsds.Client();
+    private final ThreeOsdCluster cluster = new ThreeOsdCluster();
+    private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final long pool = cluster.map.pools().firstKey();
     private final ShardPgId pg = ShardPgId.replica(new PgId(pool, 0));
     private final ObjectId object = ObjectId.head(pool, Bytes.of("own"), Bytes.EMPTY, Bytes.of("my.object"), 0);
@@ -58,8 +58,8 @@ class ClientAccessTest {
     @BeforeEach
     void createThePgAndASecondPool() {
         cluster.primary(pg)
-                .groups
-                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.Created(2, Instant.EPOCH)), Map.of()));
+                .pgs
+                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
         cluster.settle();
         var pools = new TreeMap<>(cluster.map.pools());
         pools.put(pool + 1, pools.firstEntry().getValue());
@@ -73,7 +73,7 @@ class ClientAccessTest {
     private int result(ObjectId target, int flags, SnapContext snaps, ObjectOp... ops) {
         long tid = client.answers.size() + 1L;
         cluster.primary(pg)
-                .groups
+                .pgs
                 .handle(
                         client,
                         new OsdOp(
@@ -194,10 +194,10 @@ class ClientAccessTest {
     @ParameterizedTest
     @CsvSource({"'', rbd_info, true", "own, rbd_header.1, true", "other, rbd_header.1, false"})
     void theProfileRbdReadsNoMetadataOfOtherNamespaces(String namespace, String name, boolean allowed) {
-        var needs =
-                new OsdCaps.Needs(false, false, List.of(new OsdCaps.Call("rbd", "metadata_list", true, false, true)));
+        var needs = new OsdCaps.RequiredPermissions(
+                false, false, List.of(new OsdCaps.ClassMethodCall("rbd", "metadata_list", true, false, true)));
         assertThat(OsdCaps.of("profile rbd pool=a namespace=own", null)
-                        .allows(new OsdCaps.Target("a", namespace, Map.of(), name), needs))
+                        .allows(new OsdCaps.TargetObject("a", namespace, Map.of(), name), needs))
                 .isEqualTo(allowed);
     }
 
@@ -225,7 +225,7 @@ class ClientAccessTest {
         Map<Bytes, Bytes> pairs = new TreeMap<>();
         LongStream.range(0, 2000).forEach(i -> pairs.put(Bytes.of("key" + i), Bytes.of("value" + i)));
         Bytes encoded = OmapPairs.of(pairs).encoded();
-        ThreeOsds.Client other = new ThreeOsds.Client();
+        ThreeOsdCluster.Client other = new ThreeOsdCluster.Client();
         cluster.ask(other, cluster.map.epoch(), pg, object, 1, 0, new ObjectOp(OsdOpCode.OMAPSETVALS, encoded));
         cluster.settle();
         List<Runnable> waiting = new ArrayList<>();
@@ -285,7 +285,7 @@ class ClientAccessTest {
     void aRemovalDoesNotOvertakeAWriteThatWaitedForSpaceUntilThePoolWasFull() {
         assertThat(result(writeAt(0, 1))).isZero();
         client.answers.clear();
-        SpaceNeed inFlight = new SpaceNeed(1L << 40, 0, 0);
+        SpaceRequirement inFlight = new SpaceRequirement(1L << 40, 0, 0);
         cluster.primary(pg).space.begin(inFlight);
         cluster.ask(client, cluster.map.epoch(), pg, object, 2, 0, writeAt(1, 1));
         cluster.ask(client, cluster.map.epoch(), pg, object, 3, 0, new ObjectOp(OsdOpCode.DELETE));
@@ -326,7 +326,7 @@ class ClientAccessTest {
         client.caps = OsdCaps.of("allow rw", null);
         assertThat(result(writeAt(64 << 20, 1))).isZero();
         setPoolFull(!failsafe);
-        cluster.fullness = failsafe ? Fullness.FAILSAFE : Fullness.NONE;
+        cluster.fullness = failsafe ? OsdFullState.FAILSAFE : OsdFullState.NONE;
         assertThat(List.of(0, 1, 2))
                 .map(i -> tryWhileFull(omap ? setPair(i, 1_500_000) : writeAt(i << 21, 1_500_000)))
                 .containsExactly(0, 0, -Errno.ENOSPC);
@@ -339,7 +339,7 @@ class ClientAccessTest {
         ObjectOp write = omap ? setPair(0, 1_500_000) : writeAt(0, 1_500_000);
         assertThat(result(write)).isZero();
         setPoolFull(!failsafe);
-        cluster.fullness = failsafe ? Fullness.FAILSAFE : Fullness.NONE;
+        cluster.fullness = failsafe ? OsdFullState.FAILSAFE : OsdFullState.NONE;
 
         assertThat(List.of(0, 1, 2, 3)).map(_ -> tryWhileFull(write)).containsOnly(0);
     }
@@ -429,7 +429,7 @@ class ClientAccessTest {
             if (message instanceof OsdRepOp write) {
                 Decoder in = new Decoder(write.logEntries());
                 in.list(Decoder::bytes);
-                for (ObjectChange change : ChangesCodec.decode(in, write.transaction())) {
+                for (ObjectChange change : ObjectChangeCodec.decode(in, write.transaction())) {
                     if (change instanceof ObjectChange.SetAllocHint hint) {
                         sent.add(hint.flags());
                     }
@@ -468,7 +468,7 @@ class ClientAccessTest {
 
     @Test
     void anOsdAtItsFailsafeRatioCreatesNoObjectBeforeThePoolIsMarkedFull() {
-        cluster.fullness = Fullness.FAILSAFE;
+        cluster.fullness = OsdFullState.FAILSAFE;
         assertThat(tryWhileFull(new ObjectOp(OsdOpCode.CREATE))).isEqualTo(-Errno.ENOSPC);
     }
 }

@@ -18,22 +18,23 @@ import org.junit.jupiter.api.Test;
 
 /** Tests operations on objects whose metadata must first be read from a slow disk. */
 class ColdObjectsTest {
-    private final ThreeOsds cluster = new ThreeOsds();
-    private final ThreeOsds.Client client = new ThreeOsds.Client();
+    private final ThreeOsdCluster cluster = new ThreeOsdCluster();
+    private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final ArrayDeque<Runnable> reads = new ArrayDeque<>();
-    private final ShardPgId pg = group(0);
-    private final ShardPgId other = group(1);
+    private final ShardPgId pg = placementGroup(0);
+    private final ShardPgId other = placementGroup(1);
 
-    private ShardPgId group(int seed) {
+    private ShardPgId placementGroup(int seed) {
         return ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), seed));
     }
 
     @BeforeEach
-    void twoGroupsHaveObjects() {
+    void twoPgsHaveObjects() {
         for (ShardPgId id : List.of(pg, other)) {
             cluster.primary(id)
-                    .groups
-                    .create(new OsdPgCreate2(2, Map.of(id, new OsdPgCreate2.Created(2, Instant.EPOCH)), Map.of()));
+                    .pgs
+                    .create(new OsdPgCreate2(
+                            2, Map.of(id, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
         }
         cluster.settle();
         write(1, pg, "cold", "old");
@@ -51,7 +52,7 @@ class ColdObjectsTest {
                 Bytes.EMPTY,
                 Bytes.of(name),
                 to.pg().seed());
-        cluster.ask(client, cluster.map.epoch(), to, object, tid, 0, ThreeOsds.op(code, Bytes.of(data)));
+        cluster.ask(client, cluster.map.epoch(), to, object, tid, 0, ThreeOsdCluster.op(code, Bytes.of(data)));
     }
 
     private void write(long tid, ShardPgId to, String name, String data) {
@@ -131,7 +132,7 @@ class ColdObjectsTest {
     }
 
     @Test
-    void replicasCarryOutAGroupsWritesInTheirOrderAndOthersMeanwhile() {
+    void replicasCarryOutAPgsWritesInTheirOrderAndOthersMeanwhile() {
         send(10, pg, "cold", OsdOpCode.APPEND, " and new");
         cluster.isCold = () -> true;
         cluster.deliver();

@@ -21,16 +21,18 @@ import org.junit.jupiter.api.Test;
 
 /** A read finds that the primary's copy is damaged, while other requests wait for the object. */
 class DamagedReadTest {
-    private final ThreeOsds cluster = new ThreeOsds();
-    private final ThreeOsds.Client client = new ThreeOsds.Client();
+    private final ThreeOsdCluster cluster = new ThreeOsdCluster();
+    private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final ArrayDeque<Runnable> reads = new ArrayDeque<>();
     private final ShardPgId pg = ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), 0));
     private final ObjectId object = ObjectId.head(pg.pg().pool(), Bytes.EMPTY, Bytes.EMPTY, Bytes.of("object"), 0x10);
     private long tid;
 
     @BeforeEach
-    void aReadOfABadCopyIsUnderWay() {
-        primary().groups.create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.Created(2, Instant.EPOCH)), Map.of()));
+    void aReadOfABadCopyIsInFlight() {
+        primary()
+                .pgs
+                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
         cluster.settle();
         send(OsdOpCode.WRITEFULL, "old");
         cluster.settle();
@@ -41,7 +43,7 @@ class DamagedReadTest {
         assertThat(reads).hasSize(1);
     }
 
-    private ThreeOsds.Host primary() {
+    private ThreeOsdCluster.Host primary() {
         return cluster.primary(pg);
     }
 
@@ -53,7 +55,7 @@ class DamagedReadTest {
     }
 
     private void send(OsdOpCode code, String data) {
-        cluster.ask(client, cluster.map.epoch(), pg, object, ++tid, 0, ThreeOsds.op(code, Bytes.of(data)));
+        cluster.ask(client, cluster.map.epoch(), pg, object, ++tid, 0, ThreeOsdCluster.op(code, Bytes.of(data)));
     }
 
     private void theDisksGoOn() {
@@ -77,7 +79,7 @@ class DamagedReadTest {
     }
 
     @Test
-    void aCopyThatIsDamagedOnceMoreIsMendedOnceMore() {
+    void aCopyThatIsDamagedOnceMoreIsRepairedOnceMore() {
         theDisksGoOn();
         assertThat(nextRead()).isEqualTo("old");
         damage();

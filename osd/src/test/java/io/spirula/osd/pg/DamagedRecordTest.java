@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients write to an object whose record cannot be read on one OSD or on all. */
 class DamagedRecordTest {
-    private final ThreeOsds cluster = new ThreeOsds();
-    private final ThreeOsds.Client client = new ThreeOsds.Client();
+    private final ThreeOsdCluster cluster = new ThreeOsdCluster();
+    private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final ShardPgId pg = ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), 0));
     private final List<Integer> members = cluster.map.pgToUpActing(pg.pg()).acting();
     private final ObjectId object = named("object");
@@ -46,8 +46,8 @@ class DamagedRecordTest {
     @BeforeEach
     void begin() {
         cluster.primary(pg)
-                .groups
-                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.Created(2, Instant.EPOCH)), Map.of()));
+                .pgs
+                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
         cluster.settle();
         send(object, OsdOpCode.WRITEFULL, "old");
         send(other, OsdOpCode.WRITEFULL, "old");
@@ -55,7 +55,7 @@ class DamagedRecordTest {
     }
 
     private void send(ObjectId to, OsdOpCode code, String data) {
-        cluster.ask(client, cluster.map.epoch(), pg, to, ++tid, 0, ThreeOsds.op(code, Bytes.of(data)));
+        cluster.ask(client, cluster.map.epoch(), pg, to, ++tid, 0, ThreeOsdCluster.op(code, Bytes.of(data)));
     }
 
     private List<Integer> results() {
@@ -69,13 +69,13 @@ class DamagedRecordTest {
         return results;
     }
 
-    private void damage(int member, MemoryStore.Part part) {
+    private void damage(int member, MemoryStore.DamageTarget part) {
         MemoryStore store = cluster.hosts.get(members.get(member)).memory;
         assertThat(store.damage(CollectionId.of(pg), object, part)).isTrue();
     }
 
     private void assertAllHave(ObjectId which, String data) {
-        for (ThreeOsds.Host host : cluster.hosts) {
+        for (ThreeOsdCluster.Host host : cluster.hosts) {
             assertThat(host.memory.isDamaged(CollectionId.of(pg), which)).isFalse();
             assertThat(host.memory.data(CollectionId.of(pg), which))
                     .as("osd." + host.whoami())
@@ -85,14 +85,13 @@ class DamagedRecordTest {
 
     private void assertIsReported(int member) {
         assertThat(cluster.clusterLog).anyMatch(line -> line.contains(" copy of " + object) && line.startsWith("[ERR"));
-        assertThat(cluster.hosts.get(members.get(member)).groups.shardsRepaired())
-                .isEqualTo(1);
+        assertThat(cluster.hosts.get(members.get(member)).pgs.shardsRepaired()).isEqualTo(1);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void itIsRepairedAndTheWritesAreCarriedOut(int member) {
-        damage(member, MemoryStore.Part.RECORD);
+        damage(member, MemoryStore.DamageTarget.RECORD);
         send(object, OsdOpCode.APPEND, "+a");
         send(object, OsdOpCode.APPEND, "+b");
         send(other, OsdOpCode.APPEND, "+a");
@@ -111,7 +110,7 @@ class DamagedRecordTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void itCanBeDeleted(int member) {
-        damage(member, MemoryStore.Part.RECORD);
+        damage(member, MemoryStore.DamageTarget.RECORD);
         send(object, OsdOpCode.APPEND, "+a");
         send(object, OsdOpCode.DELETE, "");
         assertThat(results()).containsExactly(0, 0);
@@ -124,7 +123,7 @@ class DamagedRecordTest {
     /** The object's info is cached, but its record is not. */
     @Test
     void aReplicaThatLearnsOfItWhileWritesAreOnTheirWayHasThemAll() {
-        damage(1, MemoryStore.Part.RECORD);
+        damage(1, MemoryStore.DamageTarget.RECORD);
         send(object, OsdOpCode.APPEND, "+a");
         cluster.deliver();
         send(object, OsdOpCode.APPEND, "+b");
@@ -149,7 +148,7 @@ class DamagedRecordTest {
             send(other, OsdOpCode.APPEND, "+" + i);
             results();
         }
-        damage(0, MemoryStore.Part.RECORD);
+        damage(0, MemoryStore.DamageTarget.RECORD);
         cluster.arrives = message -> !(message instanceof OsdPgPull);
         cluster.setUp(true, List.of(away));
         backfill();
@@ -161,8 +160,8 @@ class DamagedRecordTest {
     }
 
     @Test
-    void itsGroupsSizeIsAnEstimateAfterASplitUntilItCanBeRead() {
-        damage(0, MemoryStore.Part.RECORD);
+    void itsPgsSizeIsAnEstimateAfterASplitUntilItCanBeRead() {
+        damage(0, MemoryStore.DamageTarget.RECORD);
         PgPool pool = Objects.requireNonNull(cluster.map.pool(pg.pg().pool()));
         PgPool larger = pool.toBuilder()
                 .pgNum(pool.pgNum() * 2)
@@ -171,14 +170,15 @@ class DamagedRecordTest {
                 .build();
         cluster.next(cluster.map.toBuilder().pools(new TreeMap<>(Map.of(pg.pg().pool(), larger))));
         cluster.pass(Duration.ofSeconds(20));
-        PlacementGroup group =
-                Objects.requireNonNull(cluster.primary(pg).groups.byId().get(pg));
-        assertThat(group.stats().invalid().stats()).isTrue();
+        PlacementGroup placementGroup =
+                Objects.requireNonNull(cluster.primary(pg).pgs.byId().get(pg));
+        assertThat(placementGroup.stats().invalid().stats()).isTrue();
         client.answers.clear(); // it was told to wait for the split
         send(object, OsdOpCode.APPEND, "+a");
         assertThat(results()).containsExactly(0);
-        assertThat(group.stats().invalid().stats()).isFalse();
-        assertThat(group.stats().stats().get(ObjectStats.Counter.BYTES)).isEqualTo("old+aold".length());
+        assertThat(placementGroup.stats().invalid().stats()).isFalse();
+        assertThat(placementGroup.stats().stats().get(ObjectStats.Counter.BYTES))
+                .isEqualTo("old+aold".length());
     }
 
     private void backfill() {
@@ -190,7 +190,7 @@ class DamagedRecordTest {
 
     @Test
     void aWriteIsNotAcknowledgedBeforeTheReplicaHasTheObject() {
-        damage(1, MemoryStore.Part.RECORD);
+        damage(1, MemoryStore.DamageTarget.RECORD);
         cluster.watched = message -> {
             if (message instanceof io.spirula.common.message.pg.OsdPgPush) {
                 assertThat(client.answers).isEmpty();
@@ -203,7 +203,7 @@ class DamagedRecordTest {
 
     @ParameterizedTest
     @EnumSource(names = {"BLOCK", "RECORD"})
-    void whereAllCopiesAreBadItsOperationsFailAndNothingElseSuffers(MemoryStore.Part part) {
+    void whereAllCopiesAreBadItsOperationsFailAndNothingElseSuffers(MemoryStore.DamageTarget part) {
         for (int member = 0; member < 3; member++) {
             damage(member, part);
         }
@@ -221,7 +221,7 @@ class DamagedRecordTest {
         send(object, OsdOpCode.READ, "");
         assertThat(results()).containsExactly(-Errno.EIO);
         List<String> said = new ArrayList<>();
-        Objects.requireNonNull(cluster.primary(pg).groups.byId().get(pg))
+        Objects.requireNonNull(cluster.primary(pg).pgs.byId().get(pg))
                 .markUnfoundLost(false, outcome -> said.add(outcome.text()));
         cluster.settle();
         assertThat(said).containsExactly("pg has 1 objects unfound and apparently lost marking");

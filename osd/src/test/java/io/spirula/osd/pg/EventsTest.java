@@ -3,7 +3,7 @@ package io.spirula.osd.pg;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.event.EventObjects;
+import io.spirula.common.event.EventObjectNames;
 import io.spirula.common.event.ObjectEvent;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
@@ -32,8 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each write of a client adds an event on all members of its placement group. */
 class EventsTest {
-    private final ThreeOsds cluster = new ThreeOsds();
-    private final ThreeOsds.Client client = new ThreeOsds.Client();
+    private final ThreeOsdCluster cluster = new ThreeOsdCluster();
+    private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final ShardPgId pg = ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), 0));
     private final List<String> written = new ArrayList<>();
     private long tid;
@@ -42,13 +42,13 @@ class EventsTest {
     void thePoolHasEvents() {
         cluster.applicationSettings(Map.of("events", "100000"));
         cluster.primary(pg)
-                .groups
-                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.Created(2, Instant.EPOCH)), Map.of()));
+                .pgs
+                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
         cluster.settle();
     }
 
     private void send(ObjectId object, OsdOpCode code, String data) {
-        cluster.ask(client, cluster.map.epoch(), pg, object, ++tid, 0, ThreeOsds.op(code, Bytes.of(data)));
+        cluster.ask(client, cluster.map.epoch(), pg, object, ++tid, 0, ThreeOsdCluster.op(code, Bytes.of(data)));
     }
 
     private ObjectId object(int number) {
@@ -65,7 +65,7 @@ class EventsTest {
 
     private List<ObjectId> eventObjects(int osd) {
         return cluster.hosts.get(osd).store().list(CollectionId.of(pg), ObjectId.MIN, ObjectId.MAX, 1000).stream()
-                .filter(o -> o.namespace().equals(EventObjects.NAMESPACE))
+                .filter(o -> o.namespace().equals(EventObjectNames.NAMESPACE))
                 .toList();
     }
 
@@ -138,7 +138,7 @@ class EventsTest {
         assertThat(cluster.hosts
                         .get(osd)
                         .memory
-                        .damage(CollectionId.of(pg), eventObjects(osd).getFirst(), MemoryStore.Part.RECORD))
+                        .damage(CollectionId.of(pg), eventObjects(osd).getFirst(), MemoryStore.DamageTarget.RECORD))
                 .isTrue();
         write(1, "bb");
         write(2, "ccc");
@@ -149,7 +149,10 @@ class EventsTest {
     void aReplicaThatCannotApplyAWriteTakesNoFurtherEventsUntilItHasTheirObject() {
         write(1, "a");
         int replica = cluster.map.pgToUpActing(pg.pg()).acting().getLast();
-        assertThat(cluster.hosts.get(replica).memory.damage(CollectionId.of(pg), object(1), MemoryStore.Part.RECORD))
+        assertThat(cluster.hosts
+                        .get(replica)
+                        .memory
+                        .damage(CollectionId.of(pg), object(1), MemoryStore.DamageTarget.RECORD))
                 .isTrue();
         client.answers.clear();
         send(object(1), OsdOpCode.WRITEFULL, "bb");
@@ -300,10 +303,13 @@ class EventsTest {
 
     @Test
     void aClientMayAskForAnEventObjectBeforeItExists() {
-        PlacementGroup group = cluster.primary(pg).groups.all().iterator().next();
-        PgPool pool = Objects.requireNonNull(group.pool());
-        Bytes locator = EventObjects.locator(pool, 0);
-        send(EventObjects.object(pool, pg.pg().pool(), locator, group.nextVersion(), 1), OsdOpCode.STAT, "");
+        PlacementGroup placementGroup = cluster.primary(pg).pgs.all().iterator().next();
+        PgPool pool = Objects.requireNonNull(placementGroup.pool());
+        Bytes locator = EventObjectNames.locator(pool, 0);
+        send(
+                EventObjectNames.object(pool, pg.pg().pool(), locator, placementGroup.nextVersion(), 1),
+                OsdOpCode.STAT,
+                "");
         cluster.settle();
         write(1, "a");
         assertEventsEverywhere();

@@ -3,7 +3,7 @@ package io.spirula.osd.pg;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.maps.OsdMap;
-import io.spirula.osd.pgcore.Fullness;
+import io.spirula.osd.pgcore.OsdFullState;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,13 +23,13 @@ class FullnessTest {
         "0,   0,   0,   .97, .50, FULL",
     })
     void aRatioCountsForNoLessThanTheOneBelowIt(
-            float nearfull, float backfillfull, float full, double failsafe, double used, Fullness expected) {
+            float nearfull, float backfillfull, float full, double failsafe, double used, OsdFullState expected) {
         OsdMap map = OsdMap.builder()
                 .epoch(3)
                 .nearfullRatio(nearfull)
                 .backfillfullRatio(backfillfull)
                 .fullRatio(full)
                 .build();
-        assertThat(Fullness.of(map, used, failsafe)).isEqualTo(expected);
+        assertThat(OsdFullState.of(map, used, failsafe)).isEqualTo(expected);
     }
 }

@@ -14,7 +14,7 @@ import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.hook.ClientWrite;
 import io.spirula.osd.hook.ObjectHook;
-import io.spirula.osd.hook.ObjectHooks;
+import io.spirula.osd.hook.ObjectHookRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 
 /** A pool's hook decides on clients' writes, and hears of those that are durable. */
 class HooksTest {
-    private final ThreeOsds cluster = new ThreeOsds();
-    private final ThreeOsds.Client client = new ThreeOsds.Client();
+    private final ThreeOsdCluster cluster = new ThreeOsdCluster();
+    private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final ShardPgId pg = ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), 0));
     private final List<ObjectEvent> committed = new ArrayList<>();
     private final ArrayDeque<ObjectHook.Answer> asked = new ArrayDeque<>();
@@ -38,7 +38,7 @@ class HooksTest {
 
     @BeforeEach
     void thePoolHasAHook() {
-        cluster.hooks = ObjectHooks.of(List.of(new ObjectHook() {
+        cluster.hooks = ObjectHookRegistry.of(List.of(new ObjectHook() {
             @Override
             public String name() {
                 return "guard";
@@ -57,14 +57,14 @@ class HooksTest {
         }));
         cluster.applicationSettings(Map.of("hooks", "guard"));
         cluster.primary(pg)
-                .groups
-                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.Created(2, Instant.EPOCH)), Map.of()));
+                .pgs
+                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
         cluster.settle();
     }
 
     private void send(String object, OsdOpCode code, String data) {
         ObjectId id = ObjectId.head(pg.pg().pool(), Bytes.EMPTY, Bytes.EMPTY, Bytes.of(object), 0);
-        cluster.ask(client, cluster.map.epoch(), pg, id, ++tid, 0, ThreeOsds.op(code, Bytes.of(data)));
+        cluster.ask(client, cluster.map.epoch(), pg, id, ++tid, 0, ThreeOsdCluster.op(code, Bytes.of(data)));
         cluster.settle();
     }
 
@@ -147,7 +147,7 @@ class HooksTest {
         send("a", OsdOpCode.APPEND, "1");
         send("a", OsdOpCode.APPEND, "2");
         TreeMap<EntityAddr, Instant> blocklist = new TreeMap<>(cluster.map.blocklist());
-        blocklist.put(ThreeOsds.Client.ADDRESS, Instant.MAX);
+        blocklist.put(ThreeOsdCluster.Client.ADDRESS, Instant.MAX);
         cluster.next(cluster.map.toBuilder().blocklist(blocklist));
         while (!asked.isEmpty()) {
             asked.remove().allow();

@@ -23,14 +23,16 @@ import org.junit.jupiter.api.Test;
 
 /** A read on the primary takes so long that another OSD may be the primary when the read completes. */
 class LateReadTest {
-    private final ThreeOsds cluster = new ThreeOsds();
-    private final ThreeOsds.Client client = new ThreeOsds.Client();
+    private final ThreeOsdCluster cluster = new ThreeOsdCluster();
+    private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final ArrayDeque<Runnable> reads = new ArrayDeque<>();
     private final ShardPgId pg = ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), 0));
 
     @BeforeEach
-    void aReadIsUnderWay() {
-        primary().groups.create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.Created(2, Instant.EPOCH)), Map.of()));
+    void aReadIsInFlight() {
+        primary()
+                .pgs
+                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
         cluster.settle();
         send(1, OsdOpCode.WRITEFULL, "old");
         cluster.settle();
@@ -40,7 +42,7 @@ class LateReadTest {
         assertThat(reads).hasSize(1);
     }
 
-    private ThreeOsds.Host primary() {
+    private ThreeOsdCluster.Host primary() {
         return cluster.hosts.get(primaryId());
     }
 
@@ -50,7 +52,7 @@ class LateReadTest {
 
     private void send(long tid, OsdOpCode code, String data) {
         ObjectId object = ObjectId.head(pg.pg().pool(), Bytes.EMPTY, Bytes.EMPTY, Bytes.of("object"), 0x10);
-        cluster.ask(client, cluster.map.epoch(), pg, object, tid, 0, ThreeOsds.op(code, Bytes.of(data)));
+        cluster.ask(client, cluster.map.epoch(), pg, object, tid, 0, ThreeOsdCluster.op(code, Bytes.of(data)));
     }
 
     private OsdOpReply answer() {
@@ -58,7 +60,7 @@ class LateReadTest {
     }
 
     private void renewLease() {
-        Objects.requireNonNull(primary().groups.byId().get(pg)).handle(new PeeringEvent.RenewLease());
+        Objects.requireNonNull(primary().pgs.byId().get(pg)).handle(new PeeringEvent.RenewLease());
     }
 
     private void aMinuteGoesBy() {
@@ -66,7 +68,7 @@ class LateReadTest {
     }
 
     @Test
-    void isAnsweredAtOnceWhileTheLeaseLasts() {
+    void isAnsweredImmediatelyWhileTheLeaseLasts() {
         reads.remove().run();
         assertThat(answer().ops().getFirst().output().utf8()).isEqualTo("old");
     }

@@ -17,13 +17,13 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.recovery.StoredVersions;
+import io.spirula.osd.recovery.BackfillInterval;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.OmapPairs;
 import io.spirula.osd.store.Transaction;
-import io.spirula.osd.store.rocks.Contents;
+import io.spirula.osd.store.rocks.ObjectContents;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,8 +55,8 @@ class PartialRecoveryTest {
     }
 
     abstract static class Cases {
-        private final ThreeOsds cluster = new ThreeOsds();
-        private final ThreeOsds.Client client = new ThreeOsds.Client();
+        private final ThreeOsdCluster cluster = new ThreeOsdCluster();
+        private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
         private final long pool = cluster.map.pools().firstKey();
         private final ShardPgId pg = ShardPgId.replica(new PgId(pool, 0));
         private final CollectionId collection = CollectionId.of(pg);
@@ -76,8 +76,8 @@ class PartialRecoveryTest {
 
         @BeforeEach
         void allHaveAnObject() {
-            OsdPgCreate2.Created created = new OsdPgCreate2.Created(2, Instant.EPOCH);
-            cluster.primary(pg).groups.create(new OsdPgCreate2(2, Map.of(pg, created), Map.of()));
+            OsdPgCreate2.CreationStamp created = new OsdPgCreate2.CreationStamp(2, Instant.EPOCH);
+            cluster.primary(pg).pgs.create(new OsdPgCreate2(2, Map.of(pg, created), Map.of()));
             cluster.settle();
             cluster.watched = message -> {
                 if (message instanceof OsdPgPush push) {
@@ -135,7 +135,7 @@ class PartialRecoveryTest {
                     .filter(id -> !id.name().isEmpty())
                     .map(id -> List.of(
                             id,
-                            Contents.of(store, collection, id),
+                            ObjectContents.of(store, collection, id),
                             store.attributes(collection, id),
                             store.omap(collection, id, null, 100)))
                     .toList();
@@ -163,7 +163,7 @@ class PartialRecoveryTest {
                 write(object(i), (long) i * BLOCK, BLOCK);
             }
             assertThat(bytesRecovered()).isEqualTo(16 * BLOCK);
-            var group = Objects.requireNonNull(cluster.primary(pg).groups.byId().get(pg));
+            var group = Objects.requireNonNull(cluster.primary(pg).pgs.byId().get(pg));
             assertThat(group.stats().stats().get(Counter.BYTES_RECOVERED)).isEqualTo(16 * BLOCK);
         }
 
@@ -262,7 +262,7 @@ class PartialRecoveryTest {
         void aRestartBetweenPiecesKeepsTheOldVersionAndTheCleanRegions() {
             cluster.config.set("osd_recovery_max_chunk", "4096");
             List<List<Object>> before = contents(away);
-            EVersion old = StoredVersions.of(store(away), collection, object);
+            EVersion old = BackfillInterval.of(store(away), collection, object);
             setUp(false);
             write(object, BLOCK, 3 * BLOCK);
             cluster.arrives = message -> !(message instanceof OsdPgPush push)
@@ -271,7 +271,7 @@ class PartialRecoveryTest {
             assertThat(pushes).hasSize(2);
             cluster.setUp(false, List.of(away));
             cluster.restart();
-            assertThat(StoredVersions.of(store(away), collection, object)).isEqualTo(old);
+            assertThat(BackfillInterval.of(store(away), collection, object)).isEqualTo(old);
             assertThat(contents(away)).isEqualTo(before);
             cluster.arrives = message -> true;
             assertThat(bytesRecovered()).isEqualTo(3 * BLOCK);

@@ -28,8 +28,8 @@ class RecoveryTest {
     private static final int CLIENT = 63;
     private static final int RECOVERY = 3;
 
-    private final ThreeOsds cluster = new ThreeOsds(1);
-    private final ThreeOsds.Client client = new ThreeOsds.Client();
+    private final ThreeOsdCluster cluster = new ThreeOsdCluster(1);
+    private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final ShardPgId pg = ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), 0));
     private final ShardPgId other =
             ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), 1));
@@ -37,8 +37,10 @@ class RecoveryTest {
     private long tid;
 
     @BeforeEach
-    void theGroupIsMade() {
-        primary().groups.create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.Created(2, Instant.EPOCH)), Map.of()));
+    void thePgIsMade() {
+        primary()
+                .pgs
+                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
         cluster.settle();
         cluster.watched = sent::add;
     }
@@ -47,7 +49,7 @@ class RecoveryTest {
         return cluster.map.pgToUpActing(pg.pg()).acting();
     }
 
-    private ThreeOsds.Host primary() {
+    private ThreeOsdCluster.Host primary() {
         return cluster.hosts.get(acting().getFirst());
     }
 
@@ -56,7 +58,14 @@ class RecoveryTest {
     }
 
     private void write(int number, Bytes data) {
-        cluster.ask(client, cluster.map.epoch(), pg, object(number), ++tid, 0, ThreeOsds.op(OsdOpCode.WRITEFULL, data));
+        cluster.ask(
+                client,
+                cluster.map.epoch(),
+                pg,
+                object(number),
+                ++tid,
+                0,
+                ThreeOsdCluster.op(OsdOpCode.WRITEFULL, data));
     }
 
     /** Brings an OSD back that has none of these objects. */

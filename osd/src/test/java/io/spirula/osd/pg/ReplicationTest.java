@@ -15,7 +15,7 @@ import io.spirula.common.pg.PgStats;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.pgcore.Fullness;
+import io.spirula.osd.pgcore.OsdFullState;
 import io.spirula.osd.store.CollectionId;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,18 +26,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ReplicationTest {
-    private final ThreeOsds cluster = new ThreeOsds();
-    private final ThreeOsds.Client client = new ThreeOsds.Client();
+    private final ThreeOsdCluster cluster = new ThreeOsdCluster();
+    private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final ShardPgId pg = ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), 0));
     private final ObjectId object = ObjectId.head(pg.pg().pool(), Bytes.EMPTY, Bytes.EMPTY, Bytes.of("object"), 0x10);
 
     @BeforeEach
-    void theGroupIsMade() {
-        primary().groups.create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.Created(2, Instant.EPOCH)), Map.of()));
+    void thePgIsMade() {
+        primary()
+                .pgs
+                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
         cluster.settle();
     }
 
-    private ThreeOsds.Host primary() {
+    private ThreeOsdCluster.Host primary() {
         return cluster.primary(pg);
     }
 
@@ -46,7 +48,7 @@ class ReplicationTest {
     }
 
     private void send(int epoch, long tid, OsdOpCode code, String data) {
-        cluster.ask(client, epoch, pg, object, tid, 0, ThreeOsds.op(code, Bytes.of(data)));
+        cluster.ask(client, epoch, pg, object, tid, 0, ThreeOsdCluster.op(code, Bytes.of(data)));
     }
 
     private OsdOpReply answer() {
@@ -65,7 +67,7 @@ class ReplicationTest {
         assertThat(client.answers).isEmpty();
         cluster.settle();
         assertThat(answer().result()).isZero();
-        for (ThreeOsds.Host host : cluster.hosts) {
+        for (ThreeOsdCluster.Host host : cluster.hosts) {
             assertThat(host.store().size(CollectionId.of(pg), object)).isEqualTo(5);
         }
     }
@@ -88,7 +90,7 @@ class ReplicationTest {
     void aRequestThatNobodyWillAnswerIsNotHeld() {
         send(3, 1, OsdOpCode.APPEND, "a"); // waits for a map
         assertThat(client.held).isEqualTo(1);
-        primary().groups.closed(client);
+        primary().pgs.closed(client);
         assertThat(client.held).isZero();
         send(1, 2, OsdOpCode.APPEND, "a"); // from an earlier interval
         assertThat(client.held).isZero();
@@ -101,12 +103,12 @@ class ReplicationTest {
 
     @Test
     void whatAFullDiskMayNotTakeIsNotHeldEither() {
-        cluster.fullness = Fullness.FAILSAFE;
+        cluster.fullness = OsdFullState.FAILSAFE;
         send(1, OsdOpCode.APPEND, "a");
         cluster.settle();
         assertThat(client.answers).isEmpty();
         assertThat(client.held).isZero();
-        cluster.fullness = Fullness.NONE;
+        cluster.fullness = OsdFullState.NONE;
         send(2, OsdOpCode.APPEND, "b"); // must not overtake the first write
         cluster.settle();
         assertThat(client.answers).isEmpty();
@@ -225,8 +227,8 @@ class ReplicationTest {
     @Test
     void whoHasCountedAfterASplitDoesNotTrustTheEstimateOfWhoHasNot() {
         send(1, OsdOpCode.WRITEFULL, "stays");
-        cluster.ask(client, 2, pg, hashed(0x14), 2, 0, ThreeOsds.op(OsdOpCode.WRITEFULL, Bytes.of("moves")));
-        cluster.ask(client, 2, pg, hashed(0x24), 3, 0, ThreeOsds.op(OsdOpCode.WRITEFULL, Bytes.of("moves")));
+        cluster.ask(client, 2, pg, hashed(0x14), 2, 0, ThreeOsdCluster.op(OsdOpCode.WRITEFULL, Bytes.of("moves")));
+        cluster.ask(client, 2, pg, hashed(0x24), 3, 0, ThreeOsdCluster.op(OsdOpCode.WRITEFULL, Bytes.of("moves")));
         cluster.settle();
         split(6);
         assertThat(counted()).isEqualTo(1);
@@ -242,7 +244,7 @@ class ReplicationTest {
                 hashed(0x20),
                 4,
                 0,
-                ThreeOsds.op(OsdOpCode.WRITEFULL, Bytes.of("new")));
+                ThreeOsdCluster.op(OsdOpCode.WRITEFULL, Bytes.of("new")));
         cluster.settle();
         assertThat(client.answers).hasSize(4);
 
@@ -254,7 +256,7 @@ class ReplicationTest {
 
     private PgStats report(int second) {
         cluster.now = Instant.ofEpochSecond(second);
-        return requireNonNull(primary().groups.byId().get(pg)).stats();
+        return requireNonNull(primary().pgs.byId().get(pg)).stats();
     }
 
     private void primaryGoes() {
@@ -262,7 +264,7 @@ class ReplicationTest {
     }
 
     @Test
-    void aNewPrimaryKnowsFromWritesSinceWhenTheGroupIsNotClean() {
+    void aNewPrimaryKnowsFromWritesSinceWhenThePgIsNotClean() {
         assertThat(report(100).state() & PgState.CLEAN).isNotZero();
         send(1, OsdOpCode.WRITEFULL, "hello");
         cluster.settle();
@@ -310,7 +312,7 @@ class ReplicationTest {
     }
 
     private long counted() {
-        PgStats stats = requireNonNull(primary().groups.byId().get(pg)).stats();
+        PgStats stats = requireNonNull(primary().pgs.byId().get(pg)).stats();
         assertThat(stats.invalid().stats()).isFalse();
         return stats.stats().get(ObjectStats.Counter.OBJECTS);
     }

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
  * The newest version of an object is on one OSD only, where it is damaged. The other members have the previous version.
  */
 class RevertTest {
-    private final ThreeOsds cluster = new ThreeOsds();
-    private ThreeOsds.Client client = new ThreeOsds.Client();
+    private final ThreeOsdCluster cluster = new ThreeOsdCluster();
+    private ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final ShardPgId pg = ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), 0));
     private final ShardPgId other =
             ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), 1));
@@ -44,7 +44,9 @@ class RevertTest {
 
     @BeforeEach
     void theNewestVersionIsUnfound() {
-        primary().groups.create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.Created(2, Instant.EPOCH)), Map.of()));
+        primary()
+                .pgs
+                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
         cluster.settle();
         send(1, OsdOpCode.WRITEFULL, "old");
         cluster.settle();
@@ -57,7 +59,7 @@ class RevertTest {
         cluster.setUp(false, List.of(members.getLast()));
         cluster.setUp(true, List.of(members.getLast()));
         cluster.pass(Duration.ofSeconds(20));
-        assertThat(primaryGroup().stats().state() & PgState.RECOVERY_UNFOUND).isNotZero();
+        assertThat(primaryPg().stats().state() & PgState.RECOVERY_UNFOUND).isNotZero();
         assertThat(client.answers)
                 .as("the client has been told to hold its write back")
                 .noneMatch(a -> a instanceof OsdOpReply);
@@ -73,35 +75,35 @@ class RevertTest {
         return ObjectId.head(pg.pg().pool(), Bytes.EMPTY, Bytes.EMPTY, Bytes.of(name), 0x10);
     }
 
-    private ThreeOsds.Host primary() {
+    private ThreeOsdCluster.Host primary() {
         return cluster.primary(pg);
     }
 
-    private PlacementGroup primaryGroup() {
-        return group(primary());
+    private PlacementGroup primaryPg() {
+        return placementGroup(primary());
     }
 
-    private PlacementGroup group(ThreeOsds.Host host) {
-        return Objects.requireNonNull(host.groups.byId().get(pg));
+    private PlacementGroup placementGroup(ThreeOsdCluster.Host host) {
+        return Objects.requireNonNull(host.pgs.byId().get(pg));
     }
 
     private void rots(int osd) {
-        assertThat(cluster.hosts.get(osd).memory.damage(CollectionId.of(pg), object, MemoryStore.Part.BLOCK))
+        assertThat(cluster.hosts.get(osd).memory.damage(CollectionId.of(pg), object, MemoryStore.DamageTarget.BLOCK))
                 .isTrue();
     }
 
     private void send(long tid, OsdOpCode code, String data) {
-        cluster.ask(client, cluster.map.epoch(), pg, object, tid, 0, ThreeOsds.op(code, Bytes.of(data)));
+        cluster.ask(client, cluster.map.epoch(), pg, object, tid, 0, ThreeOsdCluster.op(code, Bytes.of(data)));
     }
 
-    private ObjectInfo infoAt(ThreeOsds.Host host) {
+    private ObjectInfo infoAt(ThreeOsdCluster.Host host) {
         Bytes info = host.store().attribute(CollectionId.of(pg), object, Bytes.of("_"));
         return ObjectInfo.CODEC.fromBytes(Objects.requireNonNull(info));
     }
 
     private void theOperatorGivesUp(boolean revert) {
         List<Outcome> outcomes = new ArrayList<>();
-        primaryGroup().markUnfoundLost(revert, outcomes::add);
+        primaryPg().markUnfoundLost(revert, outcomes::add);
         cluster.settle();
         assertThat(outcomes)
                 .extracting(Outcome::text)
@@ -118,7 +120,7 @@ class RevertTest {
     }
 
     private void allHave(String content) {
-        assertThat(primaryGroup().stats().state() & PgState.CLEAN).isNotZero();
+        assertThat(primaryPg().stats().state() & PgState.CLEAN).isNotZero();
         assertThat(cluster.hosts)
                 .extracting(h -> Objects.requireNonNull(h.memory.data(CollectionId.of(pg), object))
                         .utf8())
@@ -126,8 +128,8 @@ class RevertTest {
         assertThat(cluster.hosts).extracting(this::infoAt).containsOnly(infoAt(primary()));
     }
 
-    private List<PgLogEntry.Op> log(ThreeOsds.Host host) {
-        return group(host).members().log().entries().stream()
+    private List<PgLogEntry.Op> log(ThreeOsdCluster.Host host) {
+        return placementGroup(host).members().log().entries().stream()
                 .map(PgLogEntry::op)
                 .toList();
     }
@@ -137,12 +139,11 @@ class RevertTest {
         theOperatorGivesUp(true);
         assertThat(pulled).extracting(p -> p.recoveryInfo().version()).containsExactly(old);
         allHave("old");
-        PgLogEntry latest =
-                Objects.requireNonNull(primaryGroup().members().log().latest(object));
+        PgLogEntry latest = Objects.requireNonNull(primaryPg().members().log().latest(object));
         assertThat(latest.revertingTo()).isEqualTo(old);
         assertThat(infoAt(primary()).version()).isEqualTo(latest.version());
         assertThat(infoAt(primary()).priorVersion()).isEqualTo(old);
-        assertThat(primaryGroup().stats().stats().get(ObjectStats.Counter.BYTES))
+        assertThat(primaryPg().stats().stats().get(ObjectStats.Counter.BYTES))
                 .as("counted anew")
                 .isEqualTo(3);
         assertThat(cluster.hosts)
@@ -152,7 +153,7 @@ class RevertTest {
 
     @Test
     void aWriteThatWasGivenUpAndNeverAnsweredIsCarriedOutAfterAll() {
-        client = new ThreeOsds.Client(); // on a new connection
+        client = new ThreeOsdCluster.Client(); // on a new connection
         client.features = 0; // a client without support for backoffs
         send(2, OsdOpCode.APPEND, "+new");
         cluster.settle();
@@ -195,8 +196,8 @@ class RevertTest {
         cluster.setUp(true, List.of(members.getFirst()));
         cluster.pass(Duration.ofSeconds(20));
         assertThat(pulled).hasSize(1);
-        assertThat(primaryGroup().members().unfound().objects()).containsExactly(object);
-        assertThat(primaryGroup().stats().state() & PgState.RECOVERY_UNFOUND).isNotZero();
+        assertThat(primaryPg().members().unfound().objects()).containsExactly(object);
+        assertThat(primaryPg().stats().state() & PgState.RECOVERY_UNFOUND).isNotZero();
         theOperatorGivesUp(true);
         assertThat(pulled).hasSize(1);
         allHave("old");
@@ -226,7 +227,7 @@ class RevertTest {
         rots(members.get(1));
         rots(members.get(2));
         theOperatorGivesUp(true);
-        assertThat(primaryGroup().members().unfound().objects()).containsExactly(object);
+        assertThat(primaryPg().members().unfound().objects()).containsExactly(object);
         theOperatorGivesUp(true);
         isGone();
     }
@@ -241,6 +242,6 @@ class RevertTest {
     private void isGone() {
         assertThat(cluster.hosts).noneMatch(h -> h.store().exists(CollectionId.of(pg), object));
         assertThat(cluster.hosts).allMatch(h -> log(h).getLast() == PgLogEntry.Op.LOST_DELETE);
-        assertThat(primaryGroup().stats().state() & PgState.CLEAN).isNotZero();
+        assertThat(primaryPg().stats().state() & PgState.CLEAN).isNotZero();
     }
 }

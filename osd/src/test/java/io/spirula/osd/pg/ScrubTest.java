@@ -28,12 +28,12 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.common.types.Uuid;
-import io.spirula.osd.scrub.OsdScrubs;
-import io.spirula.osd.scrub.ScrubPlan;
+import io.spirula.osd.scrub.OsdScrubResources;
+import io.spirula.osd.scrub.ScrubFlags;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
-import io.spirula.osd.store.rocks.Contents;
+import io.spirula.osd.store.rocks.ObjectContents;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,15 +44,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ScrubTest {
-    private final ThreeOsds cluster = new ThreeOsds();
-    private final ThreeOsds.Client client = new ThreeOsds.Client();
+    private final ThreeOsdCluster cluster = new ThreeOsdCluster();
+    private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final ShardPgId id = ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), 0));
     private final CollectionId collection = CollectionId.of(id);
     private long tid;
 
     @BeforeEach
-    void aGroupWithObjectsIsMade() {
-        primary().groups.create(new OsdPgCreate2(2, Map.of(id, new OsdPgCreate2.Created(2, Instant.EPOCH)), Map.of()));
+    void aPgWithObjectsIsMade() {
+        primary()
+                .pgs
+                .create(new OsdPgCreate2(2, Map.of(id, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
         cluster.settle();
         for (int i = 0; i < 60; i++) {
             write(object(i), "contents of " + i);
@@ -65,7 +67,7 @@ class ScrubTest {
         return ObjectId.head(id.pg().pool(), Bytes.EMPTY, Bytes.EMPTY, Bytes.of("object" + number), number << 8);
     }
 
-    private ThreeOsds.Host primary() {
+    private ThreeOsdCluster.Host primary() {
         return cluster.hosts.get(primaryOsd());
     }
 
@@ -73,16 +75,16 @@ class ScrubTest {
         return cluster.map.pgToUpActing(id.pg()).actingPrimary();
     }
 
-    private ThreeOsds.Host replica() {
+    private ThreeOsdCluster.Host replica() {
         return cluster.hosts.get((primaryOsd() + 1) % 3);
     }
 
     private PlacementGroup pg() {
-        return groupOn(primary());
+        return pgOn(primary());
     }
 
-    private PlacementGroup groupOn(ThreeOsds.Host host) {
-        return requireNonNull(host.groups.byId().get(id));
+    private PlacementGroup pgOn(ThreeOsdCluster.Host host) {
+        return requireNonNull(host.pgs.byId().get(id));
     }
 
     private void write(ObjectId object, String data) {
@@ -103,7 +105,7 @@ class ScrubTest {
         return answer().ops().getFirst().output().utf8();
     }
 
-    private void damage(ThreeOsds.Host host, Transaction.Op op) {
+    private void damage(ThreeOsdCluster.Host host, Transaction.Op op) {
         host.store().submit(new Transaction().add(op), () -> {});
         cluster.settle();
     }
@@ -140,7 +142,7 @@ class ScrubTest {
 
     private void assertAllCopiesAreAlike() {
         List<ObjectId> objects = primary().store().list(collection, ObjectId.MIN, ObjectId.MAX, 1000);
-        for (ThreeOsds.Host host : cluster.hosts) {
+        for (ThreeOsdCluster.Host host : cluster.hosts) {
             assertThat(host.store().list(collection, ObjectId.MIN, ObjectId.MAX, 1000))
                     .isEqualTo(objects);
             for (ObjectId object : objects) {
@@ -153,8 +155,8 @@ class ScrubTest {
         }
     }
 
-    private Bytes contents(ThreeOsds.Host host, ObjectId object) {
-        return Contents.of(host.store(), collection, object);
+    private Bytes contents(ThreeOsdCluster.Host host, ObjectId object) {
+        return ObjectContents.of(host.store(), collection, object);
     }
 
     private String reported() {
@@ -167,7 +169,7 @@ class ScrubTest {
         assertThat(reported())
                 .containsPattern("periodic (deep )?scrub scheduled @ [1-9]")
                 .contains("\"objects_scrubbed\":0,");
-        pg().scrubs().request(ScrubPlan.requested(true, false));
+        pg().scrubs().request(ScrubFlags.requested(true, false));
         assertThat(reported()).contains("queued for deep scrub");
 
         deepScrub();
@@ -184,9 +186,9 @@ class ScrubTest {
         assertThat(pg().stats().scrub().lastScrub())
                 .isEqualTo(pg().members().info().lastUpdate());
         assertThat(inconsistent()).isEmpty();
-        for (ThreeOsds.Host host : cluster.hosts) {
+        for (ThreeOsdCluster.Host host : cluster.hosts) {
             assertThat(host.scrubs.canReserve()).isTrue();
-            assertThat(groupOn(host).scrubs().history()).isEqualTo(pg().stats().scrub());
+            assertThat(pgOn(host).scrubs().history()).isEqualTo(pg().stats().scrub());
         }
     }
 
@@ -252,7 +254,7 @@ class ScrubTest {
 
     /** Overwrites an object after a snapshot, and returns the clone that keeps its data. */
     private ObjectId overwriteAfterSnapshot(ObjectId object) {
-        ObjectOp op = ThreeOsds.op(OsdOpCode.WRITEFULL, Bytes.of("newer"));
+        ObjectOp op = ThreeOsdCluster.op(OsdOpCode.WRITEFULL, Bytes.of("newer"));
         cluster.ask(client, 2, id, object, ++tid, 0, op, new SnapContext(2, List.of(2L)));
         cluster.settle();
         assertThat(answer().result()).isZero();
@@ -305,7 +307,7 @@ class ScrubTest {
 
     @Test
     void anObjectThatNobodyWroteGoes() {
-        for (ThreeOsds.Host host : List.of(replica(), primary())) {
+        for (ThreeOsdCluster.Host host : List.of(replica(), primary())) {
             damage(
                     host,
                     new Transaction.Change(collection, new ObjectChange.Write(object(1000), 0, Bytes.of("rubbish"))));
@@ -406,7 +408,7 @@ class ScrubTest {
     }
 
     @Test
-    void aRunningScrubIsSeenInTheGroupsStateAndItsQuery() {
+    void aRunningScrubIsSeenInThePgsStateAndItsQuery() {
         order(false, true);
         while ((pg().stats().state() & PgState.SCRUBBING) == 0) {
             cluster.events.remove().run();
@@ -420,10 +422,10 @@ class ScrubTest {
 
     @Test
     void aReplicaWithoutAPlaceIsAskedAgain() {
-        assertThat(replica().scrubs.reserve(OsdScrubs.Role.REPLICA)).isTrue();
+        assertThat(replica().scrubs.reserve(OsdScrubResources.Role.REPLICA)).isTrue();
         deepScrub();
         assertThat(cluster.clusterLog).isEmpty();
-        replica().scrubs.release(OsdScrubs.Role.REPLICA);
+        replica().scrubs.release(OsdScrubResources.Role.REPLICA);
         assertThat(pg().scrubs().wanted()).isNotNull();
         order(false, true);
         cluster.settle();
@@ -449,13 +451,13 @@ class ScrubTest {
         assertThat(read(object(2))).isEqualTo("con?ents of 2");
     }
 
-    private ObjectInfo infoOf(ThreeOsds.Host host, ObjectId object) {
+    private ObjectInfo infoOf(ThreeOsdCluster.Host host, ObjectId object) {
         Bytes info = host.store().attribute(collection, object, Bytes.of("_"));
         return ObjectInfo.CODEC.fromBytes(requireNonNull(info));
     }
 
     @Test
-    void aReadThatFindsBadDataIsAnsweredRightAndMendsTheCopy() {
+    void aReadThatFindsBadDataIsAnsweredRightAndRepairsTheCopy() {
         damage(primary(), new Transaction.Change(collection, new ObjectChange.Write(object(7), 0, Bytes.of("C"))));
         assertThat(read(object(7))).isEqualTo("contents of 7");
         assertAllCopiesAreAlike();
@@ -478,7 +480,7 @@ class ScrubTest {
 
     @Test
     void aReadOfWhatIsBadEverywhereFails() {
-        for (ThreeOsds.Host host : cluster.hosts) {
+        for (ThreeOsdCluster.Host host : cluster.hosts) {
             damage(host, new Transaction.Change(collection, new ObjectChange.Write(object(7), 0, Bytes.of("C"))));
         }
         aReadFails();
@@ -486,7 +488,7 @@ class ScrubTest {
 
     @Test
     void aReadWaitsForAnAbsentMemberThatMayHaveAGoodCopy() {
-        for (ThreeOsds.Host host : List.of(primary(), replica())) {
+        for (ThreeOsdCluster.Host host : List.of(primary(), replica())) {
             damage(host, new Transaction.Change(collection, new ObjectChange.Write(object(7), 0, Bytes.of("C"))));
         }
         List<Integer> absent = List.of((primaryOsd() + 2) % 3);
@@ -509,7 +511,7 @@ class ScrubTest {
 
     @Test
     void aReadOfWhatIsTooShortEverywhereFails() {
-        for (ThreeOsds.Host host : cluster.hosts) {
+        for (ThreeOsdCluster.Host host : cluster.hosts) {
             damage(host, new Transaction.Change(collection, new ObjectChange.Truncate(object(7), 4)));
         }
         aReadFails();

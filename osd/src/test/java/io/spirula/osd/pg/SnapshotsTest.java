@@ -32,18 +32,18 @@ import org.junit.jupiter.api.Test;
 
 /** Snapshots of objects, on three OSDs: what was written before stays, until the snapshot is removed. */
 class SnapshotsTest {
-    private final ThreeOsds cluster = new ThreeOsds();
-    private final ThreeOsds.Client client = new ThreeOsds.Client();
+    private final ThreeOsdCluster cluster = new ThreeOsdCluster();
+    private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final long pool = cluster.map.pools().firstKey();
     private final ShardPgId pg = ShardPgId.replica(new PgId(pool, 0));
     private final ObjectId head = ObjectId.head(pool, Bytes.EMPTY, Bytes.EMPTY, Bytes.of("object"), 0);
     private long tid;
 
     @BeforeEach
-    void theGroupIsMade() {
+    void thePgIsMade() {
         cluster.primary(pg)
-                .groups
-                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.Created(2, Instant.EPOCH)), Map.of()));
+                .pgs
+                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
         cluster.settle();
     }
 
@@ -55,19 +55,20 @@ class SnapshotsTest {
     }
 
     private void write(String content, Long... snaps) {
-        assertThat(ask(head, ThreeOsds.op(OsdOpCode.WRITEFULL, Bytes.of(content)), snaps)
+        assertThat(ask(head, ThreeOsdCluster.op(OsdOpCode.WRITEFULL, Bytes.of(content)), snaps)
                         .result())
                 .isZero();
     }
 
     private void delete(Long... snaps) {
-        assertThat(ask(head, ThreeOsds.op(OsdOpCode.DELETE, Bytes.EMPTY), snaps).result())
+        assertThat(ask(head, ThreeOsdCluster.op(OsdOpCode.DELETE, Bytes.EMPTY), snaps)
+                        .result())
                 .isZero();
     }
 
     private String read(long snapshot) {
         ObjectId at = new ObjectId(pool, Bytes.EMPTY, Bytes.EMPTY, head.name(), snapshot, 0, false);
-        OsdOpReply reply = ask(at, ThreeOsds.op(OsdOpCode.READ, Bytes.EMPTY));
+        OsdOpReply reply = ask(at, ThreeOsdCluster.op(OsdOpCode.READ, Bytes.EMPTY));
         return reply.result() < 0
                 ? "error " + -reply.result()
                 : reply.ops().getFirst().output().utf8();
@@ -81,7 +82,7 @@ class SnapshotsTest {
     }
 
     private PgStats stats() {
-        return Objects.requireNonNull(cluster.primary(pg).groups.byId().get(pg)).stats();
+        return Objects.requireNonNull(cluster.primary(pg).pgs.byId().get(pg)).stats();
     }
 
     private void assertObjects(int osd, Long... snaps) {
@@ -135,7 +136,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void thousandsOfSnapshotsAreForgottenAtOnce() {
+    void thousandsOfSnapshotsAreForgottenTogether() {
         write("first");
         write("second", 7001L);
         IntervalSet removed = IntervalSet.EMPTY;
@@ -170,8 +171,8 @@ class SnapshotsTest {
     void anObjectIsRestoredFromAnotherCopyOfADamagedClone() {
         write("first");
         write("second", 2L);
-        ThreeOsds.Host primary = cluster.primary(pg);
-        assertThat(primary.memory.damage(CollectionId.of(pg), head.withSnap(2), MemoryStore.Part.RECORD))
+        ThreeOsdCluster.Host primary = cluster.primary(pg);
+        assertThat(primary.memory.damage(CollectionId.of(pg), head.withSnap(2), MemoryStore.DamageTarget.RECORD))
                 .isTrue();
         OsdOpReply reply = ask(head, new ObjectOp(OsdOpCode.ROLLBACK, new ObjectOpArgs.Snap(2), Bytes.EMPTY), 2L);
         assertThat(reply.result()).isZero();

@@ -7,7 +7,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
-import io.spirula.osd.client.TicketExpiry;
+import io.spirula.osd.client.CephxTicketExpiry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,17 +17,18 @@ import org.junit.jupiter.api.Test;
 class TicketExpiryTest {
     private static final Duration LIFETIME = Duration.ofHours(1);
 
-    private final ThreeOsds cluster = new ThreeOsds();
-    private final ThreeOsds.Client client = new ThreeOsds.Client();
+    private final ThreeOsdCluster cluster = new ThreeOsdCluster();
+    private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final List<Connection> closed = new ArrayList<>();
     private boolean hasMonitors = true;
-    private final TicketExpiry tickets = new TicketExpiry(cluster.hosts.getFirst(), () -> hasMonitors, closed::add);
+    private final CephxTicketExpiry tickets =
+            new CephxTicketExpiry(cluster.hosts.getFirst(), () -> hasMonitors, closed::add);
 
     @BeforeEach
     void connectWithATicket() {
         EntityName name = new EntityName(EntityType.CLIENT, "tenant");
         client.peer = new AuthenticatedPeer(
-                name, 1, AuthenticatedPeer.Claim.NONE, Bytes.EMPTY, 0, cluster.now.plus(LIFETIME), null);
+                name, 1, AuthenticatedPeer.GlobalIdStatus.NONE, Bytes.EMPTY, 0, cluster.now.plus(LIFETIME), null);
         tickets.accepted(client);
     }
 

@@ -15,19 +15,19 @@ import org.junit.jupiter.api.Test;
 
 /** Tests requests that arrive before the OSD has their client's map. */
 class WaitingForMapTest {
-    private final ThreeOsds cluster = new ThreeOsds();
-    private final ThreeOsds.Client client = new ThreeOsds.Client();
+    private final ThreeOsdCluster cluster = new ThreeOsdCluster();
+    private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final ShardPgId pg = ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), 0));
 
     /** A watcher that does not know of a new interval takes the reply to its ping for the end of its watch. */
     @Test
     void theClientGetsTheMapsThatTheOsdHasTakenBeyondTheOneItWaitedFor() {
         cluster.primary(pg)
-                .groups
-                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.Created(2, Instant.EPOCH)), Map.of()));
+                .pgs
+                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
         cluster.settle();
         ObjectId object = ObjectId.head(pg.pg().pool(), Bytes.EMPTY, Bytes.EMPTY, Bytes.of("object"), 0);
-        cluster.ask(client, 3, pg, object, 1, 0, ThreeOsds.op(OsdOpCode.STAT, Bytes.EMPTY));
+        cluster.ask(client, 3, pg, object, 1, 0, ThreeOsdCluster.op(OsdOpCode.STAT, Bytes.EMPTY));
         assertThat(client.answers).isEmpty();
 
         cluster.next(cluster.map.toBuilder(), 2);
@@ -40,7 +40,7 @@ class WaitingForMapTest {
     void aRequestDoesNotWaitForAShardThatThePoolDoesNotHave() {
         ObjectId object = ObjectId.head(pg.pg().pool(), Bytes.EMPTY, Bytes.EMPTY, Bytes.of("object"), 0);
 
-        cluster.ask(client, 2, pg.at(7), object, 1, 0, ThreeOsds.op(OsdOpCode.STAT, Bytes.EMPTY));
+        cluster.ask(client, 2, pg.at(7), object, 1, 0, ThreeOsdCluster.op(OsdOpCode.STAT, Bytes.EMPTY));
 
         assertThat(client.held).isZero();
     }
@@ -48,12 +48,12 @@ class WaitingForMapTest {
     @Test
     void aRequestDoesNotWaitForEver() {
         ObjectId object = ObjectId.head(pg.pg().pool(), Bytes.EMPTY, Bytes.EMPTY, Bytes.of("object"), 0);
-        cluster.ask(client, 1000, pg, object, 1, 0, ThreeOsds.op(OsdOpCode.STAT, Bytes.EMPTY));
-        cluster.primary(pg).groups.expireWaiting();
+        cluster.ask(client, 1000, pg, object, 1, 0, ThreeOsdCluster.op(OsdOpCode.STAT, Bytes.EMPTY));
+        cluster.primary(pg).pgs.expireWaiting();
         assertThat(client.held).isPositive();
 
         cluster.pass(Duration.ofMinutes(6));
-        cluster.primary(pg).groups.expireWaiting();
+        cluster.primary(pg).pgs.expireWaiting();
         assertThat(client.held).isZero();
     }
 }

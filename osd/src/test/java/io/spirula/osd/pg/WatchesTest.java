@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 class WatchesTest {
     private static final long COOKIE = 7;
 
-    private final ThreeOsds cluster = new ThreeOsds();
-    private final ThreeOsds.Client client = new ThreeOsds.Client();
+    private final ThreeOsdCluster cluster = new ThreeOsdCluster();
+    private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
     private final ShardPgId pg = ShardPgId.replica(new PgId(cluster.map.pools().firstKey(), 0));
     private final ObjectId object = ObjectId.head(pg.pg().pool(), Bytes.EMPTY, Bytes.EMPTY, Bytes.of("object"), 0x10);
     private long tid;
@@ -36,17 +36,17 @@ class WatchesTest {
         int primary = cluster.map.pgToUpActing(pg.pg()).actingPrimary();
         cluster.hosts
                 .get(primary)
-                .groups
-                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.Created(2, Instant.EPOCH)), Map.of()));
+                .pgs
+                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
         cluster.settle();
-        ask(client, ThreeOsds.op(OsdOpCode.APPEND, Bytes.of("data")));
+        ask(client, ThreeOsdCluster.op(OsdOpCode.APPEND, Bytes.of("data")));
         cluster.settle();
         ask(client, watch(ObjectOpArgs.Watch.WATCH));
         cluster.settle();
         client.answers.clear();
     }
 
-    private void ask(ThreeOsds.Client from, ObjectOp op) {
+    private void ask(ThreeOsdCluster.Client from, ObjectOp op) {
         cluster.ask(from, cluster.map.epoch(), pg, object, ++tid, 0, op);
     }
 
@@ -54,7 +54,7 @@ class WatchesTest {
         return new ObjectOp(OsdOpCode.WATCH, new ObjectOpArgs.Watch(COOKIE, 0, what, 0, 0), Bytes.EMPTY);
     }
 
-    private static void isTold(ThreeOsds.Client watcher, int times) {
+    private static void isTold(ThreeOsdCluster.Client watcher, int times) {
         assertThat(watcher.answers.stream().filter(m -> m instanceof WatchNotify n && n.op() == WatchNotify.Op.NOTIFY))
                 .hasSize(times);
     }
@@ -62,19 +62,19 @@ class WatchesTest {
     @Test
     void whatIsUnansweredIsToldAgainOverAnotherConnectionAndNotOverTheSame() {
         Bytes input = new Encoder().u32(1).u32(10).bytes(Bytes.of("hello")).toBytes();
-        ask(new ThreeOsds.Client(), new ObjectOp(OsdOpCode.NOTIFY, new ObjectOpArgs.Notify(1), input));
+        ask(new ThreeOsdCluster.Client(), new ObjectOp(OsdOpCode.NOTIFY, new ObjectOpArgs.Notify(1), input));
         cluster.settle();
         isTold(client, 1);
         ask(client, watch(ObjectOpArgs.Watch.RECONNECT));
         cluster.settle();
         isTold(client, 1);
-        ThreeOsds.Client other = new ThreeOsds.Client();
+        ThreeOsdCluster.Client other = new ThreeOsdCluster.Client();
         ask(other, watch(ObjectOpArgs.Watch.RECONNECT));
         cluster.settle();
         isTold(other, 1);
     }
 
-    private static long ended(ThreeOsds.Client notifier) {
+    private static long ended(ThreeOsdCluster.Client notifier) {
         return notifier.answers.stream()
                 .filter(m -> m instanceof WatchNotify n && n.op() == WatchNotify.Op.NOTIFY_COMPLETE)
                 .count();
@@ -82,7 +82,7 @@ class WatchesTest {
 
     @Test
     void aNotifierThatInsistsOutlastsASilentWatcher() {
-        ThreeOsds.Client notifier = new ThreeOsds.Client();
+        ThreeOsdCluster.Client notifier = new ThreeOsdCluster.Client();
         Bytes input = new Encoder().u32(1).u32(5).bytes(Bytes.of("quiesce")).toBytes();
         int result = -1;
         for (int attempt = 1; attempt <= 10 && result != 0; attempt++) {
@@ -100,7 +100,7 @@ class WatchesTest {
 
     @Test
     void aWatcherThatWasLateIsAwaitedForTheWholeTimeoutOfTheNextNotification() {
-        ThreeOsds.Client notifier = new ThreeOsds.Client();
+        ThreeOsdCluster.Client notifier = new ThreeOsdCluster.Client();
         Bytes input = new Encoder().u32(1).u32(10).bytes(Bytes.of("hello")).toBytes();
         for (int before = 0; before < 2; before++) {
             ask(notifier, new ObjectOp(OsdOpCode.NOTIFY, new ObjectOpArgs.Notify(1), input));
@@ -115,7 +115,7 @@ class WatchesTest {
     @Test
     void aWatcherThatHasNotFoundTheNewPrimaryYetIsStillAwaited() {
         cluster.setUp(false, List.of(cluster.map.pgToUpActing(pg.pg()).acting().get(1)));
-        ThreeOsds.Client notifier = new ThreeOsds.Client();
+        ThreeOsdCluster.Client notifier = new ThreeOsdCluster.Client();
         for (int seconds : List.of(1, 10)) {
             Bytes input =
                     new Encoder().u32(1).u32(seconds).bytes(Bytes.of("hello")).toBytes();
@@ -134,7 +134,7 @@ class WatchesTest {
 
     @Test
     void whoIsAnsweredInAnotherIntervalKnowsOfItBefore() {
-        ask(client, ThreeOsds.op(OsdOpCode.APPEND, Bytes.of("more")));
+        ask(client, ThreeOsdCluster.op(OsdOpCode.APPEND, Bytes.of("more")));
         ask(client, watch(ObjectOpArgs.Watch.PING));
         assertThat(client.answers).as("the ping waits for the write").isEmpty();
         assertThat(client.mapsShared).isZero();

@@ -6,7 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.CleanRegions;
 import io.spirula.common.pg.OpReturn;
 import io.spirula.common.pg.PgLogEntry;
-import io.spirula.common.pg.PgLogRecord;
+import io.spirula.common.pg.PgLogSlice;
 import io.spirula.common.pg.PgMissing;
 import io.spirula.common.pg.ReqId;
 import io.spirula.common.types.EVersion;
@@ -99,10 +99,10 @@ class PgLogTest {
         assertThat(log.trimTarget(v(1, 14))).isEqualTo(v(1, 4));
         log.trim(v(1, 4));
         assertThat(log.size()).isEqualTo(10);
-        assertThat(log.answerTo(request(3))).isEqualTo(new PgLog.Answer(v(1, 3), 1003, 0, List.of()));
+        assertThat(log.resultOf(request(3))).isEqualTo(new PgLog.LoggedResult(v(1, 3), 1003, 0, List.of()));
         log.trim(v(1, 6));
         assertThat(log.dupCount()).isEqualTo(4);
-        assertThat(log.answerTo(request(2))).isNull();
+        assertThat(log.resultOf(request(2))).isNull();
     }
 
     @Test
@@ -114,7 +114,7 @@ class PgLogTest {
         for (int version : List.of(4, 5, 7, 9)) {
             log.rollbacks().add(v(1, version), List.of(new ObjectChange.Touch(object(names.get((version - 1) % 3)))));
         }
-        LogMerge.Objects objects = new LogMerge.Objects() {
+        PgLogMerge.ObjectHandler objects = new PgLogMerge.ObjectHandler() {
             @Override
             public void remove(ObjectId object) {}
 
@@ -123,7 +123,7 @@ class PgLogTest {
                 return log.rollbacks().rollBack(to, new Transaction());
             }
         };
-        new LogMerge(log, missing, ObjectId.MAX, objects).rewind(v(1, 3));
+        new PgLogMerge(log, missing, ObjectId.MAX, objects).rewind(v(1, 3));
         assertThat(missing.byNeed()).isEqualTo(Map.of(v(1, 2), object("recovered"), v(1, 3), object("backfilled")));
     }
 
@@ -134,7 +134,7 @@ class PgLogTest {
         for (int i = 1; i <= 30; i++) {
             PgLogEntry entry =
                     i == 20 ? lost("o1", v(1, i), v(1, 19), v(1, 13)) : entry("o" + i % 3, v(1, i), EVersion.ZERO);
-            assertThat(log.answerTo(request(i))).isNull();
+            assertThat(log.resultOf(request(i))).isNull();
             for (PgLog one : List.of(log, replica)) {
                 one.append(entry);
                 one.trim(one.trimTarget(one.head()));
@@ -142,7 +142,7 @@ class PgLogTest {
         }
         assertThat(replica.copyAfter(EVersion.ZERO)).isEqualTo(log.copyAfter(EVersion.ZERO));
         for (int i = 1; i <= 30; i++) {
-            assertThat(replica.answerTo(request(i)) == null).isEqualTo(i == 16 || i == 19 || i == 20);
+            assertThat(replica.resultOf(request(i)) == null).isEqualTo(i == 16 || i == 19 || i == 20);
         }
         assertThat(replica.versionOf(object("o1"))).isEqualTo(v(1, 28));
     }
@@ -173,19 +173,19 @@ class PgLogTest {
         write(1, 2, "o");
         write(1, 3, "other");
         log.append(lost("o", v(2, 4), v(1, 2), v(1, 1)));
-        assertThat(log.answerTo(request(1))).isNotNull();
-        assertThat(log.answerTo(request(2))).isNull();
-        assertThat(log.answerTo(request(3))).isNotNull();
+        assertThat(log.resultOf(request(1))).isNotNull();
+        assertThat(log.resultOf(request(2))).isNull();
+        assertThat(log.resultOf(request(3))).isNotNull();
         log.append(entry(object("o"), v(2, 5), v(2, 4), request(2)));
-        PgLog.Answer again = new PgLog.Answer(v(2, 5), 1005, 0, List.of());
-        assertThat(log.answerTo(request(2))).isEqualTo(again);
+        PgLog.LoggedResult again = new PgLog.LoggedResult(v(2, 5), 1005, 0, List.of());
+        assertThat(log.resultOf(request(2))).isEqualTo(again);
         log.trim(v(1, 2));
         assertThat(log.dupCount()).isEqualTo(1);
-        assertThat(log.answerTo(request(2))).isEqualTo(again);
+        assertThat(log.resultOf(request(2))).isEqualTo(again);
         log.trim(v(2, 5));
-        assertThat(log.answerTo(request(2))).isEqualTo(again);
+        assertThat(log.resultOf(request(2))).isEqualTo(again);
         PgLog loaded = stored(v(2, 5));
-        assertThat(loaded.answerTo(request(2))).isEqualTo(again);
+        assertThat(loaded.resultOf(request(2))).isEqualTo(again);
     }
 
     @Test
@@ -243,8 +243,8 @@ class PgLogTest {
         "20,      20,    30,    1,    20",
         "300000, 250,    16,   10,    16",
     })
-    void anOsdsEntriesAreSharedOutAmongItsGroups(int all, int min, int max, int groups, int each) {
-        assertThat(new LogBudget(all, min, max, 10, 100, 5).forEach(groups))
+    void anOsdsEntriesAreSharedOutAmongItsPgs(int all, int min, int max, int pgCount, int each) {
+        assertThat(new PgLogBudget(all, min, max, 10, 100, 5).limitsPerPg(pgCount))
                 .isEqualTo(new PgLog.Limits(each, 10, 100, 5));
     }
 
@@ -264,7 +264,7 @@ class PgLogTest {
         loaded.load(store, v(1, 15), loadedMissing);
         assertThat(loaded.entries()).isEqualTo(log.entries());
         assertThat(loaded.tail()).isEqualTo(v(1, 5));
-        assertThat(loaded.answerTo(request(3))).isEqualTo(log.answerTo(request(3)));
+        assertThat(loaded.resultOf(request(3))).isEqualTo(log.resultOf(request(3)));
         assertThat(loadedMissing.items()).isEqualTo(missing.items());
     }
 
@@ -283,8 +283,8 @@ class PgLogTest {
             assertThat(again.entries()).isEqualTo(log.entries());
             assertThat(again.tail()).isEqualTo(log.tail());
             for (long tid = 1; tid <= lastTid; tid++) {
-                PgLog.Answer answer = again.answerTo(request(tid));
-                PgLog.Answer known = log.answerTo(request(tid));
+                PgLog.LoggedResult answer = again.resultOf(request(tid));
+                PgLog.LoggedResult known = log.resultOf(request(tid));
                 if (known == null && answer != null) { // forgotten, but its record is still needed
                     assertThat(answer.version()).isLessThanOrEqualTo(log.tail());
                     assertThat(written.get(answer.version().version())).isEqualTo(tid);
@@ -322,10 +322,10 @@ class PgLogTest {
                     PgLogEntry mine = log.latest(object("o" + i));
                     other.append(mine != null ? mine : older(i));
                 }
-                PgLogRecord theirs = other.copyAfter(EVersion.ZERO);
-                PgLogRecord record = new PgLogRecord(
+                PgLogSlice theirs = other.copyAfter(EVersion.ZERO);
+                PgLogSlice record = new PgLogSlice(
                         theirs.head(), v(1, tail), theirs.entries(), theirs.head(), v(1, tail), List.of());
-                LogMerge merge = new LogMerge(log, new MissingSet(null), ObjectId.MAX, o -> {});
+                PgLogMerge merge = new PgLogMerge(log, new MissingSet(null), ObjectId.MAX, o -> {});
                 if (random.nextInt(4) == 0) {
                     merge.replace(record);
                 } else if (!theirs.entries().isEmpty()) {
@@ -349,7 +349,7 @@ class PgLogTest {
         write(1, 5, "both");
         agreed.append(entry("both", v(2, 3), v(1, 2)));
         TreeSet<ObjectId> removed = new TreeSet<>();
-        new LogMerge(log, missing, ObjectId.MAX, removed::add).merge(agreed.copyAfter(EVersion.ZERO));
+        new PgLogMerge(log, missing, ObjectId.MAX, removed::add).merge(agreed.copyAfter(EVersion.ZERO));
         assertThat(log.head()).isEqualTo(v(2, 3));
         assertThat(removed).containsExactlyInAnyOrder(object("old"), object("new"), object("both"));
         assertThat(missing.byNeed().keySet()).containsExactly(v(1, 1), v(2, 3));
@@ -363,7 +363,7 @@ class PgLogTest {
         write(1, 3, "mine");
         agreed.append(entry("other", v(2, 3), EVersion.ZERO));
         TreeSet<ObjectId> removed = new TreeSet<>();
-        new LogMerge(log, missing, ObjectId.MAX, removed::add).merge(agreed.copyAfter(log.head()));
+        new PgLogMerge(log, missing, ObjectId.MAX, removed::add).merge(agreed.copyAfter(log.head()));
         assertThat(log.entries()).isEqualTo(agreed.entries());
         assertThat(removed).containsExactly(object("mine"));
         assertThat(missing.byNeed().keySet()).containsExactly(v(1, 2), v(2, 3));
@@ -414,15 +414,15 @@ class PgLogTest {
             assertThat(parent.entries()).extracting(e -> e.object().hash()).containsExactly(4, 6, 8);
             assertThat(parent.head()).isEqualTo(v(1, 8));
             assertThat(parent.tail()).isEqualTo(v(1, 2));
-            assertThat(parent.answerTo(request(7))).isNull();
-            assertThat(parent.answerTo(request(1))).isNotNull();
+            assertThat(parent.resultOf(request(7))).isNull();
+            assertThat(parent.resultOf(request(1))).isNotNull();
         }
         for (PgLog born : List.of(child, reread(store, childId, v(1, 8), childAgain))) {
             assertThat(born.entries()).extracting(e -> e.object().hash()).containsExactly(3, 5, 7);
             assertThat(born.head()).isEqualTo(v(1, 8));
             assertThat(born.tail()).isEqualTo(v(1, 2));
-            assertThat(born.answerTo(request(7))).isNotNull();
-            assertThat(born.answerTo(request(2))).isNotNull();
+            assertThat(born.resultOf(request(7))).isNotNull();
+            assertThat(born.resultOf(request(2))).isNotNull();
         }
         assertThat(parentAgain.items().keySet()).containsExactly(placed("o6", 6));
         assertThat(childAgain.items().keySet()).containsExactly(placed("o7", 7));
@@ -446,7 +446,7 @@ class PgLogTest {
     }
 
     @Test
-    void aGroupThatSplitOffForgetsItsParentsOldRequestsOneByOne() {
+    void aPgThatSplitOffForgetsItsParentsOldRequestsOneByOne() {
         limits = new PgLog.Limits(1, 1, 100, 4);
         for (int i = 1; i <= 5; i++) {
             log.append(entry(placed("o" + i, i), i));
@@ -475,8 +475,8 @@ class PgLogTest {
             again.load(store, child.head(), new MissingSet(null));
             for (PgLog one : List.of(child, again)) {
                 assertThat(one.dupCount()).isEqualTo(4);
-                assertThat(one.answerTo(request(i - 4))).isNull();
-                assertThat(one.answerTo(request(i - 3))).isNotNull();
+                assertThat(one.resultOf(request(i - 4))).isNull();
+                assertThat(one.resultOf(request(i - 3))).isNotNull();
             }
         }
         assertThat(store.omap(childMeta.collection(), childMeta.object(), null, 100))
@@ -502,9 +502,9 @@ class PgLogTest {
             assertThat(merged.size()).isZero();
             assertThat(merged.head()).isEqualTo(v(1, 2));
             assertThat(merged.tail()).isEqualTo(v(1, 2));
-            assertThat(merged.answerTo(request(1))).isNotNull();
-            assertThat(merged.answerTo(request(2))).isNotNull();
-            assertThat(merged.answerTo(request(99))).isNotNull();
+            assertThat(merged.resultOf(request(1))).isNotNull();
+            assertThat(merged.resultOf(request(2))).isNotNull();
+            assertThat(merged.resultOf(request(99))).isNotNull();
         }
         target.append(entry(placed("d", 6), 3));
         assertThat(target.head()).isEqualTo(v(1, 3));
@@ -514,7 +514,7 @@ class PgLogTest {
      * Seed 202809 of the simulator: one object's place was given to the next, so that nobody missed the first any more.
      */
     @Test
-    void whatAGroupMissesIsSplitWithNothingLost() {
+    void whatAPgMissesIsSplitWithNothingLost() {
         List<ObjectId> objects =
                 Stream.of("o1", "o2", "o3", "o4", "o5").map(PgLogTest::object).toList();
         for (int subset = 0; subset < 1 << objects.size(); subset++) {
@@ -545,7 +545,7 @@ class PgLogTest {
             log.trim(log.trimTarget(log.head()));
         }
         assertThat(log.size()).isBetween(100, 250);
-        assertThat(log.answerTo(request(1))).isNotNull();
+        assertThat(log.resultOf(request(1))).isNotNull();
     }
 
     @Test
@@ -574,7 +574,7 @@ class PgLogTest {
                 v(1, 4),
                 missing);
 
-        assertThat(loaded.answerTo(request(2))).isEqualTo(log.answerTo(request(2)));
+        assertThat(loaded.resultOf(request(2))).isEqualTo(log.resultOf(request(2)));
         assertThat(loaded.entries()).isEqualTo(log.entries());
     }
 
@@ -585,7 +585,11 @@ class PgLogTest {
         log.append(entry("o", v(1, 1), EVersion.ZERO).withResults(7, usual));
         log.append(entry("p", v(1, 2), EVersion.ZERO).withResults(7, Collections.nCopies(8, longest)));
         log.trim(v(1, 2));
-        assertThat(log.answerTo(request(1))).extracting(PgLog.Answer::opReturns).isEqualTo(usual);
-        assertThat(log.answerTo(request(2))).extracting(PgLog.Answer::opReturns).isEqualTo(List.of());
+        assertThat(log.resultOf(request(1)))
+                .extracting(PgLog.LoggedResult::opReturns)
+                .isEqualTo(usual);
+        assertThat(log.resultOf(request(2)))
+                .extracting(PgLog.LoggedResult::opReturns)
+                .isEqualTo(List.of());
     }
 }

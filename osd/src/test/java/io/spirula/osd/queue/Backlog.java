@@ -24,8 +24,8 @@ final class Backlog {
         return config;
     }
 
-    Work work(WorkClass kind, long owner, long size) {
-        return new Work.Task(kind, owner, size, () -> done(kind, size));
+    WorkItem work(WorkClass kind, long owner, long size) {
+        return new WorkItem.Task(kind, owner, size, () -> done(kind, size));
     }
 
     private void done(WorkClass kind, long size) {

@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Test;
 
 class MeteredStoreTest {
     private final ArrayDeque<Runnable> disk = new ArrayDeque<>();
-    private final StoreLoad load = new StoreLoad(1 << 20);
+    private final StoreInFlightBytes load = new StoreInFlightBytes(1 << 20);
     private final MeteredStore store =
             new MeteredStore(new MemoryStore(new MemoryStore.Disk(), disk::add, disk::add), load, () -> 0);
 
     @Test
     void dataThatIsStagedCountsUntilItIsOnTheDisk() {
-        List<ObjectStore.Staged> ready = new ArrayList<>();
+        List<ObjectStore.StagedWrites> ready = new ArrayList<>();
         store.stage(List.of(new ObjectChange.Write(ObjectId.MIN, 0, Bytes.zeros(2 << 20))), ready::add);
         assertThat(load.takesMore()).isFalse();
         disk.remove().run();
@@ -45,7 +45,7 @@ class MeteredStoreTest {
                         .add(new Transaction.CreateCollection(pg))
                         .add(pg, new ObjectChange.Write(object, 0, Bytes.of("data"))),
                 () -> {});
-        ObjectStore.ReadDone failing = new ObjectStore.ReadDone() {
+        ObjectStore.ReadCallback failing = new ObjectStore.ReadCallback() {
             @Override
             public void done(Bytes data) {
                 throw new IllegalStateException("the reader fails");

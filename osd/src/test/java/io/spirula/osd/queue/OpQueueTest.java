@@ -3,7 +3,7 @@ package io.spirula.osd.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.config.Config;
-import io.spirula.common.config.Live;
+import io.spirula.common.config.LiveSettings;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import java.time.Duration;
@@ -18,7 +18,7 @@ class OpQueueTest {
     private static final long BYTES_PER_MILLI = 100 << 10;
 
     private final Disk disk = new Disk();
-    private final StoreLoad load = new StoreLoad();
+    private final StoreInFlightBytes load = new StoreInFlightBytes();
 
     /** A simulated reactor and a slow store. */
     private final class Disk implements Reactor {
@@ -39,7 +39,7 @@ class OpQueueTest {
             }
             Long bytes = writes.pollFirst();
             if (bytes != null) {
-                nanos += (bytes + StoreLoad.BASE) * 1_000_000 / BYTES_PER_MILLI;
+                nanos += (bytes + StoreInFlightBytes.BASE) * 1_000_000 / BYTES_PER_MILLI;
                 load.ended(bytes);
             }
             while (!tasks.isEmpty()) {
@@ -89,11 +89,11 @@ class OpQueueTest {
     }
 
     private OpQueue queue(Config config) {
-        return new OpQueue(disk, load, Live.of(config, QueueSettings::of));
+        return new OpQueue(disk, load, LiveSettings.of(config, OpQueueSettings::of));
     }
 
-    private Work write(WorkClass kind, long bytes, Runnable also) {
-        return new Work.Task(kind, List.of(WorkClass.values()).indexOf(kind), bytes, () -> {
+    private WorkItem write(WorkClass kind, long bytes, Runnable also) {
+        return new WorkItem.Task(kind, List.of(WorkClass.values()).indexOf(kind), bytes, () -> {
             disk.write(bytes);
             also.run();
         });

@@ -24,11 +24,11 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.common.types.Uuid;
-import io.spirula.osd.peering.ActingCosts;
+import io.spirula.osd.peering.ActingSetThresholds;
 import io.spirula.osd.peering.PeeringMap;
 import io.spirula.osd.peering.PgMembers;
 import io.spirula.osd.peering.PgPeering;
-import io.spirula.osd.pglog.LogRecord;
+import io.spirula.osd.pglog.EncodedLogEntry;
 import io.spirula.osd.pglog.PgLog;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
@@ -85,7 +85,7 @@ class BackfillTest {
                                 () -> PgLog.Limits.DEFAULT,
                                 STANDING,
                                 () -> Duration.ofSeconds(1),
-                                () -> ActingCosts.DEFAULT),
+                                () -> ActingSetThresholds.DEFAULT),
                         transaction)
                 .members();
         store.submit(transaction, () -> {});
@@ -154,7 +154,7 @@ class BackfillTest {
                 CleanRegions.DIRTY,
                 0,
                 List.of());
-        members.appendAsPrimary(List.of(LogRecord.of(entry, null)), EVersion.ZERO, PgStats.EMPTY, transaction);
+        members.appendAsPrimary(List.of(EncodedLogEntry.of(entry, null)), EVersion.ZERO, PgStats.EMPTY, transaction);
         store.submit(transaction, () -> {});
     }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.common.message.Payload;
 import io.spirula.common.message.pg.OsdPgPush;
@@ -36,7 +36,7 @@ class PushMessageTest {
         for (int i = 0; i < length; i++) {
             buffer.put(i, (byte) (value + i % 251));
         }
-        return LentBuffer.wrap(buffer, null, () -> {});
+        return PooledBuffer.wrap(buffer, null, () -> {});
     }
 
     private static PushOp push(Bytes data) {
@@ -44,7 +44,7 @@ class PushMessageTest {
         IntervalSet all = IntervalSet.of(0, data.size());
         RecoveryInfo info = new RecoveryInfo(
                 object, new EVersion(1, 1), data.size(), ObjectInfo.of(object), SnapSet.EMPTY, all, Map.of(), false);
-        return ObjectPush.withoutOmap(info, data, Map.of(), RecoveryProgress.START, RecoveryProgress.START);
+        return PushBuilder.withoutOmap(info, data, Map.of(), RecoveryProgress.START, RecoveryProgress.START);
     }
 
     private static Payload encode(Bytes... data) {
@@ -71,9 +71,9 @@ class PushMessageTest {
             assertThat(view.isDirect()).isTrue();
             socket.put(view.slice(from, length));
         });
-        List<Bytes> arrived = decode(sent, LentBuffer.wrap(socket.flip(), null, () -> {}));
-        assertThat(LentBuffer.view(arrived.getFirst()).isDirect()).isTrue();
-        assertThat(LentBuffer.view(arrived.getLast()).isDirect()).isTrue();
+        List<Bytes> arrived = decode(sent, PooledBuffer.wrap(socket.flip(), null, () -> {}));
+        assertThat(PooledBuffer.view(arrived.getFirst()).isDirect()).isTrue();
+        assertThat(PooledBuffer.view(arrived.getLast()).isDirect()).isTrue();
         assertThat(arrived).containsExactly(lent(LARGE, 1), Bytes.of("small"), twoExtents);
     }
 

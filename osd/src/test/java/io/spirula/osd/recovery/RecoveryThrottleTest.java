@@ -25,7 +25,7 @@ class RecoveryThrottleTest {
     private final Config config = Config.of(new EntityName(EntityType.OSD, "0"), CephConf.EMPTY);
     private final RecoveryThrottle throttle = new RecoveryResources(config, time, false).throttle();
     private final List<String> order = new ArrayList<>();
-    private int mostAtOnce;
+    private int maxConcurrent;
     private int atOnce;
 
     private static final class Time implements Reactor {
@@ -76,7 +76,7 @@ class RecoveryThrottleTest {
     }
 
     /** A PG with some objects to recover. */
-    private final class Group implements RecoveryThrottle.Work {
+    private final class FakePg implements RecoveryThrottle.RecoveringPg {
         private final String name;
         private final long bytes;
         private final boolean forced;
@@ -84,7 +84,7 @@ class RecoveryThrottleTest {
         private int active;
         private int neverArrive;
 
-        Group(String name, int left, long bytes, boolean forced) {
+        FakePg(String name, int left, long bytes, boolean forced) {
             this.name = name;
             this.left = left;
             this.bytes = bytes;
@@ -99,7 +99,7 @@ class RecoveryThrottleTest {
                 left--;
                 active++;
                 atOnce++;
-                mostAtOnce = Math.max(mostAtOnce, atOnce);
+                maxConcurrent = Math.max(maxConcurrent, atOnce);
                 if (neverArrive > 0) {
                     neverArrive--;
                 } else {
@@ -107,7 +107,7 @@ class RecoveryThrottleTest {
                 }
             }
             if (starting > 0) {
-                throttle.wants(this);
+                throttle.enqueue(this);
             }
             return starting * bytes;
         }
@@ -129,10 +129,10 @@ class RecoveryThrottleTest {
         }
     }
 
-    private Group group(String name, int objects, long bytes) {
-        Group group = new Group(name, objects, bytes, false);
-        throttle.wants(group);
-        return group;
+    private FakePg pg(String name, int objects, long bytes) {
+        FakePg pg = new FakePg(name, objects, bytes, false);
+        throttle.enqueue(pg);
+        return pg;
     }
 
     /** Simulates a client's request every 10 ms, until the test ends. */
@@ -158,23 +158,23 @@ class RecoveryThrottleTest {
     /**
      * Returns the time in milliseconds until at most {@code notThere} of the PG's objects are still to be recovered.
      */
-    private long millisUntil(Group group, int notThere) {
+    private long millisUntil(FakePg pg, int notThere) {
         long begin = time.nanos;
-        while (group.left > 0 || group.active > notThere) {
+        while (pg.left > 0 || pg.active > notThere) {
             time.step();
             assertThat(time.nanos - begin).isLessThan(Duration.ofMinutes(5).toNanos());
         }
         return (time.nanos - begin) / 1_000_000;
     }
 
-    private long millisFor(Group group) {
-        return millisUntil(group, 0);
+    private long millisFor(FakePg pg) {
+        return millisUntil(pg, 0);
     }
 
     @Test
     void withoutClientsTheMaximumOfObjectsIsAlwaysInProgress() {
-        assertThat(millisFor(group("a", 100, 4096))).isEqualTo(100);
-        assertThat(mostAtOnce).isEqualTo(10);
+        assertThat(millisFor(pg("a", 100, 4096))).isEqualTo(100);
+        assertThat(maxConcurrent).isEqualTo(10);
     }
 
     @Test
@@ -187,15 +187,15 @@ class RecoveryThrottleTest {
     @Test
     void clientsThatAreNotDelayedCauseNoPauses() {
         clientsAreServed(() -> 2);
-        assertThat(millisFor(group("a", 800, 4 << 20))).isEqualTo(1000);
-        assertThat(mostAtOnce).isEqualTo(8);
+        assertThat(millisFor(pg("a", 800, 4 << 20))).isEqualTo(1000);
+        assertThat(maxConcurrent).isEqualTo(8);
     }
 
     @Test
     void clientsThatAreAlwaysSlowCauseNoPauses() {
         clientsAreServed(() -> 50);
         pass(Duration.ofSeconds(10));
-        assertThat(millisFor(group("a", 800, 4 << 20))).isEqualTo(1000);
+        assertThat(millisFor(pg("a", 800, 4 << 20))).isEqualTo(1000);
     }
 
     @Test
@@ -205,7 +205,7 @@ class RecoveryThrottleTest {
             requests[atOnce > 4 ? 1 : 0]++;
             return atOnce > 4 ? 30 : 2;
         });
-        long millis = millisFor(group("a", 10_000, 4 << 20));
+        long millis = millisFor(pg("a", 10_000, 4 << 20));
         assertThat(10_000 * OBJECT.toMillis() / (double) millis).isBetween(3.0, 4.5); // the objects at a time
         assertThat(requests[1]).isLessThan(requests[0] / 3);
     }
@@ -214,39 +214,39 @@ class RecoveryThrottleTest {
     void theOptionSetsTheDelayThatClientsTolerate() {
         config.set("osd_recovery_client_delay", "0.05");
         clientsAreServed(() -> atOnce > 0 ? 30 : 2);
-        assertThat(millisFor(group("a", 800, 4 << 20))).isEqualTo(1000);
+        assertThat(millisFor(pg("a", 800, 4 << 20))).isEqualTo(1000);
     }
 
     @Test
     void whileClientsAreSlowRecoveryPausesForHalfOfTheTime() {
         clientsAreSlow();
-        assertThat(millisFor(group("a", 100, 4096))).isEqualTo(190);
-        assertThat(mostAtOnce).isEqualTo(10);
+        assertThat(millisFor(pg("a", 100, 4096))).isEqualTo(190);
+        assertThat(maxConcurrent).isEqualTo(10);
     }
 
     @Test
     void aLowerLimitOfObjectsMakesRoundsSmaller() {
         config.set("osd_recovery_max_active", "2");
         clientsAreSlow();
-        assertThat(millisFor(group("a", 20, 4096))).isEqualTo(190);
-        assertThat(mostAtOnce).isEqualTo(2);
+        assertThat(millisFor(pg("a", 20, 4096))).isEqualTo(190);
+        assertThat(maxConcurrent).isEqualTo(2);
     }
 
     @Test
     void aLargeObjectIsARoundOfItsOwn() {
         clientsAreSlow();
-        assertThat(millisFor(group("a", 10, 4 << 20))).isEqualTo(190);
-        assertThat(mostAtOnce).isEqualTo(1);
+        assertThat(millisFor(pg("a", 10, 4 << 20))).isEqualTo(190);
+        assertThat(maxConcurrent).isEqualTo(1);
     }
 
     /** Copies an object's remaining pieces, each of which takes 10 ms. */
-    private void pieces(Group group, int left) {
+    private void pieces(FakePg pg, int left) {
         long sent = time.nanos;
         time.schedule(OBJECT, () -> {
             if (left == 1) {
-                group.arrived();
+                pg.arrived();
             } else {
-                throttle.goOn(sent, () -> pieces(group, left - 1));
+                throttle.afterChunkPause(sent, () -> pieces(pg, left - 1));
             }
         });
     }
@@ -255,21 +255,21 @@ class RecoveryThrottleTest {
     void recoveryPausesAfterEachPieceOfALargeObject() {
         clientsAreSlow();
         assertThat(throttle.chunk()).isEqualTo(512 << 10);
-        Group large = group("a", 1, 4 << 20);
+        FakePg large = pg("a", 1, 4 << 20);
         large.neverArrive = 1;
         time.step();
         while (large.active == 0) {
             time.step();
         }
         pieces(large, 4);
-        Group next = group("b", 1, 4096);
+        FakePg next = pg("b", 1, 4096);
         assertThat(millisFor(next)).isEqualTo(4 * (10 + 10) + 10);
     }
 
     @Test
     void withoutClientsPiecesAreLargeAndFollowEachOtherWithoutPauses() {
         assertThat(throttle.chunk()).isEqualTo(4 << 20);
-        Group large = group("a", 1, 16 << 20);
+        FakePg large = pg("a", 1, 16 << 20);
         large.neverArrive = 1;
         while (large.active == 0) {
             time.step();
@@ -285,54 +285,54 @@ class RecoveryThrottleTest {
             throttle.clientServed();
             throttle.clientAnswered(2_000_000_000);
         }
-        assertThat(millisFor(group("a", 1000, 4096))).isEqualTo(1000 + 500);
+        assertThat(millisFor(pg("a", 1000, 4096))).isEqualTo(1000 + 500);
     }
 
     @Test
     void theOptionSetsTheLengthOfThePauses() {
         clientsAreSlow();
         config.set("osd_recovery_pause_ratio", "3");
-        assertThat(millisFor(group("a", 100, 4096))).isEqualTo(100 + 9 * 30);
+        assertThat(millisFor(pg("a", 100, 4096))).isEqualTo(100 + 9 * 30);
         config.set("osd_recovery_pause_ratio", "0");
-        assertThat(millisFor(group("b", 100, 4096))).isLessThan(100 + 31);
+        assertThat(millisFor(pg("b", 100, 4096))).isLessThan(100 + 31);
     }
 
     @Test
     void anObjectThatDoesNotArriveDelaysOnlyOneRound() {
         clientsAreSlow();
-        Group group = group("a", 41, 4096);
-        group.neverArrive = 1;
-        assertThat(millisUntil(group, 1)).isBetween(2000L, 2000L + 2000 + 200);
+        FakePg pg = pg("a", 41, 4096);
+        pg.neverArrive = 1;
+        assertThat(millisUntil(pg, 1)).isBetween(2000L, 2000L + 2000 + 200);
     }
 
     @Test
     void osdRecoverySleepReplacesTheOtherPauses() {
         clientsAreSlow();
         config.set("osd_recovery_sleep", "0.1");
-        assertThat(millisFor(group("a", 10, 4096))).isEqualTo(910);
-        assertThat(mostAtOnce).isEqualTo(1);
+        assertThat(millisFor(pg("a", 10, 4096))).isEqualTo(910);
+        assertThat(maxConcurrent).isEqualTo(1);
     }
 
     @Test
     void aChangedOptionAppliesToTheCurrentSleep() {
         config.set("osd_recovery_sleep", "600");
-        Group group = group("a", 2, 4096);
+        FakePg pg = pg("a", 2, 4096);
         time.schedule(Duration.ofSeconds(1), () -> config.set("osd_recovery_sleep", "300"));
         time.schedule(Duration.ofSeconds(2), () -> config.set("osd_recovery_sleep", "5"));
-        assertThat(millisFor(group)).isEqualTo(5010);
+        assertThat(millisFor(pg)).isEqualTo(5010);
 
         config.set("osd_recovery_sleep", "600");
-        Group other = group("b", 2, 4096);
+        FakePg other = pg("b", 2, 4096);
         time.schedule(Duration.ofSeconds(7), () -> config.set("osd_recovery_sleep", "0"));
         assertThat(millisFor(other)).isEqualTo(7010);
     }
 
     @Test
-    void groupsTakeTurnsExceptForAForcedOne() {
+    void pgsAreServedRoundRobinExceptForAForcedOne() {
         config.set("osd_recovery_max_active", "1");
-        group("a", 2, 4096);
-        Group b = group("b", 2, 4096);
-        throttle.wants(new Group("c", 2, 4096, true));
+        pg("a", 2, 4096);
+        FakePg b = pg("b", 2, 4096);
+        throttle.enqueue(new FakePg("c", 2, 4096, true));
         millisFor(b);
         assertThat(order).containsExactly("c", "c", "a", "b", "a", "b");
     }

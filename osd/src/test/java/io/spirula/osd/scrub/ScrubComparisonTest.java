@@ -90,7 +90,7 @@ class ScrubComparisonTest {
                 Bytes.EMPTY);
     }
 
-    private static Findings compare(String words, boolean repair) {
+    private static ScrubFindings compare(String words, boolean repair) {
         TreeMap<PgShard, ScrubMap> maps = new TreeMap<>();
         String[] copies = words.split(" ");
         for (int osd = 0; osd < copies.length; osd++) {
@@ -103,7 +103,7 @@ class ScrubComparisonTest {
         ScrubComparison comparison = new ScrubComparison(
                 PG,
                 PgShard.replica(0),
-                ScrubPlan.requested(true, repair),
+                ScrubFlags.requested(true, repair),
                 Redundancy.REPLICATED,
                 1 << 20,
                 Duration.ofHours(2),
@@ -139,7 +139,7 @@ class ScrubComparisonTest {
     })
     void damageIsReportedAsByCephAndTheRightCopiesAreFound(
             String copies, int shallow, int deep, long errors, long shardErrors, String good) {
-        Findings findings = compare(copies, false);
+        ScrubFindings findings = compare(copies, false);
         if (shallow + deep == 0) {
             assertThat(findings.inconsistent).isEmpty();
             assertThat(findings.repairs).isEmpty();
@@ -159,7 +159,7 @@ class ScrubComparisonTest {
     @ParameterizedTest
     @CsvSource({"read read read", "badinfo badinfo badinfo", "stat read badinfo", "data data data"})
     void noCopyIsRightIfAllAreDamaged(String copies) {
-        Findings findings = compare(copies, false);
+        ScrubFindings findings = compare(copies, false);
         assertThat(findings.repairs).isEmpty();
         assertThat(findings.inconsistent).hasSize(1);
         assertThat(findings.lines).anyMatch(line -> line.contains("failed to pick suitable"));
@@ -177,7 +177,7 @@ class ScrubComparisonTest {
         "'nosnap data read',        1,   1, 'no ''snapset'' attr'",
     })
     void ifNoCopyIsRightThePrimarysIsComparedWithItsOwnInfo(String copies, long errors, int count, String line) {
-        Findings findings = compare(copies, false);
+        ScrubFindings findings = compare(copies, false);
         assertThat(findings.snapSets).hasSize(count);
         InconsistentSnapSet found = findings.snapSets.getFirst();
         assertThat(found.errors()).isEqualTo(errors);
@@ -197,15 +197,15 @@ class ScrubComparisonTest {
 
     @Test
     void ifAllCopiesAgreeARepairCorrectsTheDigestInTheInfo() {
-        Findings findings = compare("data data data", true);
+        ScrubFindings findings = compare("data data data", true);
         assertThat(findings.inconsistent).isEmpty();
-        assertThat(findings.digests).containsExactly(new Findings.Digests(OBJECT, WRONG, RIGHT));
+        assertThat(findings.digests).containsExactly(new ScrubFindings.DigestUpdate(OBJECT, WRONG, RIGHT));
     }
 
     @Test
     void anObjectWithoutInfoThatAMemberLacksIsRemoved() {
-        Findings findings = compare("absent noinfo absent", true);
-        Findings.Repair repair = findings.repairs.getFirst();
+        ScrubFindings findings = compare("absent noinfo absent", true);
+        ScrubFindings.Repair repair = findings.repairs.getFirst();
         assertThat(repair.isRemoval()).isTrue();
         assertThat(repair.bad()).isEqualTo(new TreeSet<>(List.of(PgShard.replica(1))));
     }

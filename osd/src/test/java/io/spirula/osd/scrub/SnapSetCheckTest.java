@@ -149,7 +149,7 @@ class SnapSetCheckTest {
         objects.put(head, found(info(head, 400), SnapSet.CODEC.toBytes(set), 400));
     }
 
-    private static Findings compare(List<TreeMap<ObjectId, ScrubObject>> copies) {
+    private static ScrubFindings compare(List<TreeMap<ObjectId, ScrubObject>> copies) {
         TreeMap<PgShard, ScrubMap> maps = new TreeMap<>();
         for (TreeMap<ObjectId, ScrubObject> copy : copies) {
             maps.put(PgShard.replica(maps.size()), new ScrubMap(copy, EVersion.ZERO, EVersion.ZERO));
@@ -157,7 +157,7 @@ class SnapSetCheckTest {
         return new ScrubComparison(
                         PG,
                         PgShard.replica(0),
-                        ScrubPlan.requested(true, false),
+                        ScrubFlags.requested(true, false),
                         Redundancy.REPLICATED,
                         1 << 20,
                         Duration.ofHours(2),
@@ -173,14 +173,14 @@ class SnapSetCheckTest {
     }
 
     /** Returns the inconsistent snap sets in the order in which clients list them, page by page. */
-    private static List<String> listed(Findings findings) {
+    private static List<String> listed(ScrubFindings findings) {
         MemoryStore store = new MemoryStore(new MemoryStore.Disk(), Runnable::run);
         CollectionId collection = CollectionId.of(PG);
         ObjectId own = ObjectId.head(1, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, 0);
         Transaction made = new Transaction()
                 .add(new Transaction.CreateCollection(collection))
                 .add(collection, new ObjectChange.Touch(own));
-        ScrubResults results = new ScrubResults(store, collection, own);
+        ScrubResultStore results = new ScrubResultStore(store, collection, own);
         results.add(findings, made);
         store.submit(made, () -> {});
         List<String> lines = new ArrayList<>();
@@ -206,7 +206,7 @@ class SnapSetCheckTest {
         List<String> log = recorded(true);
         log.stream().map(line -> line.split(":")[4]).distinct().forEach(this::damage);
         List.of("healthy", "snaps", "resized").forEach(this::damage);
-        Findings findings = compare(List.of(objects));
+        ScrubFindings findings = compare(List.of(objects));
         List<String> lines = new ArrayList<>(findings.lines);
         lines.addAll(findings.notices);
         lines.removeIf(line -> !line.startsWith("deep-scrub"));
@@ -224,10 +224,12 @@ class SnapSetCheckTest {
         damage("clones-gone");
         TreeMap<ObjectId, ScrubObject> whole = new TreeMap<>();
         ObjectId head = make("clones-gone", whole);
-        Findings findings = compare(List.of(objects, whole, whole));
+        ScrubFindings findings = compare(List.of(objects, whole, whole));
         assertThat(findings.snapSets).isEmpty();
         assertThat(findings.notices).isEmpty();
-        assertThat(findings.repairs).map(Findings.Repair::object).containsExactly(head.withSnap(1), head.withSnap(2));
+        assertThat(findings.repairs)
+                .map(ScrubFindings.Repair::object)
+                .containsExactly(head.withSnap(1), head.withSnap(2));
         assertThat(findings.counted.get(Counter.OBJECT_CLONES)).isEqualTo(2);
     }
 }

@@ -70,11 +70,11 @@ public record AccountAdmin(ObjectGateway gateway, AccountRegistry accounts) {
         UserDocument document = new UserDocument(out);
         document.quota("quota", Quota.of(account.settings().get(Quota.OF_USER)));
         document.quota("bucket_quota", Quota.of(account.settings().get(Quota.OF_BUCKET)));
-        return out.put("max_users", AccountRegistry.Limit.USERS.of(account))
-                .put("max_roles", AccountRegistry.Limit.ROLES.of(account))
-                .put("max_groups", AccountRegistry.Limit.GROUPS.of(account))
+        return out.put("max_users", AccountRegistry.EntityLimit.USERS.of(account))
+                .put("max_roles", AccountRegistry.EntityLimit.ROLES.of(account))
+                .put("max_groups", AccountRegistry.EntityLimit.GROUPS.of(account))
                 .put("max_buckets", account.maxBuckets())
-                .put("max_access_keys", AccountRegistry.Limit.ACCESS_KEYS_PER_USER.of(account))
+                .put("max_access_keys", AccountRegistry.EntityLimit.ACCESS_KEYS_PER_USER.of(account))
                 .close();
     }
 }

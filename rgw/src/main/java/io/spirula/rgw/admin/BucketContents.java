@@ -4,35 +4,36 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.gateway.ObjectListing;
-import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.stream.Step;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.LoopStep;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Iterates over or purges all object versions and multipart uploads of a bucket. */
 record BucketContents(BucketObjects objects) {
-    private static final ObjectListing.Range FIRST = ObjectListing.Range.first(Bytes.EMPTY, 1000);
+    private static final ObjectListing.Query FIRST = ObjectListing.Query.first(Bytes.EMPTY, 1000);
 
     /** Passes all versions and delete markers to {@code visitor}, one after the other. Returns their number. */
     CompletableFuture<Long> each(Function<ObjectListing.Entry, CompletableFuture<?>> visitor) {
-        record Cursor(ObjectListing.Range range, long visited) {}
-        return Loop.iterate(
+        record Cursor(ObjectListing.Query range, long visited) {}
+        return AsyncLoop.iterate(
                 new Cursor(FIRST, 0),
                 at -> objects.listVersions(at.range).thenCompose(page -> {
                     long visited = at.visited + page.entries().size();
-                    Step<Cursor, Long> step = page.truncated()
-                            ? Step.next(new Cursor(at.range.behind(page.last(), page.lastVersion()), visited))
-                            : Step.last(visited);
-                    return Loop.each(page.entries(), visitor).thenApply(x -> step);
+                    LoopStep<Cursor, Long> step = page.truncated()
+                            ? LoopStep.next(new Cursor(at.range.nextPage(page.last(), page.lastVersion()), visited))
+                            : LoopStep.last(visited);
+                    return AsyncLoop.each(page.entries(), visitor).thenApply(x -> step);
                 }));
     }
 
     /** Removes all versions and aborts all uploads. */
     CompletableFuture<Void> purge() {
         MultipartUploads uploads = objects.uploads();
-        return Loop.whileTrue(() -> objects.listVersions(FIRST).thenCompose(page -> all(page.entries(), this::delete)))
-                .thenCompose(x -> Loop.whileTrue(() -> uploads.list(FIRST)
+        return AsyncLoop.whileTrue(
+                        () -> objects.listVersions(FIRST).thenCompose(page -> all(page.entries(), this::delete)))
+                .thenCompose(x -> AsyncLoop.whileTrue(() -> uploads.list(FIRST)
                         .thenCompose(page -> all(page.uploads(), e -> uploads.abort(e.key(), e.upload())))));
     }
 
@@ -42,6 +43,6 @@ record BucketContents(BucketObjects objects) {
 
     /** Runs an action on each element sequentially. Returns whether the list was not empty. */
     private static <T> CompletableFuture<Boolean> all(List<T> elements, Function<T, CompletableFuture<?>> action) {
-        return Loop.each(elements, action).thenApply(x -> !elements.isEmpty());
+        return AsyncLoop.each(elements, action).thenApply(x -> !elements.isEmpty());
     }
 }

@@ -1,7 +1,7 @@
 package io.spirula.rgw.admin;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.Times;
+import io.spirula.common.format.TimeFormats;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.StorageUsage;
@@ -25,8 +25,8 @@ record BucketInfoDocument(Formatter out) {
                 .put("owner", bucket.owner())
                 .put("ver", "0#1")
                 .put("master_ver", "0#0")
-                .put("mtime", Times.utc(bucket.created()))
-                .put("creation_time", Times.utc(bucket.created()))
+                .put("mtime", TimeFormats.utc(bucket.created()))
+                .put("creation_time", TimeFormats.utc(bucket.created()))
                 .put("max_marker", "0#");
         usage(usage);
         new UserDocument(out).quota("bucket_quota", Quota.of(bucket.document(Quota.OF_BUCKET)));
@@ -78,7 +78,7 @@ record BucketInfoDocument(Formatter out) {
         placement();
         out.close();
         out.put("owner", bucket.owner())
-                .put("creation_time", Times.utc(bucket.created()))
+                .put("creation_time", TimeFormats.utc(bucket.created()))
                 .put("linked", "true")
                 .put("has_bucket_info", "false");
     }

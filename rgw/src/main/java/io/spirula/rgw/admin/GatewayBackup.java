@@ -11,16 +11,16 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.iam.IamEntityRegistry;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.FutureFailures;
+import io.spirula.rgw.zone.ZoneConfigStore;
 import io.spirula.rgw.zone.ZoneJson;
-import io.spirula.rgw.zone.ZoneStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -47,13 +47,13 @@ public record GatewayBackup(List<Entry> entries) {
     private static final int PARALLEL = 16;
 
     /** One backed-up cell of the gateway's root metadata table. */
-    public record Entry(Cell cell, Bytes row, Bytes value) {
+    public record Entry(TableCell cell, Bytes row, Bytes value) {
         private void encode(Encoder out) {
             out.string(cell.section().name()).bytes(cell.column()).bytes(row).bytes(value);
         }
 
         private static Entry decode(Decoder in) {
-            return new Entry(new Cell(section(in.string()), in.bytes()), in.bytes(), in.bytes());
+            return new Entry(new TableCell(section(in.string()), in.bytes()), in.bytes(), in.bytes());
         }
     }
 
@@ -69,15 +69,15 @@ public record GatewayBackup(List<Entry> entries) {
         List<Entry> entries = new ArrayList<>();
         Function<TableSection, CompletableFuture<Void>> read =
                 section -> ScanPosition.start(section).eachPage(root, PAGE, page -> {
-                    page.forEach(e -> entries.add(new Entry(new Cell(section, e.column()), e.row(), e.value())));
+                    page.forEach(e -> entries.add(new Entry(new TableCell(section, e.column()), e.row(), e.value())));
                     return CompletableFuture.allOf();
                 });
-        return Loop.each(SECTIONS, read).thenApply(x -> new GatewayBackup(entries));
+        return AsyncLoop.each(SECTIONS, read).thenApply(x -> new GatewayBackup(entries));
     }
 
     /** Returns the user with an id, or null if there is none. */
     public @Nullable User user(String id) {
-        Cell cell = new Cell(TableSection.USER, Bytes.of(id));
+        TableCell cell = new TableCell(TableSection.USER, Bytes.of(id));
         return entries.stream()
                 .filter(e -> e.cell.equals(cell))
                 .findFirst()
@@ -96,11 +96,11 @@ public record GatewayBackup(List<Entry> entries) {
     public CompletableFuture<GatewayBackup> restore(ObjectGateway gateway) {
         List<Entry> restored = new ArrayList<>();
         return take(gateway.root())
-                .thenCompose(present -> makeRoomForKey(gateway, present).thenCompose(x -> {
+                .thenCompose(present -> removeConflictingKey(gateway, present).thenCompose(x -> {
                     Set<String> ids = present.in(TableSection.BUCKET).stream()
                             .map(entry -> Bucket.CODEC.fromBytes(entry.value).id())
                             .collect(Collectors.toSet());
-                    return Loop.each(
+                    return AsyncLoop.each(
                             entries,
                             PARALLEL,
                             entry -> restore(gateway, entry, ids).thenApply(held -> held && restored.add(entry)));
@@ -115,12 +115,12 @@ public record GatewayBackup(List<Entry> entries) {
      * acknowledged.
      */
     public CompletableFuture<Boolean> isOfAnotherZone(ObjectGateway gateway) {
-        Cell self = ZoneStore.cell(ZoneStore.SELF);
+        TableCell self = ZoneConfigStore.cell(ZoneConfigStore.SELF);
         List<Entry> buckets = in(TableSection.BUCKET);
-        if (buckets.isEmpty() || in(ZoneStore.ROW).stream().noneMatch(entry -> entry.cell.equals(self))) {
+        if (buckets.isEmpty() || in(ZoneConfigStore.ROW).stream().noneMatch(entry -> entry.cell.equals(self))) {
             return completedFuture(false);
         }
-        return Loop.all(
+        return AsyncLoop.all(
                 buckets,
                 bucket ->
                         hasIndex(gateway, Bucket.CODEC.fromBytes(bucket.value)).thenApply(has -> !has));
@@ -130,11 +130,11 @@ public record GatewayBackup(List<Entry> entries) {
         return gateway.buckets()
                 .usage(bucket)
                 .thenApply(usage -> true)
-                .exceptionallyCompose(Failures.on(StoreException.Missing.class, () -> completedFuture(false)));
+                .exceptionallyCompose(FutureFailures.on(StoreException.Missing.class, () -> completedFuture(false)));
     }
 
     /** Removes a key for SSE-S3 that is not the backup's. Fails if objects may be encrypted with it. */
-    private CompletableFuture<Void> makeRoomForKey(ObjectGateway gateway, GatewayBackup present) {
+    private CompletableFuture<Void> removeConflictingKey(ObjectGateway gateway, GatewayBackup present) {
         List<Entry> old = in(ENCRYPTION);
         List<Entry> own = present.in(ENCRYPTION);
         if (old.isEmpty() || own.isEmpty() || old.equals(own)) {
@@ -176,9 +176,10 @@ public record GatewayBackup(List<Entry> entries) {
 
     /** Stores the period and the identity of the zone in one step, unless the zone has a realm. */
     private CompletableFuture<Boolean> restoreRealm(ObjectGateway gateway) {
-        RowChange change = new RowChange(ZoneStore.ROW).expect(ZoneStore.cell(ZoneStore.PERIOD), null);
-        in(ZoneStore.ROW).forEach(entry -> change.put(entry.cell, entry.value));
-        Cell copied = ZoneStore.cell(ZoneStore.COPIED);
+        RowChange change =
+                new RowChange(ZoneConfigStore.ROW).expect(ZoneConfigStore.cell(ZoneConfigStore.PERIOD), null);
+        in(ZoneConfigStore.ROW).forEach(entry -> change.put(entry.cell, entry.value));
+        TableCell copied = ZoneConfigStore.cell(ZoneConfigStore.COPIED);
         if (change.values().containsKey(copied)) {
             // The zone is behind the master of any period now, so its promotion needs the operator's consent.
             change.put(copied, ZoneJson.write(""));

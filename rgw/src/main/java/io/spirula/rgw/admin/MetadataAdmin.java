@@ -1,13 +1,13 @@
 package io.spirula.rgw.admin;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.Times;
+import io.spirula.common.format.TimeFormats;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.stream.Step;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.LoopStep;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +55,7 @@ public record MetadataAdmin(ObjectGateway gateway) {
 
     private CompletableFuture<Void> list(String section, String after, int max, Consumer<String> reader) {
         record Cursor(String after, int left) {}
-        return Loop.follow(
+        return AsyncLoop.follow(
                 new Cursor(after, max),
                 at -> page(section, at.after, Math.min(at.left, PAGE)).thenApply(names -> {
                     names.forEach(reader);
@@ -95,7 +95,7 @@ public record MetadataAdmin(ObjectGateway gateway) {
 
     /** Returns the next ids of accounts or of users, which are stored together. The list is empty only at the end. */
     private CompletableFuture<List<String>> users(boolean accounts, String after, int max) {
-        return Loop.iterate(
+        return AsyncLoop.iterate(
                 after,
                 last -> gateway.users().list(last, max).thenApply(page -> {
                     List<String> ids = page.stream()
@@ -103,8 +103,8 @@ public record MetadataAdmin(ObjectGateway gateway) {
                             .map(User::id)
                             .toList();
                     return ids.isEmpty() && !page.isEmpty()
-                            ? Step.next(page.getLast().id())
-                            : Step.last(ids);
+                            ? LoopStep.next(page.getLast().id())
+                            : LoopStep.last(ids);
                 }));
     }
 
@@ -156,7 +156,7 @@ public record MetadataAdmin(ObjectGateway gateway) {
                 .put("tag", "")
                 .put("ver", 1)
                 .close()
-                .put("mtime", Times.utc(modified))
+                .put("mtime", TimeFormats.utc(modified))
                 .openObject("data");
     }
 }

@@ -1,7 +1,7 @@
 package io.spirula.rgw.admin;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.Times;
+import io.spirula.common.format.TimeFormats;
 import io.spirula.rgw.usage.UsageCounts;
 import io.spirula.rgw.usage.UsageEntry;
 import io.spirula.rgw.usage.UsageFilter;
@@ -63,7 +63,7 @@ public record UsageDocument(UsageFilter filter, Set<String> categories, boolean 
     private static void write(UsageEntry entry, SortedMap<String, UsageCounts> shown, Formatter out) {
         out.openObject("bucket")
                 .put("bucket", entry.bucket())
-                .put("time", Times.utc(entry.hour()))
+                .put("time", TimeFormats.utc(entry.hour()))
                 .put("epoch", entry.hour().getEpochSecond())
                 .put("owner", entry.user());
         categories(shown, out);

@@ -15,8 +15,8 @@ import io.spirula.rgw.gateway.Quota;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
 import io.spirula.rgw.ratelimit.RateLimit;
-import io.spirula.rgw.stream.Attempt;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.AttemptOutcome;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -151,7 +151,7 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
 
     /** Applies a change to a stored user, and retries if the user is modified concurrently. */
     public CompletableFuture<User> edit(String id, AdminException missing, UnaryOperator<User> change) {
-        return Loop.retry(attempt -> gateway.users().find(id).thenCompose(before -> {
+        return AsyncLoop.retry(attempt -> gateway.users().find(id).thenCompose(before -> {
             if (before == null) {
                 throw missing;
             }
@@ -159,7 +159,7 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
             User after = change.apply(before);
             return checkAliases(before, after)
                     .thenCompose(x -> gateway.users().replace(before, after))
-                    .thenApply(held -> Attempt.doneIf(held, after));
+                    .thenApply(held -> AttemptOutcome.doneIf(held, after));
         }));
     }
 
@@ -221,7 +221,7 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
             if (user == null) {
                 throw AdminError.NO_SUCH_USER.exception("unable to remove user, user does not exist");
             }
-            return Loop.whileTrue(() -> removeBucket(user, parameters.isOn("purge-data")))
+            return AsyncLoop.whileTrue(() -> removeBucket(user, parameters.isOn("purge-data")))
                     .thenCompose(x -> replace(user, null));
         });
     }

@@ -25,7 +25,8 @@ public final class ZoneDocument {
     private ZoneDocument() {}
 
     /** Writes the zone with its pools. */
-    public static void zone(Formatter out, StorageClassPlacement placement, Period period, RealmMembership.Self self) {
+    public static void zone(
+            Formatter out, StorageClassPlacement placement, Period period, RealmMembership.ZoneIdentity self) {
         out.openObject("zone").put("id", self.id()).put("name", period.nameOf(self.id()));
         for (String pool : new String[] {
             "domain_root",
@@ -80,7 +81,7 @@ public final class ZoneDocument {
     }
 
     /** Writes one of a period's zone groups. */
-    public static void group(Formatter out, StorageClassPlacement placement, Period period, Period.Group group) {
+    public static void group(Formatter out, StorageClassPlacement placement, Period period, Period.ZoneGroup group) {
         out.openObject("zonegroup")
                 .put("id", group.id())
                 .put("name", group.name())
@@ -89,7 +90,7 @@ public final class ZoneDocument {
         texts(out, "endpoints", group.endpoints());
         empty(out, "hostnames", "hostnames_s3website");
         out.put("master_zone", group.master()).openArray("zones");
-        for (Period.Member zone : group.zones()) {
+        for (Period.Zone zone : group.zones()) {
             out.openObject("zone").put("id", zone.id()).put("name", zone.name());
             texts(out, "endpoints", zone.endpoints());
             out.put("log_meta", "false")

@@ -10,17 +10,17 @@ public enum AuthType {
     QUERY_V2("REST-QUERY-STRING", "AWS"),
     FORM_V2("POST", "AWS");
 
-    private final String place;
+    private final String policyAuthType;
     private final String version;
 
-    AuthType(String place, String version) {
-        this.place = place;
+    AuthType(String policyAuthType, String version) {
+        this.policyAuthType = policyAuthType;
         this.version = version;
     }
 
     /** Returns the value of the policy condition key {@code s3:authType}; empty for anonymous requests. */
-    public String place() {
-        return place;
+    public String policyAuthType() {
+        return policyAuthType;
     }
 
     /** Returns the value of the policy condition key {@code s3:signatureversion}; empty for anonymous requests. */

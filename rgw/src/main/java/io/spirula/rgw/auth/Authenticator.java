@@ -4,7 +4,7 @@ import io.spirula.common.env.Clock;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.Hmac;
 import io.spirula.rgw.checksum.RunningChecksum;
-import io.spirula.rgw.checksum.VerifiedSource;
+import io.spirula.rgw.checksum.VerifyingByteSource;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Request;
@@ -12,7 +12,7 @@ import io.spirula.rgw.message.RequestBodyBudget;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +55,7 @@ public final class Authenticator {
      * @param bucket the bucket that the Host header names; null if the path contains the bucket
      */
     public CompletableFuture<AuthenticatedRequest> authenticate(Request request, @Nullable String bucket) {
-        return Failures.attempt(() -> check(request, bucket));
+        return FutureFailures.attempt(() -> check(request, bucket));
     }
 
     /**
@@ -67,7 +67,7 @@ public final class Authenticator {
      */
     public CompletableFuture<AuthenticatedRequest> authenticate(Request request, FormUpload form, String bucket) {
         Request file = request.withHeaders(form.fields()).withBody(form.file());
-        return Failures.attempt(() -> check(file, bucket, form.fields()));
+        return FutureFailures.attempt(() -> check(file, bucket, form.fields()));
     }
 
     private CompletableFuture<AuthenticatedRequest> check(Request file, String bucket, Headers fields) {
@@ -106,7 +106,7 @@ public final class Authenticator {
     }
 
     private static ByteSource limited(ByteSource file, PostPolicy policy) {
-        return VerifiedSource.ofSize(
+        return VerifyingByteSource.ofSize(
                 file,
                 size -> S3Error.ENTITY_TOO_LARGE.throwIf(size > policy.lengthMax()),
                 size -> S3Error.ENTITY_TOO_SMALL.throwIf(
@@ -159,7 +159,7 @@ public final class Authenticator {
             if (named != null) {
                 return CompletableFuture.completedFuture(signed(request, signature, key, named));
             }
-            RequestBodyBudget.Share memory = unverified.share();
+            RequestBodyBudget.Reservation memory = unverified.share();
             return memory.read(request.body(), UNNAMED_BODY_MAX)
                     .whenComplete((body, error) -> memory.release())
                     .thenApply(body -> {
@@ -286,7 +286,7 @@ public final class Authenticator {
         }
         String expected = hexHash.toLowerCase(Locale.ROOT);
         RunningChecksum hash = ChecksumAlgorithm.SHA256.start();
-        return new VerifiedSource(body, hash::update, () -> {
+        return new VerifyingByteSource(body, hash::update, () -> {
             String computed = hash.value().hex();
             if (!computed.equals(expected)) {
                 throw S3Error.X_AMZ_CONTENT_SHA256_MISMATCH

@@ -4,8 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.stream.AbstractByteSource;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Loop;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
@@ -123,7 +123,7 @@ final class AwsChunkedBody extends AbstractByteSource {
     /** Reads the rest of the stream, which consists of the trailer and empty lines. */
     private CompletableFuture<Bytes> trailer() {
         endChunk();
-        return Loop.whileTrue(() -> in.line(TRAILER_LINE_MAX, S3Error.MALFORMED_TRAILER)
+        return AsyncLoop.whileTrue(() -> in.line(TRAILER_LINE_MAX, S3Error.MALFORMED_TRAILER)
                         .thenApply(line -> {
                             if (line == null) {
                                 return false;

@@ -3,8 +3,8 @@ package io.spirula.rgw.auth;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Loop;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -38,7 +38,7 @@ final class BodyReader {
 
     private CompletableFuture<String> restOfLine(int max, S3Error tooLong) {
         ByteArrayOutputStream line = new ByteArrayOutputStream(128);
-        return Loop.whileTrue(() -> fill().thenApply(more -> more && !takeLine(line, max, tooLong)))
+        return AsyncLoop.whileTrue(() -> fill().thenApply(more -> more && !takeLine(line, max, tooLong)))
                 .thenApply(done -> text(line.toByteArray()));
     }
 

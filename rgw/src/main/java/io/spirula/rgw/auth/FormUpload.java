@@ -7,9 +7,9 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.stream.AbstractByteSource;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.stream.Step;
+import io.spirula.rgw.stream.LoopStep;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -45,7 +45,7 @@ public record FormUpload(Headers fields, ByteSource file) {
             return CompletableFuture.failedFuture(S3Error.MALFORMED_POST_REQUEST.exception());
         }
         Parser parser = new Parser(new BodyReader(request.body()), boundary);
-        return Loop.whileTrue(parser::part).thenApply(done -> parser.upload());
+        return AsyncLoop.whileTrue(parser::part).thenApply(done -> parser.upload());
     }
 
     /** Returns a parameter of a header's value, such as {@code boundary}, or null if it is missing. */
@@ -134,17 +134,17 @@ public record FormUpload(Headers fields, ByteSource file) {
 
         /** Reads the headers of a part, and returns Content-Disposition. */
         private CompletableFuture<String> disposition() {
-            return Loop.iterate(
+            return AsyncLoop.iterate(
                     "",
                     found -> line().thenApply(line -> {
                         boolean isDisposition = line.toLowerCase(Locale.ROOT).startsWith("content-disposition:");
-                        return line.isEmpty() ? Step.last(found) : Step.next(isDisposition ? line : found);
+                        return line.isEmpty() ? LoopStep.last(found) : LoopStep.next(isDisposition ? line : found);
                     }));
         }
 
         private CompletableFuture<String> value() {
             ByteArrayOutputStream value = new ByteArrayOutputStream(64);
-            return Loop.whileTrue(() -> in.readUntil(delimiter, S3Error.MALFORMED_POST_REQUEST)
+            return AsyncLoop.whileTrue(() -> in.readUntil(delimiter, S3Error.MALFORMED_POST_REQUEST)
                             .thenApply(data -> {
                                 count(data.size());
                                 value.writeBytes(data.toReadOnlyArray());
@@ -186,7 +186,7 @@ public record FormUpload(Headers fields, ByteSource file) {
         }
 
         private CompletableFuture<Bytes> rest() {
-            return Loop.whileTrue(() -> in.read(Integer.MAX_VALUE).thenApply(data -> !data.isEmpty()))
+            return AsyncLoop.whileTrue(() -> in.read(Integer.MAX_VALUE).thenApply(data -> !data.isEmpty()))
                     .thenApply(done -> Bytes.EMPTY);
         }
 

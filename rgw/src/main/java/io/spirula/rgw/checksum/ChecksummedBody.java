@@ -64,7 +64,7 @@ public final class ChecksummedBody implements ByteSource {
         if (declared != null) {
             compute(declared.algorithm());
         }
-        this.verified = new VerifiedSource(body, this::update, this::check);
+        this.verified = new VerifyingByteSource(body, this::update, this::check);
     }
 
     private void compute(ChecksumAlgorithm algorithm) {

@@ -19,11 +19,11 @@ public interface RunningChecksum {
     Bytes value();
 
     /** Adds a range of an array to the state of a library's hash function. */
-    interface Input<S> {
+    interface UpdateFunction<S> {
         void update(S state, byte[] array, int offset, int length);
     }
 
-    private static <S> RunningChecksum of(S state, Input<S> input, Function<S, Bytes> result) {
+    private static <S> RunningChecksum of(S state, UpdateFunction<S> input, Function<S, Bytes> result) {
         return new RunningChecksum() {
             @Override
             public void update(Bytes piece) {

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 /** A range of an encrypted stream, decrypted. */
 public final class DecryptedRange implements ByteSource {
     /** Reads a range of encrypted bytes. */
-    public interface Reader {
+    public interface CiphertextReader {
         ByteSource read(long from, long length);
     }
 
@@ -27,7 +27,7 @@ public final class DecryptedRange implements ByteSource {
      * @param size the length of the whole decrypted stream
      * @param from the first byte of the range
      */
-    public DecryptedRange(ChunkCipher cipher, Reader reader, long size, long from, long length) {
+    public DecryptedRange(ChunkCipher cipher, CiphertextReader reader, long size, long from, long length) {
         this.cipher = cipher;
         this.chunk = from / ChunkCipher.CHUNK_BYTES;
         this.skip = (int) (from % ChunkCipher.CHUNK_BYTES);

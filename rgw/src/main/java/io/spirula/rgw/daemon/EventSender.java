@@ -11,7 +11,8 @@ import java.net.URI;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends events to the HTTP and Kafka endpoints of topics. Errors are logged, so they omit the URL with its secrets. */
-record EventSender(WebhookClient webhooks, KafkaSender kafka, AllowedEndpoints allowed) implements EventQueue.Sender {
+record EventSender(WebhookClient webhooks, KafkaSender kafka, AllowedNotificationEndpoints allowed)
+        implements EventQueue.Sender {
     @Override
     public CompletableFuture<Void> send(Topic topic, Bytes key, Bytes document) {
         KafkaEndpoint cluster = KafkaEndpoint.of(topic.attributes());

@@ -67,7 +67,7 @@ public record GatewaySettings(
         S3ServiceOptions service,
         SyncLimits sync,
         boolean verifyZones,
-        AllowedEndpoints allowedEndpoints,
+        AllowedNotificationEndpoints allowedEndpoints,
         boolean collectsGarbage,
         boolean appliesLifecycle,
         long maxPutBytes,
@@ -86,7 +86,7 @@ public record GatewaySettings(
             S3ServiceOptions.DEFAULT,
             SyncLimits.DEFAULT,
             true,
-            AllowedEndpoints.ALL,
+            AllowedNotificationEndpoints.ALL,
             true,
             true,
             ObjectGateway.MAX_PUT_BYTES,
@@ -120,7 +120,7 @@ public record GatewaySettings(
                 new SyncLimits(
                         Math.clamp(config.get(RGW_SYNC_MAX_REQUESTS), 1, 256), config.get(RGW_SYNC_MAX_BYTES_PER_SEC)),
                 config.get(RGW_VERIFY_SSL),
-                AllowedEndpoints.parse(
+                AllowedNotificationEndpoints.parse(
                         config.get(RGW_NOTIFICATION_ALLOWED_NETWORKS),
                         config.get(RGW_NOTIFICATION_ALLOWED_KAFKA_BROKERS)),
                 config.get(RGW_ENABLE_GC_THREADS),

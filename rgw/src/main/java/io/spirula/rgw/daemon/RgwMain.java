@@ -7,17 +7,17 @@ import static io.spirula.common.config.RgwConf.RGW_MAX_OBJS_PER_SHARD;
 import static io.spirula.common.config.RgwConf.RGW_ZONE;
 
 import io.spirula.common.admin.AdminCommands;
-import io.spirula.common.admin.AdminDesk;
+import io.spirula.common.admin.AdminSocketService;
 import io.spirula.common.admin.CephRelease;
 import io.spirula.common.admin.DaemonLog;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.HostName;
-import io.spirula.common.config.OptionCheck;
+import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.daemon.DaemonOptions;
 import io.spirula.common.daemon.DaemonProgram;
-import io.spirula.common.daemon.MetricsPage;
+import io.spirula.common.daemon.MetricsEndpoint;
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricType;
 import io.spirula.common.msgr.netty.NettyReactor;
@@ -27,7 +27,7 @@ import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.RadosInternals;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.http.Certificate;
+import io.spirula.rgw.http.TlsCertificate;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.file.FileStore;
@@ -72,7 +72,7 @@ public final class RgwMain {
      */
     private static final long ENTRY_BYTES = 700;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration STORE_TIMEOUT = Duration.ofSeconds(60);
 
     private final DaemonProgram program;
     private final DaemonOptions options;
@@ -106,21 +106,21 @@ public final class RgwMain {
     }
 
     private int serve() throws InterruptedException {
-        program.heedSignals(log);
-        AdminDesk.followLevels(config, log);
-        List<Endpoint> endpoints = endpoints();
+        program.installSignalHandlers(log);
+        AdminSocketService.observeLogLevels(config, log);
+        List<FrontendEndpoint> endpoints = endpoints();
         User.AccessKey given = givenKey();
         NettyReactor reactor = NettyReactor.start("rgw", program::die);
-        String folder = options.values().get(STANDALONE);
-        if (folder != null) {
-            try (GatewayStore store = FileStore.open(Path.of(folder), reactor, true)) {
+        String directory = options.values().get(STANDALONE);
+        if (directory != null) {
+            try (GatewayStore store = FileStore.open(Path.of(directory), reactor, true)) {
                 serve(reactor, store, null, endpoints, given);
             }
         } else {
             RadosEnvironment environment = RadosInternals.lendingEnvironment(reactor);
             try (Rados rados = connect(environment)) {
                 Map<String, String> central = config.centralValues();
-                OptionCheck.atStart(EntityType.CLIENT, central);
+                OptionSupportCheck.atStart(EntityType.CLIENT, central);
                 if (central.containsKey(RGW_FRONTENDS.name())) {
                     endpoints = endpoints();
                 }
@@ -144,13 +144,13 @@ public final class RgwMain {
         }
     }
 
-    private List<Endpoint> endpoints() {
-        List<Endpoint> endpoints = Endpoint.parse(config.get(RGW_FRONTENDS));
+    private List<FrontendEndpoint> endpoints() {
+        List<FrontendEndpoint> endpoints = FrontendEndpoint.parse(config.get(RGW_FRONTENDS));
         String port = options.values().get(PORT);
         return port == null
                 ? endpoints
                 : Stream.concat(
-                                Endpoint.parse("port=" + port).stream(),
+                                FrontendEndpoint.parse("port=" + port).stream(),
                                 endpoints.stream().filter(endpoint -> endpoint.certificates() != null))
                         .toList();
     }
@@ -183,18 +183,18 @@ public final class RgwMain {
             NettyReactor reactor,
             GatewayStore store,
             @Nullable Rados rados,
-            List<Endpoint> endpoints,
+            List<FrontendEndpoint> endpoints,
             User.@Nullable AccessKey given)
             throws InterruptedException {
         boolean standalone = rados == null;
         GatewaySettings settings = GatewaySettings.of(config, standalone);
-        try (Gateway gateway = await(Gateway.open(reactor, store, settings));
-                MetricsPage metrics = new MetricsPage(config.withDefaults(NO_METRICS), "0.0.0.0");
-                AdminDesk _ = administer(reactor, gateway, standalone)) {
+        try (GatewayServer gateway = await(GatewayServer.open(reactor, store, settings));
+                MetricsEndpoint metrics = new MetricsEndpoint(config.withDefaults(NO_METRICS), "0.0.0.0");
+                AdminSocketService _ = administer(reactor, gateway, standalone)) {
             requireZone(gateway.site().membership());
-            MetricsPage.Source own =
-                    metrics(MetricsPage.counters(reactor, gateway.counters(), Labels.of("instance_id", instance())));
-            metrics.show(() -> SyncMetrics.add(own.read(), gateway.site(), instance()));
+            MetricsEndpoint.Source own = metrics(
+                    MetricsEndpoint.counters(reactor, gateway.counters(), Labels.of("instance_id", instance())));
+            metrics.setSource(() -> SyncMetrics.add(own.read(), gateway.site(), instance()));
             if (rados != null) {
                 new SyncStatusReporter(reactor, rados, gateway.site(), description()).start();
             }
@@ -207,7 +207,7 @@ public final class RgwMain {
                             ? await(first.find(given))
                             : null;
             List<String> urls = new ArrayList<>();
-            for (Endpoint endpoint : endpoints) {
+            for (FrontendEndpoint endpoint : endpoints) {
                 urls.add(listen(gateway, endpoint));
             }
             LOG.info("serving S3 on {}", String.join(" ", urls));
@@ -224,14 +224,14 @@ public final class RgwMain {
     }
 
     /** Serves the admin socket. A standalone gateway has one only on request, because its host has no run_dir. */
-    private @Nullable AdminDesk administer(NettyReactor reactor, Gateway gateway, boolean standalone)
+    private @Nullable AdminSocketService administer(NettyReactor reactor, GatewayServer gateway, boolean standalone)
             throws InterruptedException {
         if (standalone && config.ifSet(ADMIN_SOCKET).isEmpty()) {
             return null;
         }
         CommandTable commands = new CommandTable();
         new AdminCommands(config, gateway.counters()).register(commands);
-        return DaemonProgram.on(reactor, () -> AdminDesk.open(config, commands, reactor, log));
+        return DaemonProgram.on(reactor, () -> AdminSocketService.open(config, commands, reactor, log));
     }
 
     /**
@@ -261,7 +261,7 @@ public final class RgwMain {
     }
 
     /** Adds this gateway's metadata to its counters. Source: pybind/mgr/prometheus/module.py, RGW_METADATA. */
-    private MetricsPage.Source metrics(MetricsPage.Source counters) {
+    private MetricsEndpoint.Source metrics(MetricsEndpoint.Source counters) {
         Labels metadata = Labels.of(
                 "ceph_daemon",
                 "rgw." + config.name().id().replaceFirst("^rgw\\.", ""),
@@ -276,12 +276,12 @@ public final class RgwMain {
                 .sample(metadata, 1);
     }
 
-    private static String listen(Gateway gateway, Endpoint endpoint) {
+    private static String listen(GatewayServer gateway, FrontendEndpoint endpoint) {
         InetSocketAddress address = endpoint.address();
         try {
-            Certificate certificate = endpoint.certificates() == null || endpoint.key() == null
+            TlsCertificate certificate = endpoint.certificates() == null || endpoint.key() == null
                     ? null
-                    : Certificate.read(endpoint.certificates(), endpoint.key());
+                    : TlsCertificate.read(endpoint.certificates(), endpoint.key());
             int port = gateway.listen(address, certificate);
             String host = address.getAddress() == null || address.getAddress().isAnyLocalAddress()
                     ? "127.0.0.1"
@@ -294,9 +294,9 @@ public final class RgwMain {
 
     private static <T> T await(CompletableFuture<T> future) throws InterruptedException {
         try {
-            return future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return future.get(STORE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new StoreException("the store did not answer within " + PATIENCE.toSeconds() + " s", e);
+            throw new StoreException("the store did not answer within " + STORE_TIMEOUT.toSeconds() + " s", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause());
         }

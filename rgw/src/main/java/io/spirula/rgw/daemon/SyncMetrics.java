@@ -2,7 +2,7 @@ package io.spirula.rgw.daemon;
 
 import io.spirula.common.metrics.text.Labels;
 import io.spirula.common.metrics.text.MetricType;
-import io.spirula.common.metrics.text.MetricsText;
+import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;
@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /** The status of the replication between zones as metrics. All gateways of a zone show the same values. */
-record SyncMetrics(MetricsText out, MultisiteAgent site, SyncStatus status, String instance) {
+record SyncMetrics(PrometheusTextWriter out, MultisiteAgent site, SyncStatus status, String instance) {
     /** Adds the metrics to a page, if the zone belongs to a realm. */
-    static MetricsText add(MetricsText out, MultisiteAgent site, String instance) {
+    static PrometheusTextWriter add(PrometheusTextWriter out, MultisiteAgent site, String instance) {
         SyncStatus status = site.status();
         if (status != null) {
             new SyncMetrics(out, site, status, instance).add();

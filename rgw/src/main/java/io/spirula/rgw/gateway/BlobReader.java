@@ -1,7 +1,7 @@
 package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.env.Futures;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StoreException;
@@ -31,7 +31,7 @@ final class BlobReader extends AbstractByteSource {
     private long left;
     private boolean abandoned;
     private final Queue<CompletableFuture<Bytes>> ahead = new ArrayDeque<>();
-    private StreamMemoryBudget.@Nullable Share memory;
+    private StreamMemoryBudget.@Nullable Reservation memory;
 
     /** @param from the first byte of the range, counted over all blobs */
     BlobReader(ObjectDataStore store, List<BlobRef> all, long from, long length) {
@@ -69,10 +69,10 @@ final class BlobReader extends AbstractByteSource {
         if (memory == null) {
             memory = store.memory().download(BlobStore.PIECE_BYTES, left);
         }
-        StreamMemoryBudget.Share share = memory;
+        StreamMemoryBudget.Reservation share = memory;
         while (!abandoned && left > 0 && ahead.size() < WINDOW && share.borrow(ahead.size())) {
             ahead.add(read(
-                    Math.min(share.pieceBytes(), store.pace().isContended() ? STEP_BYTES : BlobStore.PIECE_BYTES)));
+                    Math.min(share.pieceBytes(), store.throttle().isContended() ? STEP_BYTES : BlobStore.PIECE_BYTES)));
         }
     }
 
@@ -90,8 +90,8 @@ final class BlobReader extends AbstractByteSource {
 
     /** Returns an unused read buffer to its pool now, because the JVM's garbage collector may take hours to find it. */
     private static void discard(Bytes unwanted) {
-        LentBuffer.retain(unwanted);
-        LentBuffer.release(unwanted);
+        PooledBuffer.retain(unwanted);
+        PooledBuffer.release(unwanted);
     }
 
     private CompletableFuture<Bytes> read(int maxBytes) {
@@ -105,7 +105,7 @@ final class BlobReader extends AbstractByteSource {
             blob++;
             offset = 0;
         }
-        return store.pace()
+        return store.throttle()
                 .call(length, () -> store.blobs(ref.place()).read(ref.id(), at / ref.pieceBytes(), inPiece, length))
                 .thenApply(data -> {
                     if (data.size() != length) {

@@ -11,10 +11,10 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteAccumulator;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.stream.WorkerPool;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -48,8 +48,8 @@ final class BlobWriter {
      * @param inline the data itself, if there is no blob
      * @param intent the garbage collection entry that covers the blob until an object refers to it
      */
-    record Written(
-            long size, String md5, Bytes inline, @Nullable BlobRef blob, GarbageEntry.@Nullable Intent intent) {
+    record WriteResult(
+            long size, String md5, Bytes inline, @Nullable BlobRef blob, GarbageEntry.@Nullable UploadIntent intent) {
         /** Adds the removal of the blob's garbage entry to the change that stores its object. */
         void adopt(RowChange change) {
             if (intent != null) {
@@ -64,7 +64,7 @@ final class BlobWriter {
     private final Bytes key;
     private final String place;
     private final ByteSource source;
-    private final @Nullable StreamEncryptor sealer;
+    private final @Nullable StreamEncryptor encryptor;
     private final RunningChecksum md5 = ChecksumAlgorithm.MD5.start();
     /** Completes when {@link #md5} has all pieces so far. */
     private CompletableFuture<Void> digested = CompletableFuture.allOf();
@@ -89,8 +89,8 @@ final class BlobWriter {
             Bytes key,
             String storageClass,
             ByteSource source,
-            @Nullable StreamEncryptor sealer) {
-        this.sealer = sealer;
+            @Nullable StreamEncryptor encryptor) {
+        this.encryptor = encryptor;
         this.store = store;
         this.table = table;
         this.names = names;
@@ -106,12 +106,13 @@ final class BlobWriter {
      * @param inlineLimit the size in bytes up to which the data is returned instead of being written to a blob
      * @param use makes the data part of an object. If it fails, the data is removed.
      */
-    <T> CompletableFuture<T> write(long expectedLength, int inlineLimit, Function<Written, CompletableFuture<T>> use) {
+    <T> CompletableFuture<T> write(
+            long expectedLength, int inlineLimit, Function<WriteResult, CompletableFuture<T>> use) {
         return write(expectedLength, inlineLimit)
                 .thenCompose(written -> CompletableFuture.completedFuture(written)
                         .thenCompose(use)
                         .exceptionallyCompose(error -> {
-                            Throwable cause = Failures.cause(error);
+                            Throwable cause = FutureFailures.cause(error);
                             return written.intent == null
                                     ? CompletableFuture.failedFuture(cause)
                                     : discard(written.intent, cause);
@@ -122,7 +123,7 @@ final class BlobWriter {
      * Removes the blob of a failed upload, unless an object refers to it after all: a commit may have succeeded
      * although its reply was lost. Then fails with {@code error}.
      */
-    private <T> CompletableFuture<T> discard(GarbageEntry.Intent intent, Throwable error) {
+    private <T> CompletableFuture<T> discard(GarbageEntry.UploadIntent intent, Throwable error) {
         return table.commit(intent.withdraw(key))
                 .exceptionally(failure -> {
                     store.background().failed(REMOVE, failure);
@@ -143,13 +144,13 @@ final class BlobWriter {
                 .thenCompose(CompletableFuture::failedFuture);
     }
 
-    private CompletableFuture<Written> write(long expectedLength, int inlineLimit) {
+    private CompletableFuture<WriteResult> write(long expectedLength, int inlineLimit) {
         S3Error.ENTITY_TOO_LARGE.throwIf(expectedLength > MAX_BYTES);
         piece = new ByteAccumulator((int) Math.min(inlineLimit + 1, expectedLength < 0 ? 0 : stored(expectedLength)));
         return fill(inlineLimit + 1)
                 .thenCompose(x -> piece.size() <= inlineLimit
                         ? digest(piece.toBytes())
-                                .thenApply(y -> new Written(
+                                .thenApply(y -> new WriteResult(
                                         size, md5.value().hex(), piece.toBytes().compact(), null, null))
                         : writeBlob(expectedLength))
                 .whenComplete((written, error) -> source.close());
@@ -157,30 +158,31 @@ final class BlobWriter {
 
     /** Returns the number of bytes that are stored for a stream of this length. */
     private long stored(long length) {
-        return sealer == null ? length : ChunkCipher.sealedLength(length);
+        return encryptor == null ? length : ChunkCipher.sealedLength(length);
     }
 
-    private CompletableFuture<Written> writeBlob(long expectedLength) {
+    private CompletableFuture<WriteResult> writeBlob(long expectedLength) {
         long expected = stored(expectedLength < 0 ? MAX_BYTES : expectedLength);
-        StreamMemoryBudget.Share memory = store.memory().upload(BlobStore.PIECE_BYTES, expected);
+        StreamMemoryBudget.Reservation memory = store.memory().upload(BlobStore.PIECE_BYTES, expected);
         int pieceBytes = memory.pieceBytes();
         String id = names.unique();
-        GarbageEntry.Intent intent = GarbageEntry.Intent.of(new BlobRef(place, id, expected, pieceBytes), names.now());
+        GarbageEntry.UploadIntent intent =
+                GarbageEntry.UploadIntent.of(new BlobRef(place, id, expected, pieceBytes), names.now());
         BlobStore blobs = store.blobs(place);
         if (expectedLength >= 0) { // Otherwise the first piece grows, because most objects are short.
             Bytes begun = piece.toBytes();
             piece = new ByteAccumulator((int) Math.min(pieceBytes, expected));
             piece.add(begun);
         }
-        CompletableFuture<Written> result = table.commit(intent.announce(key))
-                .thenCompose(x -> Loop.whileTrue(() -> fill(pieceBytes).thenCompose(y -> {
+        CompletableFuture<WriteResult> result = table.commit(intent.announce(key))
+                .thenCompose(x -> AsyncLoop.whileTrue(() -> fill(pieceBytes).thenCompose(y -> {
                     S3Error.ENTITY_TOO_LARGE.throwIf(size > MAX_BYTES);
                     if (piece.size() == 0) {
                         return CompletableFuture.completedFuture(false);
                     }
                     // Pieces are digested and written while the next one arrives.
                     CompletableFuture<Void> digest = digest(piece.toBytes());
-                    return room(memory).thenApply(z -> {
+                    return awaitWriteSlot(memory).thenApply(z -> {
                         track(CompletableFuture.allOf(writePiece(blobs, id), digest), memory);
                         piece = new ByteAccumulator(
                                 ended && rest.isEmpty() ? 0 : Math.clamp(expected - storedSize, 0, pieceBytes));
@@ -188,7 +190,7 @@ final class BlobWriter {
                     });
                 })))
                 .thenCompose(x -> written())
-                .thenApply(x -> new Written(
+                .thenApply(x -> new WriteResult(
                         size, md5.value().hex(), Bytes.EMPTY, new BlobRef(place, id, storedSize, pieceBytes), intent));
         Futures.whenDone(result, (written, error) -> {
             memory.release();
@@ -206,12 +208,12 @@ final class BlobWriter {
     private CompletableFuture<Void> writePiece(BlobStore blobs, String id) {
         long index = pieces++;
         Bytes data = piece.toBytes();
-        return store.pace().call(data.size(), () -> blobs.write(id, index, data));
+        return store.throttle().call(data.size(), () -> blobs.write(id, index, data));
     }
 
     /** Adds a piece to the MD5, after the earlier pieces. Encrypted pieces were added before their encryption. */
     private CompletableFuture<Void> digest(Bytes complete) {
-        if (sealer == null) {
+        if (encryptor == null) {
             WorkerPool workers = complete.size() < WORKER_BYTES ? WorkerPool.NONE : store.workers();
             digested = digested.thenCompose(x -> workers.run(() -> md5.update(complete)));
         }
@@ -221,15 +223,15 @@ final class BlobWriter {
     /**
      * Removes the blob of a failed upload now, without waiting for garbage collection, because its space may be needed.
      */
-    private CompletableFuture<Boolean> remove(GarbageEntry.Intent intent) {
+    private CompletableFuture<Boolean> remove(GarbageEntry.UploadIntent intent) {
         return store.blobs(place)
                 .remove(intent.cell().column().utf8(), pieces)
                 .thenCompose(x -> table.commit(new RowChange(key).remove(intent.cell())));
     }
 
     /** Completes when the write window and the memory budget allow another piece to be written. */
-    private CompletableFuture<Void> room(StreamMemoryBudget.Share memory) {
-        return Loop.whileTrue(() -> {
+    private CompletableFuture<Void> awaitWriteSlot(StreamMemoryBudget.Reservation memory) {
+        return AsyncLoop.whileTrue(() -> {
             CompletableFuture<Void> oldest = writes.peek();
             return oldest == null || !oldest.isDone() && writes.size() < WINDOW && memory.borrow(writing)
                     ? CompletableFuture.completedFuture(false)
@@ -238,7 +240,7 @@ final class BlobWriter {
     }
 
     /** Tracks a piece write in flight. Each write beyond the first needs memory borrowed from the budget. */
-    private void track(CompletableFuture<Void> write, StreamMemoryBudget.Share memory) {
+    private void track(CompletableFuture<Void> write, StreamMemoryBudget.Reservation memory) {
         writing++;
         writes.add(write.whenComplete((x, error) -> {
             writing--;
@@ -253,7 +255,7 @@ final class BlobWriter {
 
     /** Reads until the piece has {@code limit} bytes or the stream has ended. */
     private CompletableFuture<Void> fill(int limit) {
-        return Loop.whileTrue(() -> {
+        return AsyncLoop.whileTrue(() -> {
             int fitting = Math.min(rest.size(), limit - piece.size());
             piece.add(rest.slice(0, fitting));
             rest = rest.slice(fitting, rest.size() - fitting);
@@ -261,13 +263,13 @@ final class BlobWriter {
             if (piece.size() == limit || ended) {
                 return CompletableFuture.completedFuture(false);
             }
-            return (sealer == null ? source.nextInto(piece.space()) : source.next()).thenApply(data -> {
+            return (encryptor == null ? source.nextInto(piece.space()) : source.next()).thenApply(data -> {
                 ended = data.isEmpty();
-                if (sealer != null) {
+                if (encryptor != null) {
                     md5.update(data);
                 }
                 size += data.size();
-                rest = sealer == null ? data : ended ? sealer.finish() : sealer.add(data);
+                rest = encryptor == null ? data : ended ? encryptor.finish() : encryptor.add(data);
                 return true;
             });
         });

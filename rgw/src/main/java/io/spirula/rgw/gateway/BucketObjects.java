@@ -3,13 +3,13 @@ package io.spirula.rgw.gateway;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.StreamEncryptor;
-import io.spirula.rgw.gateway.ObjectVersion.Content;
-import io.spirula.rgw.gateway.ObjectVersion.Place;
+import io.spirula.rgw.gateway.ObjectVersion.DataLayout;
+import io.spirula.rgw.gateway.ObjectVersion.DataLocation;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,18 +24,18 @@ import org.jspecify.annotations.Nullable;
 public final class BucketObjects {
     private final ObjectDataStore store;
     private final Bucket bucket;
-    private final ObjectIndex index;
+    private final BucketIndex index;
     private final QuotaEnforcer quotas;
     private final @Nullable User sender;
 
     /**
      * The result of a deletion: the version that is gone and the delete marker that was added, each if there is one.
      */
-    public record Deleted(
+    public record DeleteResult(
             @Nullable ObjectVersion removed, @Nullable ObjectVersion marker) {}
 
     /** A precondition for deleting a version: its position among the versions of its key. */
-    public enum Rank {
+    public enum RequiredVersionPosition {
         ANY,
         /** The version must be noncurrent. */
         OLDER,
@@ -48,7 +48,7 @@ public final class BucketObjects {
      *     owner again
      */
     BucketObjects(
-            ObjectDataStore store, Bucket bucket, ObjectIndex index, QuotaEnforcer quotas, @Nullable User sender) {
+            ObjectDataStore store, Bucket bucket, BucketIndex index, QuotaEnforcer quotas, @Nullable User sender) {
         this.store = store;
         this.bucket = bucket;
         this.index = index;
@@ -72,19 +72,19 @@ public final class BucketObjects {
      * @param condition is called with the key's current version, or null, before the commit; throws to reject the write
      */
     public CompletableFuture<ObjectVersion> put(
-            Bytes key, ObjectDraft draft, ByteSource body, Consumer<@Nullable ObjectVersion> condition) {
+            Bytes key, NewObjectMetadata draft, ByteSource body, Consumer<@Nullable ObjectVersion> condition) {
         DataKey dataKey = draft.key();
-        StreamEncryptor sealer = dataKey == null ? null : new StreamEncryptor(dataKey.cipher(""));
+        StreamEncryptor encryptor = dataKey == null ? null : new StreamEncryptor(dataKey.cipher(""));
         long length = draft.expectedLength();
         return counted(1, length, upload -> {
             requireSpace(draft.storageClass());
-            BlobWriter writer = writer(key, draft.storageClass(), upload.limit(body), sealer);
+            BlobWriter writer = writer(key, draft.storageClass(), upload.limit(body), encryptor);
             return writer.write(length, BlobWriter.INLINE_BYTES, data -> insert(key, draft, data, condition));
         });
     }
 
     /** Runs a write with its object count and size reserved against the quotas; see {@link QuotaEnforcer#upload}. */
-    <T> CompletableFuture<T> counted(int objects, long size, QuotaEnforcer.Storing<T> storing) {
+    <T> CompletableFuture<T> counted(int objects, long size, QuotaEnforcer.ReservedWrite<T> storing) {
         return quotas.upload(bucket, sender, objects, size, storing);
     }
 
@@ -98,28 +98,37 @@ public final class BucketObjects {
         store.driver().requireSpace(bucket.table(), store.placement().place(storageClass));
     }
 
-    BlobWriter writer(Bytes key, String storageClass, ByteSource body, @Nullable StreamEncryptor sealer) {
-        return new BlobWriter(store, index.table(), index.names(), key, storageClass, body, sealer);
+    BlobWriter writer(Bytes key, String storageClass, ByteSource body, @Nullable StreamEncryptor encryptor) {
+        return new BlobWriter(store, index.table(), index.names(), key, storageClass, body, encryptor);
     }
 
     private CompletableFuture<ObjectVersion> insert(
-            Bytes key, ObjectDraft draft, BlobWriter.Written data, Consumer<@Nullable ObjectVersion> condition) {
+            Bytes key,
+            NewObjectMetadata draft,
+            BlobWriter.WriteResult data,
+            Consumer<@Nullable ObjectVersion> condition) {
         Map<String, String> attributes = draft.attributes().apply(data.md5());
         String etag = draft.etag() == null ? data.md5() : draft.etag();
-        Content content =
-                data.blob() != null ? Content.of(data.blob()) : data.size() == 0 ? Content.NONE : Content.INLINE;
+        DataLocation content = data.blob() != null
+                ? DataLocation.of(data.blob())
+                : data.size() == 0 ? DataLocation.NONE : DataLocation.INLINE;
         return index.insert(key, condition, (order, change) -> {
             data.adopt(change);
             ObjectVersion version = version(order, draft, attributes, data.size(), etag, content);
-            if (version.content().place() == Place.INLINE) {
-                change.put(ObjectRow.body(version), data.inline());
+            if (version.content().place() == DataLayout.INLINE) {
+                change.put(BucketIndexEntry.body(version), data.inline());
             }
             return version;
         });
     }
 
     ObjectVersion version(
-            String order, ObjectDraft draft, Map<String, String> attributes, long size, String etag, Content content) {
+            String order,
+            NewObjectMetadata draft,
+            Map<String, String> attributes,
+            long size,
+            String etag,
+            DataLocation content) {
         return new ObjectVersion(
                 order,
                 bucket.versioning() != Versioning.ENABLED,
@@ -149,8 +158,8 @@ public final class BucketObjects {
     }
 
     /** Returns the parts of a version, or an empty list if it was not uploaded in parts. */
-    public CompletableFuture<List<Part>> parts(Bytes key, ObjectVersion version) {
-        return version.content().place() == Place.PARTS
+    public CompletableFuture<List<UploadedPart>> parts(Bytes key, ObjectVersion version) {
+        return version.content().place() == DataLayout.PARTS
                 ? index.parts(key, version)
                 : CompletableFuture.completedFuture(List.of());
     }
@@ -161,7 +170,7 @@ public final class BucketObjects {
      *
      * @param condition gets the version that the deletion concerns, or null if it does not exist
      */
-    public CompletableFuture<Deleted> delete(
+    public CompletableFuture<DeleteResult> delete(
             Bytes key, @Nullable String versionId, String user, Consumer<@Nullable ObjectVersion> condition) {
         return delete(key, versionId, user, condition, false);
     }
@@ -170,57 +179,57 @@ public final class BucketObjects {
      * Deletes the current version for a lifecycle rule. Its delete marker hides no version that another zone has
      * written meanwhile.
      */
-    public CompletableFuture<Deleted> expire(Bytes key, Consumer<@Nullable ObjectVersion> condition) {
+    public CompletableFuture<DeleteResult> expire(Bytes key, Consumer<@Nullable ObjectVersion> condition) {
         return delete(key, null, bucket.owner(), condition, true);
     }
 
-    private CompletableFuture<Deleted> delete(
+    private CompletableFuture<DeleteResult> delete(
             Bytes key,
             @Nullable String versionId,
             String user,
             Consumer<@Nullable ObjectVersion> condition,
             boolean yields) {
         if (versionId != null || bucket.versioning() == Versioning.OFF) {
-            return index.delete(key, versionId, Rank.ANY, condition);
+            return index.delete(key, versionId, RequiredVersionPosition.ANY, condition);
         }
-        ObjectDraft marker = new ObjectDraft(user, "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
-        ObjectIndex.Draft draft = (order, change) ->
-                version(order, marker, Map.of(), 0, "", Content.NONE).asDeleteMarker();
-        Function<Consumer<@Nullable ObjectVersion>, CompletableFuture<Deleted>> mark =
-                check -> index.insert(key, check, draft, yields).thenApply(version -> new Deleted(null, version));
+        NewObjectMetadata marker = new NewObjectMetadata(user, "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
+        BucketIndex.VersionFactory draft = (order, change) ->
+                version(order, marker, Map.of(), 0, "", DataLocation.NONE).asDeleteMarker();
+        Function<Consumer<@Nullable ObjectVersion>, CompletableFuture<DeleteResult>> mark =
+                check -> index.insert(key, check, draft, yields).thenApply(version -> new DeleteResult(null, version));
         return mark.apply(condition.andThen(this::requireEffect))
-                .exceptionallyCompose(
-                        Failures.on(NothingToHide.class, () -> ifQuotasAdmit(() -> mark.apply(condition))));
+                .exceptionallyCompose(FutureFailures.on(
+                        RedundantDeleteMarker.class, () -> ifQuotasAdmit(() -> mark.apply(condition))));
     }
 
     /**
-     * Throws {@link NothingToHide} if a new delete marker would hide no object. While versioning is suspended, a marker
-     * on top of another one is still written, because it replaces the key's older null version.
+     * Throws {@link RedundantDeleteMarker} if a new delete marker would hide no object. While versioning is suspended,
+     * a marker on top of another one is still written, because it replaces the key's older null version.
      */
     private void requireEffect(@Nullable ObjectVersion current) {
         if (current == null || current.deleteMarker() && bucket.versioning() == Versioning.ENABLED) {
-            throw new NothingToHide();
+            throw new RedundantDeleteMarker();
         }
     }
 
     /** Adds a delete marker that hides nothing. The key is deleted already, so a full quota is no error. */
-    private CompletableFuture<Deleted> ifQuotasAdmit(Supplier<CompletableFuture<Deleted>> mark) {
+    private CompletableFuture<DeleteResult> ifQuotasAdmit(Supplier<CompletableFuture<DeleteResult>> mark) {
         return counted(1, 0, upload -> mark.get())
-                .exceptionallyCompose(
-                        error -> Failures.cause(error) instanceof S3Exception e && e.error() == S3Error.QUOTA_EXCEEDED
-                                ? CompletableFuture.completedFuture(new Deleted(null, null))
+                .exceptionallyCompose(error ->
+                        FutureFailures.cause(error) instanceof S3Exception e && e.error() == S3Error.QUOTA_EXCEEDED
+                                ? CompletableFuture.completedFuture(new DeleteResult(null, null))
                                 : CompletableFuture.failedFuture(error));
     }
 
     /** A key has no current object for a delete marker to hide. */
-    private static final class NothingToHide extends RuntimeException {}
+    private static final class RedundantDeleteMarker extends RuntimeException {}
 
     /**
      * Deletes a version permanently. Fails with PreconditionFailed if its position among the key's versions no longer
      * matches {@code rank}.
      */
-    public CompletableFuture<Deleted> deleteVersion(
-            Bytes key, String versionId, Rank rank, Consumer<@Nullable ObjectVersion> condition) {
+    public CompletableFuture<DeleteResult> deleteVersion(
+            Bytes key, String versionId, RequiredVersionPosition rank, Consumer<@Nullable ObjectVersion> condition) {
         return index.delete(key, versionId, rank, condition);
     }
 
@@ -241,11 +250,11 @@ public final class BucketObjects {
         return new StorageClassTransition(store, index).run(key, version, storageClass);
     }
 
-    public CompletableFuture<ObjectListing> list(ObjectListing.Range range) {
+    public CompletableFuture<ObjectListing> list(ObjectListing.Query range) {
         return ObjectListing.objects(index.table(), range);
     }
 
-    public CompletableFuture<ObjectListing> listVersions(ObjectListing.Range range) {
+    public CompletableFuture<ObjectListing> listVersions(ObjectListing.Query range) {
         return ObjectListing.versions(index.table(), range);
     }
 

@@ -2,15 +2,15 @@ package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.Attempt;
-import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.AttemptOutcome;
+import io.spirula.rgw.stream.FutureFailures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -73,7 +73,7 @@ public final class BucketRegistry {
      */
     public CompletableFuture<@Nullable Bucket> create(Bucket draft) {
         Bucket bucket = draft.copy(draft.name(), names.unique(), names.now());
-        Cell cell = cell(bucket.tenant(), bucket.name());
+        TableCell cell = cell(bucket.tenant(), bucket.name());
         return table.read(ROW, List.of(cell)).thenCompose(cells -> {
             if (cells.containsKey(cell)) {
                 return CompletableFuture.completedFuture(null);
@@ -97,7 +97,7 @@ public final class BucketRegistry {
      * is taken.
      */
     public CompletableFuture<Boolean> restore(Bucket bucket) {
-        Cell cell = cell(bucket.tenant(), bucket.name());
+        TableCell cell = cell(bucket.tenant(), bucket.name());
         RowChange change = new RowChange(ROW)
                 .replace(cell, null, Bucket.CODEC.toBytes(bucket))
                 .put(owned(bucket), Bytes.EMPTY);
@@ -119,8 +119,8 @@ public final class BucketRegistry {
 
     /** Changes a bucket. Fails with NoSuchBucket if it was removed, even if another bucket has its name now. */
     public CompletableFuture<Bucket> update(Bucket bucket, UnaryOperator<Bucket> edit) {
-        Cell cell = cell(bucket.tenant(), bucket.name());
-        return Loop.retry(attempt -> table.read(ROW, List.of(cell)).thenCompose(cells -> {
+        TableCell cell = cell(bucket.tenant(), bucket.name());
+        return AsyncLoop.retry(attempt -> table.read(ROW, List.of(cell)).thenCompose(cells -> {
             Bytes stored = cells.get(cell);
             Bucket before = stored == null ? null : Bucket.CODEC.fromBytes(stored);
             if (before == null || !before.id().equals(bucket.id())) {
@@ -131,7 +131,7 @@ public final class BucketRegistry {
             if (!after.owner().equals(before.owner())) {
                 change.remove(owned(before)).put(owned(after), Bytes.EMPTY);
             }
-            return table.commit(change).thenApply(held -> Attempt.doneIf(held, after));
+            return table.commit(change).thenApply(held -> AttemptOutcome.doneIf(held, after));
         }));
     }
 
@@ -141,8 +141,8 @@ public final class BucketRegistry {
      * @return false if the bucket has changed since, or if the new name is taken
      */
     public CompletableFuture<Boolean> move(Bucket before, Bucket after) {
-        Cell from = cell(before.tenant(), before.name());
-        Cell to = cell(after.tenant(), after.name());
+        TableCell from = cell(before.tenant(), before.name());
+        TableCell to = cell(after.tenant(), after.name());
         RowChange change = new RowChange(ROW).expect(from, Bucket.CODEC.toBytes(before));
         if (!from.equals(to)) {
             change.expect(to, null).remove(from);
@@ -180,11 +180,11 @@ public final class BucketRegistry {
 
     /** Removes a bucket whose table is sealed, unless another request has done so. */
     public CompletableFuture<Void> removeSealed(Bucket bucket) {
-        return Loop.whileTrue(() -> findAgain(bucket).thenCompose(current -> {
+        return AsyncLoop.whileTrue(() -> findAgain(bucket).thenCompose(current -> {
             if (current == null) {
                 return CompletableFuture.completedFuture(false);
             }
-            Cell cell = cell(current.tenant(), current.name());
+            TableCell cell = cell(current.tenant(), current.name());
             Bytes value = Bucket.CODEC.toBytes(current);
             return table.commit(new RowChange(ROW)
                             .remove(cell, value)
@@ -239,9 +239,9 @@ public final class BucketRegistry {
         StorageUsage.Sum sum = new StorageUsage.Sum();
         Function<Bucket, CompletableFuture<?>> add = bucket ->
                 usage(bucket).exceptionally(ifRemoved(StorageUsage.NONE)).thenAccept(sum::add);
-        return Loop.<Bucket>pages(
+        return AsyncLoop.<Bucket>pages(
                         last -> ownedBuckets(user, last == null ? "" : last.name(), PARALLEL_READS),
-                        page -> Loop.inBatches(page.iterator(), PARALLEL_READS, add))
+                        page -> AsyncLoop.inBatches(page.iterator(), PARALLEL_READS, add))
                 .thenApply(x -> sum.total());
     }
 
@@ -253,14 +253,14 @@ public final class BucketRegistry {
             if (isRemoved(error)) {
                 return none;
             }
-            throw new CompletionException(Failures.cause(error));
+            throw new CompletionException(FutureFailures.cause(error));
         };
     }
 
     /** Returns whether an access to a bucket's table has failed because the bucket is being removed, or was. */
     private static boolean isRemoved(Throwable error) {
-        Throwable cause = Failures.cause(error);
-        return cause instanceof StoreException.Missing || cause instanceof StoreException.Sealed;
+        Throwable cause = FutureFailures.cause(error);
+        return cause instanceof StoreException.Missing || cause instanceof StoreException.TableSealed;
     }
 
     /**
@@ -294,10 +294,10 @@ public final class BucketRegistry {
             Function<@Nullable Bucket, CompletableFuture<List<Bucket>>> next,
             Function<Bucket, ? extends CompletableFuture<?>> action) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        Function<Bucket, CompletableFuture<?>> attempt = bucket -> Failures.attempt(
+        Function<Bucket, CompletableFuture<?>> attempt = bucket -> FutureFailures.attempt(
                         () -> action.apply(bucket).thenApply(x -> true))
-                .exceptionally(error -> isRemoved(error) || result.completeExceptionally(Failures.cause(error)));
-        return Loop.pages(next, page -> Loop.each(page, attempt)).thenCompose(x -> {
+                .exceptionally(error -> isRemoved(error) || result.completeExceptionally(FutureFailures.cause(error)));
+        return AsyncLoop.pages(next, page -> AsyncLoop.each(page, attempt)).thenCompose(x -> {
             result.complete(null);
             return result;
         });
@@ -317,7 +317,7 @@ public final class BucketRegistry {
     CompletableFuture<Void> eachDropped(Instant now, Function<Bucket, ? extends CompletableFuture<?>> action) {
         Instant oldest = now.minus(LONGEST_CREATION);
         return listed(NEW, "")
-                .thenCompose(begun -> Loop.each(
+                .thenCompose(begun -> AsyncLoop.each(
                         begun,
                         bucket -> bucket.created().isBefore(oldest) ? abandon(bucket) : CompletableFuture.allOf()))
                 .thenCompose(x -> eachPage(last -> listed(DROPPED, last == null ? "" : last.id() + "\0"), action));
@@ -349,13 +349,13 @@ public final class BucketRegistry {
                 change.put(listed(ORPHAN, old), Bucket.CODEC.toBytes(old));
             }
         }
-        return Loop.each(after.values(), added -> {
+        return AsyncLoop.each(after.values(), added -> {
             change.remove(listed(NEW, added)).remove(listed(DROPPED, added)).remove(listed(ORPHAN, added));
             return store.createTable(added.table());
         });
     }
 
-    private static Map<String, Bucket> bucketsIn(Map<Cell, Optional<Bytes>> cells) {
+    private static Map<String, Bucket> bucketsIn(Map<TableCell, Optional<Bytes>> cells) {
         Map<String, Bucket> byId = new TreeMap<>();
         cells.forEach((cell, value) -> value.filter(x -> cell.section() == TableSection.BUCKET)
                 .map(Bucket.CODEC::fromBytes)
@@ -387,23 +387,23 @@ public final class BucketRegistry {
     }
 
     /** Returns the cell of the root table that holds a bucket's metadata. */
-    public static Cell cell(String tenant, String name) {
-        return new Cell(TableSection.BUCKET, Bytes.of(tenant + "/" + name));
+    public static TableCell cell(String tenant, String name) {
+        return new TableCell(TableSection.BUCKET, Bytes.of(tenant + "/" + name));
     }
 
-    private static Cell owned(Bucket bucket) {
-        return new Cell(TableSection.OWNED_BUCKET, Bytes.of(bucket.owner() + "/" + bucket.name()));
+    private static TableCell owned(Bucket bucket) {
+        return new TableCell(TableSection.OWNED_BUCKET, Bytes.of(bucket.owner() + "/" + bucket.name()));
     }
 
     /**
      * Returns whether a cell of the root table is read only by scans, such as an entry in a user's bucket list. Such
      * cells are never cached.
      */
-    static boolean isOnlyListed(Bytes row, Cell cell) {
+    static boolean isOnlyListed(Bytes row, TableCell cell) {
         return cell.section() == TableSection.OWNED_BUCKET || cell.section() == TableSection.SETTING && row.equals(ROW);
     }
 
-    private static Cell listed(String list, Bucket bucket) {
-        return new Cell(TableSection.SETTING, Bytes.of(list + bucket.id()));
+    private static TableCell listed(String list, Bucket bucket) {
+        return new TableCell(TableSection.SETTING, Bytes.of(list + bucket.id()));
     }
 }

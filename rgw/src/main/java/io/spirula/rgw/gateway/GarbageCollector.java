@@ -2,14 +2,14 @@ package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.FutureFailures;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -31,27 +31,27 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
     private static final int CONCURRENT = 8;
 
     /** The result of a garbage collection pass: the number of blobs removed, and of blobs that are not due yet. */
-    public record Collected(long removed, long waiting) {}
+    public record Result(long removed, long waiting) {}
 
     /** Counts the blobs during a collection. */
-    private static final class Tally {
+    private static final class BlobCounts {
         private long removed;
         private long waiting;
 
-        void add(Collected more) {
+        void add(Result more) {
             removed += more.removed;
             waiting += more.waiting;
         }
 
-        Collected total() {
-            return new Collected(removed, waiting);
+        Result total() {
+            return new Result(removed, waiting);
         }
     }
 
     /** Collects the garbage of all buckets. If that fails for some of it, the rest is collected nevertheless. */
-    public CompletableFuture<Collected> collect(boolean evenIfNotDue) {
+    public CompletableFuture<Result> collect(boolean evenIfNotDue) {
         Instant due = evenIfNotDue ? Instant.MAX : clock.now();
-        Tally tally = new Tally();
+        BlobCounts tally = new BlobCounts();
         CompletableFuture<Void> existing = buckets.each(bucket -> {
             Table table = store.table(bucket.table());
             return inAnyCase(
@@ -78,10 +78,10 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
      *
      * @param blobs the placement targets of its blobs, by blob id
      */
-    public record Waiting(String name, Instant due, Map<String, String> blobs) {}
+    public record PendingEntry(String name, Instant due, Map<String, String> blobs) {}
 
     /** Passes the garbage entries that are due to {@code reader}, or all entries if {@code evenIfNotDue}. */
-    public CompletableFuture<Void> list(boolean evenIfNotDue, Consumer<Waiting> reader) {
+    public CompletableFuture<Void> list(boolean evenIfNotDue, Consumer<PendingEntry> reader) {
         Instant due = evenIfNotDue ? Instant.MAX : clock.now();
         Function<Bucket, CompletableFuture<Void>> lister =
                 bucket -> ScanPosition.start(TableSection.GARBAGE).eachPage(store.table(bucket.table()), PAGE, page -> {
@@ -90,7 +90,7 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
                         if (!garbage.due().isAfter(due)) {
                             Map<String, String> places = new LinkedHashMap<>();
                             garbage.blobs().forEach(blob -> places.put(blob.id(), blob.place()));
-                            reader.accept(new Waiting(entry.column().utf8(), garbage.due(), places));
+                            reader.accept(new PendingEntry(entry.column().utf8(), garbage.due(), places));
                         }
                     }
                     return CompletableFuture.allOf();
@@ -107,9 +107,9 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
         CompletableFuture<Void> result = new CompletableFuture<>();
         Function<Table.Entry, CompletableFuture<Boolean>> attempt = entry -> CompletableFuture.completedFuture(entry)
                 .thenCompose(action)
-                .handle((x, error) -> error == null || result.completeExceptionally(Failures.cause(error)));
+                .handle((x, error) -> error == null || result.completeExceptionally(FutureFailures.cause(error)));
         return ScanPosition.start(section)
-                .eachPage(table, PAGE, page -> Loop.each(page, CONCURRENT, attempt))
+                .eachPage(table, PAGE, page -> AsyncLoop.each(page, CONCURRENT, attempt))
                 .thenCompose(x -> {
                     result.complete(null);
                     return result;
@@ -121,9 +121,9 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
      * ended the upload did not.
      */
     private static CompletableFuture<Void> discardLateParts(Table table) {
-        Map<Cell, CompletableFuture<Boolean>> lastUpload = new HashMap<>();
+        Map<TableCell, CompletableFuture<Boolean>> lastUpload = new HashMap<>();
         return each(table, TableSection.PART, entry -> {
-            Cell upload = MultipartUploads.uploadOfPart(entry.column());
+            TableCell upload = MultipartUploads.uploadOfPart(entry.column());
             lastUpload.keySet().retainAll(List.of(upload));
             return lastUpload
                     .computeIfAbsent(
@@ -138,24 +138,24 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
      * its cell is then gone.
      */
     private static CompletableFuture<Void> discardPart(Table table, Table.Entry entry) {
-        Cell cell = new Cell(TableSection.PART, entry.column());
-        Part part = Part.CODEC.fromBytes(entry.value());
+        TableCell cell = new TableCell(TableSection.PART, entry.column());
+        UploadedPart part = UploadedPart.CODEC.fromBytes(entry.value());
         GarbageEntry garbage = new GarbageEntry(Instant.EPOCH, List.of(part.blob()));
         return table.commit(new RowChange(entry.row())
                         .remove(cell, entry.value())
-                        .add(ObjectIndex.PARTS, -Quota.rounded(part.size()))
+                        .add(BucketIndex.PARTS, -Quota.rounded(part.size()))
                         .put(GarbageEntry.cell(entry.column().utf8()), GarbageEntry.CODEC.toBytes(garbage)))
                 .thenAccept(x -> {});
     }
 
     /** Collects the garbage of a deleted bucket, including the parts of its unfinished multipart uploads. */
-    private CompletableFuture<Collected> collectDropped(Table table, Instant due) {
+    private CompletableFuture<Result> collectDropped(Table table, Instant due) {
         return each(table, TableSection.PART, entry -> {
-                    BlobRef blob = Part.CODEC.fromBytes(entry.value()).blob();
-                    return remove(table, entry.row(), new Cell(TableSection.PART, entry.column()), List.of(blob));
+                    BlobRef blob = UploadedPart.CODEC.fromBytes(entry.value()).blob();
+                    return remove(table, entry.row(), new TableCell(TableSection.PART, entry.column()), List.of(blob));
                 })
                 .thenCompose(x -> collect(table, due, true))
-                .exceptionally(BucketRegistry.ifRemoved(new Collected(0, 0)));
+                .exceptionally(BucketRegistry.ifRemoved(new Result(0, 0)));
     }
 
     /**
@@ -163,8 +163,8 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
      *
      * @param isSealed whether the table is sealed, so that no upload in flight can still commit one of these blobs
      */
-    private CompletableFuture<Collected> collect(Table table, Instant due, boolean isSealed) {
-        Tally tally = new Tally();
+    private CompletableFuture<Result> collect(Table table, Instant due, boolean isSealed) {
+        BlobCounts tally = new BlobCounts();
         return each(table, TableSection.GARBAGE, entry -> {
                     GarbageEntry garbage = GarbageEntry.CODEC.fromBytes(entry.value());
                     if (garbage.due().isAfter(due)) {
@@ -182,8 +182,8 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
      * upload can no longer commit the blob. If the upload may still be writing, the entry stays until it is due.
      */
     private CompletableFuture<Void> collect(Table table, Table.Entry entry, GarbageEntry garbage, boolean isSealed) {
-        Cell cell = new Cell(TableSection.GARBAGE, entry.column());
-        if (isSealed || !GarbageEntry.Intent.isListedBy(cell, garbage)) {
+        TableCell cell = new TableCell(TableSection.GARBAGE, entry.column());
+        if (isSealed || !GarbageEntry.UploadIntent.isListedBy(cell, garbage)) {
             return remove(table, entry.row(), cell, garbage.blobs());
         }
         boolean isUpload = garbage.due().isAfter(clock.now());
@@ -199,13 +199,13 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
     }
 
     /** Removes blobs, and then the cell that lists them. */
-    private CompletableFuture<Void> remove(Table table, Bytes row, Cell cell, List<BlobRef> blobs) {
+    private CompletableFuture<Void> remove(Table table, Bytes row, TableCell cell, List<BlobRef> blobs) {
         return remove(blobs)
                 .thenCompose(x -> table.commit(new RowChange(row).remove(cell)))
                 .thenAccept(x -> {});
     }
 
     private CompletableFuture<Void> remove(List<BlobRef> blobs) {
-        return Loop.each(blobs, blob -> store.blobs(blob.place()).remove(blob.id(), blob.pieces()));
+        return AsyncLoop.each(blobs, blob -> store.blobs(blob.place()).remove(blob.id(), blob.pieces()));
     }
 }

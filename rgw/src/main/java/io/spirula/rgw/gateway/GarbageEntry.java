@@ -4,8 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,20 +24,20 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received) {
         this(due, blobs, -1);
     }
 
-    public static Cell cell(String name) {
-        return new Cell(TableSection.GARBAGE, Bytes.of(name));
+    public static TableCell cell(String name) {
+        return new TableCell(TableSection.GARBAGE, Bytes.of(name));
     }
 
     /**
      * The garbage collection entry that covers a blob while it is being uploaded. The commit that links the blob to an
      * object removes it.
      */
-    record Intent(Cell cell, Bytes listed) {
+    record UploadIntent(TableCell cell, Bytes listed) {
         /** The time after which the blob of an unfinished upload is garbage collected, which fails the upload. */
         private static final Duration LONGEST_UPLOAD = Duration.ofDays(1);
 
-        static Intent of(BlobRef blob, Instant now) {
-            return new Intent(
+        static UploadIntent of(BlobRef blob, Instant now) {
+            return new UploadIntent(
                     GarbageEntry.cell(blob.id()),
                     CODEC.toBytes(new GarbageEntry(now.plus(LONGEST_UPLOAD), List.of(blob))));
         }
@@ -46,7 +46,7 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received) {
          * Returns whether a garbage collection entry belongs to an upload or to a transfer from another zone, not to
          * deleted data.
          */
-        static boolean isListedBy(Cell cell, GarbageEntry garbage) {
+        static boolean isListedBy(TableCell cell, GarbageEntry garbage) {
             return garbage.received() >= 0
                     || garbage.blobs().size() == 1
                             && cell.equals(

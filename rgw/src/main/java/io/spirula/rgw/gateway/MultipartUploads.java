@@ -5,17 +5,17 @@ import static java.util.Objects.requireNonNull;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.crypt.DataKey;
 import io.spirula.rgw.crypt.StreamEncryptor;
-import io.spirula.rgw.gateway.ObjectVersion.Content;
+import io.spirula.rgw.gateway.ObjectVersion.DataLocation;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.SectionScanner;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.Attempt;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.AttemptOutcome;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.stream.Step;
+import io.spirula.rgw.stream.LoopStep;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,11 +35,11 @@ public final class MultipartUploads {
     public static final int MAX_PARTS = 10_000;
 
     private final BucketObjects objects;
-    private final ObjectIndex index;
+    private final BucketIndex index;
     private final Table table;
     private final IdGenerator names;
 
-    MultipartUploads(BucketObjects objects, ObjectIndex index) {
+    MultipartUploads(BucketObjects objects, BucketIndex index) {
         this.objects = objects;
         this.index = index;
         table = index.table();
@@ -60,13 +60,13 @@ public final class MultipartUploads {
     }
 
     /** A page of an upload's parts, and whether more follow. */
-    public record PartPage(List<Part> parts, boolean more) {}
+    public record PartPage(List<UploadedPart> parts, boolean more) {}
 
     /**
      * Starts a multipart upload, which counts as one object against the quotas. Fails with QuotaExceeded if that
      * exceeds one.
      */
-    public CompletableFuture<MultipartUpload> start(Bytes key, ObjectDraft draft, String initiator) {
+    public CompletableFuture<MultipartUpload> start(Bytes key, NewObjectMetadata draft, String initiator) {
         MultipartUpload upload = new MultipartUpload(
                 names.unique(),
                 initiator,
@@ -78,7 +78,7 @@ public final class MultipartUploads {
                 draft.attributes().apply(""));
         RowChange change = new RowChange(key)
                 .put(cell(upload.id()), MultipartUpload.CODEC.toBytes(upload))
-                .add(ObjectIndex.PLACEHOLDERS, 1);
+                .add(BucketIndex.PLACEHOLDERS, 1);
         return objects.counted(1, 0, counted -> {
                     objects.requireSpace(draft.storageClass());
                     return table.commit(change);
@@ -104,7 +104,7 @@ public final class MultipartUploads {
      * @param checksums gets the data's MD5 in hexadecimal digits after the last byte has arrived; may throw to refuse
      *     it
      */
-    public CompletableFuture<Part> putPart(
+    public CompletableFuture<UploadedPart> putPart(
             Bytes key,
             MultipartUpload upload,
             int number,
@@ -113,32 +113,34 @@ public final class MultipartUploads {
             @Nullable DataKey dataKey,
             Function<String, Map<String, String>> checksums) {
         String salt = names.unique();
-        StreamEncryptor sealer = dataKey == null ? null : new StreamEncryptor(dataKey.cipher(salt));
-        Function<BlobWriter.Written, CompletableFuture<Part>> use = data -> {
+        StreamEncryptor encryptor = dataKey == null ? null : new StreamEncryptor(dataKey.cipher(salt));
+        Function<BlobWriter.WriteResult, CompletableFuture<UploadedPart>> use = data -> {
             BlobRef blob = requireNonNull(data.blob());
-            Part part = new Part(number, blob, data.size(), salt, data.md5(), names.now(), checksums.apply(data.md5()));
+            UploadedPart part = new UploadedPart(
+                    number, blob, data.size(), salt, data.md5(), names.now(), checksums.apply(data.md5()));
             return insert(key, upload, part, data);
         };
         return objects.counted(
                 0,
                 expectedLength,
-                counted -> objects.writer(key, upload.storageClass(), counted.limit(body), sealer)
+                counted -> objects.writer(key, upload.storageClass(), counted.limit(body), encryptor)
                         .write(expectedLength, -1, use));
     }
 
     /** Adds a part to an upload, in place of an earlier one with its number. */
-    private CompletableFuture<Part> insert(Bytes key, MultipartUpload upload, Part part, BlobWriter.Written data) {
-        Cell cell = partCell(upload.id(), part.number());
-        return ObjectIndex.repeat(attempt -> table.read(key, List.of(cell)).thenCompose(cells -> {
+    private CompletableFuture<UploadedPart> insert(
+            Bytes key, MultipartUpload upload, UploadedPart part, BlobWriter.WriteResult data) {
+        TableCell cell = partCell(upload.id(), part.number());
+        return BucketIndex.repeat(attempt -> table.read(key, List.of(cell)).thenCompose(cells -> {
             Bytes replaced = cells.get(cell);
             RowChange change = new RowChange(key)
                     .expect(cell(upload.id()), MultipartUpload.CODEC.toBytes(upload))
-                    .replace(cell, replaced, Part.CODEC.toBytes(part));
+                    .replace(cell, replaced, UploadedPart.CODEC.toBytes(part));
             data.adopt(change);
-            change.add(ObjectIndex.PARTS, Quota.rounded(part.size()));
+            change.add(BucketIndex.PARTS, Quota.rounded(part.size()));
             if (replaced != null) {
-                Part old = Part.CODEC.fromBytes(replaced);
-                change.add(ObjectIndex.PARTS, -Quota.rounded(old.size()));
+                UploadedPart old = UploadedPart.CODEC.fromBytes(replaced);
+                change.add(BucketIndex.PARTS, -Quota.rounded(old.size()));
                 index.discard(List.of(old.blob()), change);
             }
             return commit(change, upload, part);
@@ -149,36 +151,39 @@ public final class MultipartUploads {
      * Commits a change of a multipart upload once. After a conflict, asks for a retry, or fails with NoSuchUpload if
      * the upload was completed or aborted.
      */
-    private <T> CompletableFuture<Attempt<T>> commit(RowChange change, MultipartUpload upload, T result) {
+    private <T> CompletableFuture<AttemptOutcome<T>> commit(RowChange change, MultipartUpload upload, T result) {
         return table.commit(change)
-                .thenCompose(held -> unlessEnded(change.row(), upload, Attempt.doneIf(held, result)));
+                .thenCompose(held -> unlessEnded(change.row(), upload, AttemptOutcome.doneIf(held, result)));
     }
 
     /**
      * Returns the outcome of a commit attempt. If it asks for a retry although the multipart upload is gone, fails with
      * NoSuchUpload instead.
      */
-    private <T> CompletableFuture<Attempt<T>> unlessEnded(Bytes key, MultipartUpload upload, Attempt<T> outcome) {
-        return outcome instanceof Attempt.Done
+    private <T> CompletableFuture<AttemptOutcome<T>> unlessEnded(
+            Bytes key, MultipartUpload upload, AttemptOutcome<T> outcome) {
+        return outcome instanceof AttemptOutcome.Done
                 ? CompletableFuture.completedFuture(outcome)
                 : find(key, upload.id()).thenApply(x -> outcome);
     }
 
     /** Returns up to {@code max} parts with numbers above {@code after}. */
     public CompletableFuture<PartPage> parts(Bytes key, String id, int after, int max) {
-        List<Part> parts = new ArrayList<>();
-        return Loop.iterate(after, last -> {
+        List<UploadedPart> parts = new ArrayList<>();
+        return AsyncLoop.iterate(after, last -> {
             Bytes from = partCell(id, last + 1).column();
             int wanted = Math.max(1, max - parts.size() + 1);
             return table.scanUpTo(TableSection.PART, key, from, key, wanted).thenApply(page -> {
                 for (Table.Entry entry : page.entries()) {
                     boolean isOwn = entry.column().startsWith(Bytes.of(id));
                     if (!isOwn || parts.size() == max) {
-                        return Step.last(new PartPage(parts, isOwn));
+                        return LoopStep.last(new PartPage(parts, isOwn));
                     }
-                    parts.add(Part.CODEC.fromBytes(entry.value()));
+                    parts.add(UploadedPart.CODEC.fromBytes(entry.value()));
                 }
-                return page.more() ? Step.next(parts.getLast().number()) : Step.last(new PartPage(parts, false));
+                return page.more()
+                        ? LoopStep.next(parts.getLast().number())
+                        : LoopStep.last(new PartPage(parts, false));
             });
         });
     }
@@ -191,7 +196,7 @@ public final class MultipartUploads {
     /**
      * Lists multipart uploads in the order of their keys and ids. The range's version marker is the upload id marker.
      */
-    public CompletableFuture<UploadPage> list(ObjectListing.Range range) {
+    public CompletableFuture<UploadPage> list(ObjectListing.Query range) {
         List<UploadPage.Entry> uploads = new ArrayList<>();
         List<Bytes> prefixes = new ArrayList<>();
         boolean within = range.afterVersion() != null && range.after().compareTo(range.prefix()) >= 0;
@@ -201,7 +206,7 @@ public final class MultipartUploads {
                 within ? range.after() : range.start(),
                 within ? Bytes.of(range.afterVersion() + "\0") : Bytes.EMPTY,
                 range.max() + 1);
-        return Loop.iterate(
+        return AsyncLoop.iterate(
                 ListCursor.START,
                 at -> scan.peek().thenApply(entry -> {
                     boolean more =
@@ -210,25 +215,25 @@ public final class MultipartUploads {
                             || !more
                             || uploads.size() + prefixes.size() == range.max()
                             || at.bytes >= Table.PAGE_BYTES) {
-                        return Step.last(new UploadPage(uploads, prefixes, more, at.key, at.id));
+                        return LoopStep.last(new UploadPage(uploads, prefixes, more, at.key, at.id));
                     }
                     Bytes common = range.commonPrefix(entry.row());
                     if (common != null) {
                         prefixes.add(common);
                         scan.seek(ObjectListing.successor(common));
-                        return Step.next(new ListCursor(common, "", at.bytes));
+                        return LoopStep.next(new ListCursor(common, "", at.bytes));
                     }
                     MultipartUpload upload = MultipartUpload.CODEC.fromBytes(entry.value());
                     uploads.add(new UploadPage.Entry(entry.row(), upload));
                     scan.advance();
-                    return Step.next(new ListCursor(
+                    return LoopStep.next(new ListCursor(
                             entry.row(), upload.id(), at.bytes + entry.value().size()));
                 }));
     }
 
     /** Aborts a multipart upload and queues its parts for garbage collection. */
     public CompletableFuture<Void> abort(Bytes key, MultipartUpload upload) {
-        return Loop.retry(attempt -> parts(key, upload.id(), 0, MAX_PARTS).thenCompose(page -> {
+        return AsyncLoop.retry(attempt -> parts(key, upload.id(), 0, MAX_PARTS).thenCompose(page -> {
                     RowChange change = new RowChange(key);
                     end(upload, change);
                     removeAll(page.parts(), Set.of(), upload, change);
@@ -253,16 +258,16 @@ public final class MultipartUploads {
 
     /** Adds the removal of a multipart upload to a change, with the precondition that the upload still exists. */
     private static void end(MultipartUpload upload, RowChange change) {
-        change.remove(cell(upload.id()), MultipartUpload.CODEC.toBytes(upload)).add(ObjectIndex.PLACEHOLDERS, -1);
+        change.remove(cell(upload.id()), MultipartUpload.CODEC.toBytes(upload)).add(BucketIndex.PLACEHOLDERS, -1);
     }
 
     /** Removes the parts of an upload. The blobs of parts that are not in {@code used} become garbage. */
-    private void removeAll(List<Part> parts, Set<Integer> used, MultipartUpload upload, RowChange change) {
+    private void removeAll(List<UploadedPart> parts, Set<Integer> used, MultipartUpload upload, RowChange change) {
         List<BlobRef> unused = new ArrayList<>();
-        for (Part part : parts) {
-            Cell cell = partCell(upload.id(), part.number());
-            change.expect(cell, Part.CODEC.toBytes(part)).remove(cell);
-            change.add(ObjectIndex.PARTS, -Quota.rounded(part.size()));
+        for (UploadedPart part : parts) {
+            TableCell cell = partCell(upload.id(), part.number());
+            change.expect(cell, UploadedPart.CODEC.toBytes(part)).remove(cell);
+            change.add(BucketIndex.PARTS, -Quota.rounded(part.size()));
             if (!used.contains(part.number())) {
                 unused.add(part.blob());
             }
@@ -276,7 +281,7 @@ public final class MultipartUploads {
      * @param parts the parts that it consists of, in order
      * @param attributes its attributes in addition to those that the upload was started with
      */
-    public record Assembly(List<Part> parts, String etag, Map<String, String> attributes) {}
+    public record CompletedObject(List<UploadedPart> parts, String etag, Map<String, String> attributes) {}
 
     /**
      * Completes a multipart upload. After a conflict with another write of the key, reads the parts again, because one
@@ -288,9 +293,9 @@ public final class MultipartUploads {
     public CompletableFuture<ObjectVersion> complete(
             Bytes key,
             MultipartUpload upload,
-            Function<Map<Integer, Part>, Assembly> assemble,
+            Function<Map<Integer, UploadedPart>, CompletedObject> assemble,
             Consumer<@Nullable ObjectVersion> condition) {
-        CompletableFuture<ObjectVersion> completed = ObjectIndex.repeat(number -> parts(key, upload.id(), 0, MAX_PARTS)
+        CompletableFuture<ObjectVersion> completed = BucketIndex.repeat(number -> parts(key, upload.id(), 0, MAX_PARTS)
                 .thenApply(page -> draft(upload, page.parts(), assemble))
                 .thenCompose(draft -> objects.counted(0, 0, counted -> index.tryInsert(key, condition, draft, number)))
                 .thenCompose(outcome -> unlessEnded(key, upload, outcome)));
@@ -301,40 +306,43 @@ public final class MultipartUploads {
     }
 
     /** Returns the factory of the object version that replaces a multipart upload and its stored parts. */
-    private ObjectIndex.Draft draft(
-            MultipartUpload upload, List<Part> stored, Function<Map<Integer, Part>, Assembly> assemble) {
-        Map<Integer, Part> byNumber = new HashMap<>();
+    private BucketIndex.VersionFactory draft(
+            MultipartUpload upload,
+            List<UploadedPart> stored,
+            Function<Map<Integer, UploadedPart>, CompletedObject> assemble) {
+        Map<Integer, UploadedPart> byNumber = new HashMap<>();
         stored.forEach(part -> byNumber.put(part.number(), part));
-        Assembly assembly = assemble.apply(byNumber);
-        List<Part> chosen = assembly.parts();
+        CompletedObject assembly = assemble.apply(byNumber);
+        List<UploadedPart> chosen = assembly.parts();
         Set<Integer> used = new HashSet<>();
         chosen.forEach(part -> used.add(part.number()));
         Map<String, String> attributes = new TreeMap<>(upload.attributes());
         attributes.putAll(assembly.attributes());
         attributes.put(ObjectAttributeNames.UPLOAD, upload.id());
         attributes.put(ObjectAttributeNames.PARTS, Integer.toString(chosen.size()));
-        long size = chosen.stream().mapToLong(Part::size).sum();
-        ObjectDraft object =
-                new ObjectDraft(upload.owner(), upload.storageClass(), size, upload.acl(), upload.headers(), Map::of);
+        long size = chosen.stream().mapToLong(UploadedPart::size).sum();
+        NewObjectMetadata object = new NewObjectMetadata(
+                upload.owner(), upload.storageClass(), size, upload.acl(), upload.headers(), Map::of);
         return (order, change) -> {
             end(upload, change);
             removeAll(stored, used, upload, change);
-            ObjectVersion version = objects.version(order, object, attributes, size, assembly.etag(), Content.PARTS);
-            change.put(ObjectRow.body(version), Part.toBytes(chosen));
+            ObjectVersion version =
+                    objects.version(order, object, attributes, size, assembly.etag(), DataLocation.PARTS);
+            change.put(BucketIndexEntry.body(version), UploadedPart.toBytes(chosen));
             return version;
         };
     }
 
-    private static Cell cell(String id) {
-        return new Cell(TableSection.UPLOAD, Bytes.of(id));
+    private static TableCell cell(String id) {
+        return new TableCell(TableSection.UPLOAD, Bytes.of(id));
     }
 
     /** Returns the cell of the upload that the part in a column belongs to. */
-    static Cell uploadOfPart(Bytes column) {
-        return new Cell(TableSection.UPLOAD, column.slice(0, column.size() - "00000".length()));
+    static TableCell uploadOfPart(Bytes column) {
+        return new TableCell(TableSection.UPLOAD, column.slice(0, column.size() - "00000".length()));
     }
 
-    private static Cell partCell(String upload, int number) {
-        return new Cell(TableSection.PART, Bytes.of(upload + String.format(Locale.ROOT, "%05d", number)));
+    private static TableCell partCell(String upload, int number) {
+        return new TableCell(TableSection.PART, Bytes.of(upload + String.format(Locale.ROOT, "%05d", number)));
     }
 }

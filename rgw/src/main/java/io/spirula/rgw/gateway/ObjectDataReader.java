@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the data of versions, and decrypts it if they are encrypted. */
-record ObjectDataReader(ObjectDataStore store, ObjectIndex index) {
+record ObjectDataReader(ObjectDataStore store, BucketIndex index) {
     CompletableFuture<ByteSource> read(
             Bytes key, ObjectVersion version, @Nullable DataKey dataKey, long from, long length) {
         return switch (version.content().place()) {
@@ -46,11 +46,11 @@ record ObjectDataReader(ObjectDataStore store, ObjectIndex index) {
     }
 
     /** Returns a stream of a byte range of a multipart object. It references only the parts that overlap the range. */
-    private ByteSource ofParts(List<Part> all, @Nullable DataKey dataKey, long from, long length) {
-        List<Part> parts = new ArrayList<>();
+    private ByteSource ofParts(List<UploadedPart> all, @Nullable DataKey dataKey, long from, long length) {
+        List<UploadedPart> parts = new ArrayList<>();
         long skip = from;
         long start = 0;
-        for (Part part : all) {
+        for (UploadedPart part : all) {
             if (start + part.size() <= from) {
                 skip -= part.size();
             } else if (start < from + length) {
@@ -59,7 +59,7 @@ record ObjectDataReader(ObjectDataStore store, ObjectIndex index) {
             start += part.size();
         }
         return dataKey == null
-                ? new BlobReader(store, parts.stream().map(Part::blob).toList(), skip, length)
-                : new DecryptedParts(store, parts, dataKey, skip, length);
+                ? new BlobReader(store, parts.stream().map(UploadedPart::blob).toList(), skip, length)
+                : new MultipartDecryptingSource(store, parts, dataKey, skip, length);
     }
 }

@@ -17,7 +17,7 @@ record ObjectDataStore(
         StreamMemoryBudget memory,
         WorkerPool workers,
         BackgroundTasks background,
-        UserThrottle pace) {
+        UserThrottle throttle) {
     ObjectDataStore(
             GatewayStore driver,
             StorageClassPlacement placement,

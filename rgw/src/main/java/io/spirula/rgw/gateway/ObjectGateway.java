@@ -7,14 +7,14 @@ import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.message.AccessDeniedLog;
 import io.spirula.rgw.store.CachedTable;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.store.RowQueues;
+import io.spirula.rgw.store.RowUpdateQueues;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.ThrottledTable;
 import io.spirula.rgw.store.WriteForwardingTable;
 import io.spirula.rgw.stream.BackgroundTasks;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.stream.UserThrottle;
 import io.spirula.rgw.stream.WorkerPool;
 import io.spirula.rgw.usage.UsageLog;
@@ -63,12 +63,12 @@ public final class ObjectGateway {
     private final Clock clock;
     private final UserRegistry users;
     private final BucketRegistry buckets;
-    private final DocumentStore settings;
+    private final MetadataDocumentStore settings;
     private volatile ReplicationHooks replication;
     private final EncryptionSettings encryption;
-    private volatile ChangeObserver observer = ChangeObserver.NONE;
+    private volatile ObjectChangeObserver observer = ObjectChangeObserver.NONE;
     private final QuotaEnforcer quotas;
-    private final RowQueues queues = new RowQueues();
+    private final RowUpdateQueues queues = new RowUpdateQueues();
     private final UsageLog usageLog;
     private final AccessDeniedLog denials;
     private final Map<String, String> global;
@@ -95,7 +95,7 @@ public final class ObjectGateway {
         Table routed = new WriteForwardingTable(root, change -> replication.commit(change));
         this.users = new UserRegistry(routed);
         this.buckets = new BucketRegistry(store, routed, names, bucket -> replication.checkEmpty(bucket));
-        this.settings = new DocumentStore(routed);
+        this.settings = new MetadataDocumentStore(routed);
         this.encryption = encryption;
         this.global = global;
         this.denials = new AccessDeniedLog(clock);
@@ -117,13 +117,13 @@ public final class ObjectGateway {
             Duration garbageDelay,
             EncryptionSettings encryption) {
         return store.createTable(ROOT)
-                .thenCompose(x -> new DocumentStore(store.table(ROOT)).list(GLOBAL, "", MAX_GLOBAL))
+                .thenCompose(x -> new MetadataDocumentStore(store.table(ROOT)).list(GLOBAL, "", MAX_GLOBAL))
                 .thenApply(global -> new ObjectGateway(store, clock, random, garbageDelay, encryption, global));
     }
 
     /** Turns on the cache of users, buckets and settings. Short-lived tools leave it off. */
-    public void remember() {
-        root.remember();
+    public void enableCache() {
+        root.enableCache();
     }
 
     /** Computes the MD5 of large uploads on these workers from now on, instead of on the reactor. */
@@ -177,9 +177,9 @@ public final class ObjectGateway {
     }
 
     /** Returns a view of the bucket registry whose metadata reads and writes pass through a user's throttle. */
-    public BucketRegistry buckets(UserThrottle pace) {
+    public BucketRegistry buckets(UserThrottle throttle) {
         return new BucketRegistry(
-                store, new ThrottledTable(users.table(), pace), names, bucket -> replication.checkEmpty(bucket));
+                store, new ThrottledTable(users.table(), throttle), names, bucket -> replication.checkEmpty(bucket));
     }
 
     public BucketRegistry buckets() {
@@ -187,7 +187,7 @@ public final class ObjectGateway {
     }
 
     /** Returns the settings of the whole gateway, such as roles and topics. */
-    public DocumentStore settings() {
+    public MetadataDocumentStore settings() {
         return settings;
     }
 
@@ -195,8 +195,8 @@ public final class ObjectGateway {
      * Returns the store for the gateway's internal documents about a bucket, such as lifecycle progress. They are
      * removed with the bucket.
      */
-    public DocumentStore settings(Bucket bucket) {
-        return new DocumentStore(store.table(bucket.table()));
+    public MetadataDocumentStore settings(Bucket bucket) {
+        return new MetadataDocumentStore(store.table(bucket.table()));
     }
 
     /** Returns the settings of the kind {@link #GLOBAL} as they were when this gateway started. */
@@ -213,8 +213,8 @@ public final class ObjectGateway {
     public CompletableFuture<Void> checkPool(String pool) {
         return store.blobs(StorageClassPlacement.placeOfPool(pool))
                 .read(names.unique(), 0, 0, 1)
-                .exceptionallyCompose(
-                        Failures.on(StoreException.Missing.class, () -> CompletableFuture.completedFuture(Bytes.EMPTY)))
+                .exceptionallyCompose(FutureFailures.on(
+                        StoreException.Missing.class, () -> CompletableFuture.completedFuture(Bytes.EMPTY)))
                 .thenAccept(x -> {});
     }
 
@@ -256,21 +256,21 @@ public final class ObjectGateway {
     }
 
     /** Returns the objects of a bucket for one request, whose store calls pass through a user's throttle. */
-    public BucketObjects objects(Bucket bucket, EventCause cause, @Nullable User sender, UserThrottle pace) {
-        ChangeObserver told = observer;
+    public BucketObjects objects(Bucket bucket, EventCause cause, @Nullable User sender, UserThrottle throttle) {
+        ObjectChangeObserver currentObserver = observer;
         ReplicationHooks zones = replication;
-        ObjectIndex index = new ObjectIndex(
-                new ThrottledTable(store.table(bucket.table()), pace),
+        BucketIndex index = new BucketIndex(
+                new ThrottledTable(store.table(bucket.table()), throttle),
                 queues.ofTable(bucket.id()),
                 names,
                 garbageDelay,
-                (kind, key, version, change) -> told.observe(bucket, cause, kind, key, version, change),
+                (kind, key, version, change) -> currentObserver.observe(bucket, cause, kind, key, version, change),
                 () -> zones.journal(bucket));
-        return new BucketObjects(data.of(pace, sender == null), bucket, index, quotas, sender);
+        return new BucketObjects(data.of(throttle, sender == null), bucket, index, quotas, sender);
     }
 
     /** Registers the observer of all changes that this gateway makes. It replaces an earlier one. */
-    public void observe(ChangeObserver next) {
+    public void observe(ObjectChangeObserver next) {
         observer = next;
     }
 
@@ -284,7 +284,7 @@ public final class ObjectGateway {
     }
 
     /** Returns the zone group that holds a bucket's objects. */
-    public ReplicationHooks.Location location(Bucket bucket) {
+    public ReplicationHooks.BucketLocation location(Bucket bucket) {
         return replication.location(bucket);
     }
 
@@ -303,8 +303,8 @@ public final class ObjectGateway {
     }
 
     /** Returns a bucket's log of records about object changes, such as undelivered notification events. */
-    public ChangeLog changeLog(Bucket bucket) {
-        return new ChangeLog(store.table(bucket.table()));
+    public ObjectChangeLog changeLog(Bucket bucket) {
+        return new ObjectChangeLog(store.table(bucket.table()));
     }
 
     public GarbageCollector garbageCollector() {
@@ -321,7 +321,7 @@ public final class ObjectGateway {
     }
 
     /** Returns the queues that serialize one kind of work in this gateway, such as writing log objects. */
-    public RowQueues queues(String kind) {
+    public RowUpdateQueues queues(String kind) {
         return queues.ofTable(kind);
     }
 }

@@ -6,7 +6,7 @@ import io.spirula.rgw.store.SectionScanner;
 import io.spirula.rgw.store.Table;
 import io.spirula.rgw.store.TableRevision;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -35,7 +35,7 @@ public record ObjectListing(
      *
      * @param stored the encoded version, which {@link #version} decodes; may have trailing bytes
      */
-    public record Entry(Bytes key, ObjectVersion.Summary summary, Bytes stored, boolean latest) {
+    public record Entry(Bytes key, ObjectVersion.ListingSummary summary, Bytes stored, boolean latest) {
         /** Decodes the whole version. */
         public ObjectVersion version() {
             return new Decoder(stored).get(ObjectVersion.CODEC);
@@ -64,25 +64,25 @@ public record ObjectListing(
      *     versions; null for the next key
      * @param max the largest number of entries and common prefixes
      */
-    public record Range(
+    public record Query(
             Bytes prefix,
             Bytes delimiter,
             Bytes after,
             @Nullable String afterVersion,
             int max) {
         /** Returns the range of the first page of all keys with a prefix. */
-        public static Range first(Bytes prefix, int max) {
-            return new Range(prefix, Bytes.EMPTY, Bytes.EMPTY, null, max);
+        public static Query first(Bytes prefix, int max) {
+            return new Query(prefix, Bytes.EMPTY, Bytes.EMPTY, null, max);
         }
 
         /** Returns the range of the next page of objects, after a page that ends with this key or common prefix. */
-        public Range behind(Bytes last) {
-            return new Range(prefix, delimiter, last, null, max);
+        public Query nextPage(Bytes last) {
+            return new Query(prefix, delimiter, last, null, max);
         }
 
         /** Returns the range of the next page, after a page that ends with this version or upload of a key. */
-        public Range behind(Bytes last, String lastVersion) {
-            return new Range(prefix, delimiter, last, lastVersion, max);
+        public Query nextPage(Bytes last, String lastVersion) {
+            return new Query(prefix, delimiter, last, lastVersion, max);
         }
 
         /** Returns the common prefix under which a key is rolled up, or null if the key is listed individually. */
@@ -110,8 +110,8 @@ public record ObjectListing(
     private static final int PAGE = 1001;
 
     /** Accumulates the entries and common prefixes of one listing page. */
-    private static final class Collector {
-        final Range range;
+    private static final class PageBuilder {
+        final Query range;
         final List<Entry> entries = new ArrayList<>();
         final List<Bytes> prefixes = new ArrayList<>();
         Bytes last = Bytes.EMPTY;
@@ -119,7 +119,7 @@ public record ObjectListing(
         boolean truncated;
         long bytes;
 
-        Collector(Range range) {
+        PageBuilder(Query range) {
             this.range = range;
         }
 
@@ -129,7 +129,7 @@ public record ObjectListing(
             return truncated;
         }
 
-        void add(Table.Entry entry, ObjectVersion.Summary version, boolean latest) {
+        void add(Table.Entry entry, ObjectVersion.ListingSummary version, boolean latest) {
             entries.add(new Entry(entry.row(), version, entry.value(), latest));
             bytes += entry.value().size();
             last = entry.row();
@@ -148,24 +148,24 @@ public record ObjectListing(
     }
 
     /** Lists the current versions that are no delete markers. */
-    static CompletableFuture<ObjectListing> objects(Table table, Range range) {
-        Collector page = new Collector(range);
+    static CompletableFuture<ObjectListing> objects(Table table, Query range) {
+        PageBuilder page = new PageBuilder(range);
         if (range.max == 0) {
             return CompletableFuture.completedFuture(page.page(Set.of()));
         }
         SectionScanner scan =
                 new SectionScanner(table, TableSection.CURRENT, range.start(), Math.min(PAGE, range.max + 1));
-        return Loop.whileTrue(() -> scan.peek().thenApply(first -> first != null && take(scan, page)))
+        return AsyncLoop.whileTrue(() -> scan.peek().thenApply(first -> first != null && take(scan, page)))
                 .thenApply(x -> page.page(scan.revisions()));
     }
 
     /** Adds the entries that the scanner has already fetched to a listing page. Returns whether the page needs more. */
-    private static boolean take(SectionScanner scan, Collector page) {
+    private static boolean take(SectionScanner scan, PageBuilder page) {
         for (Table.Entry entry = scan.peekNow(); entry != null; entry = scan.peekNow()) {
             if (!entry.row().startsWith(page.range.prefix)) {
                 return false;
             }
-            ObjectVersion.Summary version = ObjectVersion.Summary.of(entry.value());
+            ObjectVersion.ListingSummary version = ObjectVersion.ListingSummary.of(entry.value());
             if (version.deleteMarker()) {
                 scan.advance();
                 continue;
@@ -186,8 +186,8 @@ public record ObjectListing(
     }
 
     /** Lists all versions and delete markers, those of one key from the newest on. */
-    static CompletableFuture<ObjectListing> versions(Table table, Range range) {
-        Collector page = new Collector(range);
+    static CompletableFuture<ObjectListing> versions(Table table, Query range) {
+        PageBuilder page = new PageBuilder(range);
         if (range.max == 0) {
             return CompletableFuture.completedFuture(page.page(Set.of()));
         }
@@ -195,24 +195,24 @@ public record ObjectListing(
     }
 
     /** Returns the sort key of the version that the request's version marker names; empty if there is none. */
-    private static CompletableFuture<String> orderOfMarker(Table table, Range range) {
+    private static CompletableFuture<String> orderOfMarker(Table table, Query range) {
         String id = range.afterVersion;
         if (id == null || !id.equals("null")) {
             return CompletableFuture.completedFuture(id == null ? "" : id);
         }
-        return table.read(range.after, List.of(ObjectRow.CELL)).thenApply(cells -> {
-            ObjectRow row = ObjectRow.of(cells.get(ObjectRow.CELL));
+        return table.read(range.after, List.of(BucketIndexEntry.CELL)).thenApply(cells -> {
+            BucketIndexEntry row = BucketIndexEntry.of(cells.get(BucketIndexEntry.CELL));
             return row == null ? "" : row.current().isNull() ? row.current().order() : row.olderNull();
         });
     }
 
-    private static CompletableFuture<ObjectListing> versions(Table table, Range range, String after, Collector page) {
+    private static CompletableFuture<ObjectListing> versions(Table table, Query range, String after, PageBuilder page) {
         Bytes start = range.afterVersion == null ? range.start() : range.after;
         Bytes column = after.isEmpty() ? Bytes.EMPTY : Bytes.concat(List.of(Bytes.of(after), AFTER));
         int size = Math.min(PAGE, range.max + 1);
         SectionScanner current = new SectionScanner(table, TableSection.CURRENT, start, size);
         SectionScanner older = new SectionScanner(table, TableSection.VERSION, start, column, size);
-        return Loop.whileTrue(() -> current.peek()
+        return AsyncLoop.whileTrue(() -> current.peek()
                         .thenCompose(newest -> older.peekBehind(current).thenApply(old -> {
                             // An older version follows the current one of its key, which has been listed before.
                             boolean takeOlder =
@@ -221,7 +221,7 @@ public record ObjectListing(
                             if (entry == null || !entry.row().startsWith(range.prefix)) {
                                 return false;
                             }
-                            ObjectVersion.Summary version = ObjectVersion.Summary.of(entry.value());
+                            ObjectVersion.ListingSummary version = ObjectVersion.ListingSummary.of(entry.value());
                             if (!takeOlder
                                     && entry.row().equals(range.after)
                                     && version.order().compareTo(Bytes.of(after)) <= 0) {

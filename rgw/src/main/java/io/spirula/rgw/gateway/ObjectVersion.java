@@ -39,11 +39,11 @@ public record ObjectVersion(
         Bytes acl,
         Map<String, String> headers,
         Map<String, String> attributes,
-        Content content) {
+        DataLocation content) {
     public static final Codec<ObjectVersion> CODEC = Codec.struct(1, 1, ObjectVersion::encode, ObjectVersion::decode);
 
     /** The ways in which a version's data can be stored. */
-    public enum Place {
+    public enum DataLayout {
         /** There is no data. */
         NONE,
         /** The data is stored in the bucket index, in the version's cell of the section BODY. */
@@ -61,14 +61,16 @@ public record ObjectVersion(
      * @param body the value of the version's cell in the section BODY, if it was read together with the version; it is
      *     not a part of the version's stored form
      */
-    public record Content(
-            Place place, @Nullable BlobRef blob, @Nullable Bytes body) {
-        public static final Content NONE = new Content(Place.NONE, null, null);
-        static final Content INLINE = new Content(Place.INLINE, null, null);
-        static final Content PARTS = new Content(Place.PARTS, null, null);
+    public record DataLocation(
+            DataLayout place,
+            @Nullable BlobRef blob,
+            @Nullable Bytes body) {
+        public static final DataLocation NONE = new DataLocation(DataLayout.NONE, null, null);
+        static final DataLocation INLINE = new DataLocation(DataLayout.INLINE, null, null);
+        static final DataLocation PARTS = new DataLocation(DataLayout.PARTS, null, null);
 
-        public static Content of(BlobRef blob) {
-            return new Content(Place.BLOB, blob, null);
+        public static DataLocation of(BlobRef blob) {
+            return new DataLocation(DataLayout.BLOB, blob, null);
         }
     }
 
@@ -79,7 +81,7 @@ public record ObjectVersion(
      * @param checksumAlgorithms the names of the algorithms of the version's checksums
      * @param checksumType the attribute {@link ObjectAttributeNames#CHECKSUM_TYPE}; empty if there is none
      */
-    public record Summary(
+    public record ListingSummary(
             Bytes order,
             boolean isNull,
             boolean deleteMarker,
@@ -99,11 +101,11 @@ public record ObjectVersion(
         }
 
         /** Reads the summary of a stored version. */
-        static Summary of(Bytes stored) {
+        static ListingSummary of(Bytes stored) {
             return new Decoder(stored).struct(1, (in, version) -> decode(in));
         }
 
-        private static Summary decode(Decoder in) {
+        private static ListingSummary decode(Decoder in) {
             Bytes order = in.bytes();
             boolean isNull = in.bool();
             boolean deleteMarker = in.bool();
@@ -127,7 +129,7 @@ public record ObjectVersion(
                     algorithms.add(name.slice(CHECKSUM.size(), name.size() - CHECKSUM.size()));
                 }
             }
-            return new Summary(
+            return new ListingSummary(
                     order, isNull, deleteMarker, modified, size, etag, owner, storageClass, algorithms, type);
         }
     }
@@ -166,17 +168,17 @@ public record ObjectVersion(
 
     ObjectVersion asDeleteMarker() {
         return new ObjectVersion(
-                order, isNull, true, modified, 0, "", owner, storageClass, acl, headers, attributes, Content.NONE);
+                order, isNull, true, modified, 0, "", owner, storageClass, acl, headers, attributes, DataLocation.NONE);
     }
 
     /** Returns this version with another storage class and data location. */
-    public ObjectVersion moved(String otherClass, Content otherContent) {
+    public ObjectVersion moved(String otherClass, DataLocation otherContent) {
         return with(owner, otherClass, acl, attributes, otherContent);
     }
 
     /** Returns this version with its inline data or part list attached, which saves a later read. */
     ObjectVersion withBody(Bytes body) {
-        return moved(storageClass, new Content(content.place, content.blob, body));
+        return moved(storageClass, new DataLocation(content.place, content.blob, body));
     }
 
     public ObjectVersion withAcl(Bytes other) {
@@ -206,7 +208,8 @@ public record ObjectVersion(
     }
 
     /** Returns a copy of this version with new values for its mutable fields. */
-    private ObjectVersion with(String user, String inClass, Bytes grants, Map<String, String> named, Content data) {
+    private ObjectVersion with(
+            String user, String inClass, Bytes grants, Map<String, String> named, DataLocation data) {
         return new ObjectVersion(
                 order, isNull, deleteMarker, modified, size, etag, user, inClass, grants, headers, named, data);
     }
@@ -238,8 +241,8 @@ public record ObjectVersion(
                 decodeContent(in));
     }
 
-    private static Content decodeContent(Decoder in) {
-        Place place = Place.valueOf(in.string());
-        return new Content(place, place == Place.BLOB ? in.get(BlobRef.CODEC) : null, null);
+    private static DataLocation decodeContent(Decoder in) {
+        DataLayout place = DataLayout.valueOf(in.string());
+        return new DataLocation(place, place == DataLayout.BLOB ? in.get(BlobRef.CODEC) : null, null);
     }
 }

@@ -40,7 +40,7 @@ public record Quota(boolean enabled, long maxSize, long maxObjects) {
         return new Quota(other, maxSize, maxObjects);
     }
 
-    boolean admits(Amount total) {
+    boolean admits(UsageAmount total) {
         return (maxSize < 0 || total.bytes <= maxSize) && (maxObjects < 0 || total.objects <= maxObjects);
     }
 
@@ -50,15 +50,15 @@ public record Quota(boolean enabled, long maxSize, long maxObjects) {
     }
 
     /** A number of objects and the sum of their rounded sizes. */
-    record Amount(long objects, long bytes) {
-        static final Amount ZERO = new Amount(0, 0);
+    record UsageAmount(long objects, long bytes) {
+        static final UsageAmount ZERO = new UsageAmount(0, 0);
 
-        Amount plus(Amount other) {
-            return new Amount(objects + other.objects, bytes + other.bytes);
+        UsageAmount plus(UsageAmount other) {
+            return new UsageAmount(objects + other.objects, bytes + other.bytes);
         }
 
-        Amount minus(Amount other) {
-            return new Amount(objects - other.objects, bytes - other.bytes);
+        UsageAmount minus(UsageAmount other) {
+            return new UsageAmount(objects - other.objects, bytes - other.bytes);
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.spirula.rgw.gateway;
 
 import io.spirula.common.env.Clock;
-import io.spirula.rgw.gateway.Quota.Amount;
+import io.spirula.rgw.gateway.Quota.UsageAmount;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.RecentlyUsed;
+import io.spirula.rgw.stream.LruMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +25,7 @@ public final class QuotaEnforcer {
     private final Quota defaultOfUsers;
 
     private final Quota defaultOfBuckets;
-    private final Map<String, QuotaUsageCache> consumptions = new RecentlyUsed<>(MAX_CACHED);
+    private final Map<String, QuotaUsageCache> consumptions = new LruMap<>(MAX_CACHED);
 
     QuotaEnforcer(
             UserRegistry users, BucketRegistry buckets, Clock clock, Quota defaultOfUsers, Quota defaultOfBuckets) {
@@ -50,14 +50,14 @@ public final class QuotaEnforcer {
     }
 
     /** The reservation of an upload in flight against the quotas. */
-    final class Upload {
+    final class Reservation {
         private final Bucket bucket;
         private final @Nullable User owner;
-        private final Map<QuotaUsageCache, Amount> counted = new LinkedHashMap<>();
+        private final Map<QuotaUsageCache, UsageAmount> counted = new LinkedHashMap<>();
         private long size;
         private long arrived;
 
-        private Upload(Bucket bucket, @Nullable User owner) {
+        private Reservation(Bucket bucket, @Nullable User owner) {
             this.bucket = bucket;
             this.owner = owner;
         }
@@ -75,12 +75,12 @@ public final class QuotaEnforcer {
             if (newSize <= size) {
                 return CompletableFuture.completedFuture(null);
             }
-            Amount more = new Amount(0, Quota.rounded(newSize) - Quota.rounded(size));
+            UsageAmount more = new UsageAmount(0, Quota.rounded(newSize) - Quota.rounded(size));
             size = newSize;
             return count(more);
         }
 
-        private CompletableFuture<Void> count(Amount amount) {
+        private CompletableFuture<Void> count(UsageAmount amount) {
             Quota ofBucket = ofBucket(bucket, owner);
             Quota ofUser = ofUser(owner);
             CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
@@ -94,8 +94,10 @@ public final class QuotaEnforcer {
             return done;
         }
 
-        private CompletableFuture<Void> count(QuotaUsageCache consumption, Quota quota, Amount amount) {
-            return consumption.begin(quota, amount).thenAccept(x -> counted.merge(consumption, amount, Amount::plus));
+        private CompletableFuture<Void> count(QuotaUsageCache consumption, Quota quota, UsageAmount amount) {
+            return consumption
+                    .begin(quota, amount)
+                    .thenAccept(x -> counted.merge(consumption, amount, UsageAmount::plus));
         }
 
         private void end(boolean successful) {
@@ -104,8 +106,8 @@ public final class QuotaEnforcer {
     }
 
     /** Stores an object or a part, while its size is reserved against the quotas. */
-    interface Storing<T> {
-        CompletableFuture<T> run(Upload upload);
+    interface ReservedWrite<T> {
+        CompletableFuture<T> run(Reservation upload);
     }
 
     /**
@@ -116,14 +118,15 @@ public final class QuotaEnforcer {
      * @param objects the number of new objects
      * @param size the number of bytes; negative if it is not known
      */
-    <T> CompletableFuture<T> upload(Bucket bucket, @Nullable User sender, int objects, long size, Storing<T> storing) {
+    <T> CompletableFuture<T> upload(
+            Bucket bucket, @Nullable User sender, int objects, long size, ReservedWrite<T> storing) {
         CompletableFuture<@Nullable User> owner = sender != null && sender.id().equals(bucket.owner())
                 ? CompletableFuture.completedFuture(sender)
                 : users.find(bucket.owner());
         return owner.thenCompose(user -> {
-            Upload upload = new Upload(bucket, user);
+            Reservation upload = new Reservation(bucket, user);
             upload.size = Math.max(0, size);
-            return upload.count(new Amount(objects, Quota.rounded(upload.size)))
+            return upload.count(new UsageAmount(objects, Quota.rounded(upload.size)))
                     .thenCompose(x -> storing.run(upload))
                     .whenComplete((result, error) -> upload.end(error == null));
         });

@@ -1,7 +1,7 @@
 package io.spirula.rgw.gateway;
 
 import io.spirula.common.env.Clock;
-import io.spirula.rgw.gateway.Quota.Amount;
+import io.spirula.rgw.gateway.Quota.UsageAmount;
 import io.spirula.rgw.message.S3Error;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -30,29 +30,29 @@ final class QuotaUsageCache {
     private final Clock clock;
     private final Supplier<CompletableFuture<StorageUsage>> reader;
     /** The usage of the latest read and the uploads that ended since; null before the first read. */
-    private @Nullable Amount stored;
+    private @Nullable UsageAmount stored;
 
-    private Amount running = Amount.ZERO;
+    private UsageAmount running = UsageAmount.ZERO;
     /** The sum of all uploads that have succeeded. */
-    private Amount ended = Amount.ZERO;
+    private UsageAmount ended = UsageAmount.ZERO;
 
     private long dueNs;
 
     /** The latest read of the stored usage, which may be in flight. */
-    private @Nullable CompletableFuture<Reading> reading;
+    private @Nullable CompletableFuture<UsageSnapshot> reading;
 
     /**
      * The next read of the stored usage, which starts after the one in flight; shared by the uploads that began since
      * that one started.
      */
-    private @Nullable CompletableFuture<Reading> following;
+    private @Nullable CompletableFuture<UsageSnapshot> following;
 
     /**
      * The result of reading the stored usage.
      *
      * @param endedBefore the value of {@link #ended} when the read began
      */
-    private record Reading(Amount usage, Amount endedBefore) {}
+    private record UsageSnapshot(UsageAmount usage, UsageAmount endedBefore) {}
 
     QuotaUsageCache(Clock clock, Supplier<CompletableFuture<StorageUsage>> reader) {
         this.clock = clock;
@@ -60,7 +60,7 @@ final class QuotaUsageCache {
     }
 
     /** Reserves quota for an upload that is starting. Fails with QuotaExceeded if the upload would exceed the quota. */
-    CompletableFuture<Void> begin(Quota quota, Amount upload) {
+    CompletableFuture<Void> begin(Quota quota, UsageAmount upload) {
         long start = clock.nanoTime();
         if (stored != null
                 && start - dueNs < 0
@@ -74,9 +74,9 @@ final class QuotaUsageCache {
     /**
      * Checks an upload against a fresh read. Reads again if the result depends on uploads that ended during the read.
      */
-    private CompletableFuture<Void> beginAfterRead(Quota quota, Amount upload, int readsLeft) {
+    private CompletableFuture<Void> beginAfterRead(Quota quota, UsageAmount upload, int readsLeft) {
         return nextRead().thenCompose(read -> {
-            Amount least = read.usage.plus(running).plus(upload);
+            UsageAmount least = read.usage.plus(running).plus(upload);
             if (quota.admits(least.plus(ended.minus(read.endedBefore)))) {
                 running = running.plus(upload);
                 return CompletableFuture.completedFuture(null);
@@ -90,34 +90,35 @@ final class QuotaUsageCache {
      * Returns a read of the stored usage that starts now or later. Only one is in flight at a time, however many
      * uploads wait.
      */
-    private CompletableFuture<Reading> nextRead() {
+    private CompletableFuture<UsageSnapshot> nextRead() {
         if (following != null) {
             return following;
         }
         if (reading == null || reading.isDone()) {
             return read();
         }
-        CompletableFuture<Reading> next = reading.handle((x, error) -> true).thenCompose(x -> read());
+        CompletableFuture<UsageSnapshot> next =
+                reading.handle((x, error) -> true).thenCompose(x -> read());
         following = next;
         return next;
     }
 
-    private CompletableFuture<Reading> read() {
+    private CompletableFuture<UsageSnapshot> read() {
         long start = clock.nanoTime();
-        Amount endedBefore = ended;
+        UsageAmount endedBefore = ended;
         following = null;
         dueNs = start + PERIOD_NS; // Until the read ends, other uploads use the old value.
-        CompletableFuture<Reading> read = reader.get().thenApply(usage -> {
+        CompletableFuture<UsageSnapshot> read = reader.get().thenApply(usage -> {
             stored = usage.amount().plus(ended.minus(endedBefore));
             dueNs = start + Math.max(PERIOD_NS, VALIDITY * (clock.nanoTime() - start));
-            return new Reading(usage.amount(), endedBefore);
+            return new UsageSnapshot(usage.amount(), endedBefore);
         });
         reading = read;
         return read;
     }
 
     /** Releases an upload's reservation, and adds the upload to the cached usage if it has succeeded. */
-    void end(Amount upload, boolean successful) {
+    void end(UsageAmount upload, boolean successful) {
         running = running.minus(upload);
         if (successful) {
             ended = ended.plus(upload);

@@ -1,8 +1,8 @@
 package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ReplicationHooks {
     /** The cell that holds the tombstone of a key's deleted null version. */
-    Cell REMOVED_NULL = new Cell(TableSection.REMOVED, Bytes.of("null"));
+    TableCell REMOVED_NULL = new TableCell(TableSection.REMOVED, Bytes.of("null"));
 
     /** Returns the sync log writer for a bucket's objects, or null if the zone group has no other zone. */
-    default @Nullable Journal journal(Bucket bucket) {
+    default @Nullable SyncLogWriter journal(Bucket bucket) {
         return null;
     }
 
@@ -40,8 +40,8 @@ public interface ReplicationHooks {
     }
 
     /** Returns the zone group that holds a bucket's objects. */
-    default Location location(Bucket bucket) {
-        return new Location(ObjectGateway.REGION, null);
+    default BucketLocation location(Bucket bucket) {
+        return new BucketLocation(ObjectGateway.REGION, null);
     }
 
     /**
@@ -57,10 +57,10 @@ public interface ReplicationHooks {
      *
      * @param elsewhere the zone group's URL, which may be empty; null if it is this zone's zone group
      */
-    record Location(String region, @Nullable String elsewhere) {}
+    record BucketLocation(String region, @Nullable String elsewhere) {}
 
     /** Adds multisite sync log entries, tombstones and edit timestamps to the changes of a bucket's objects. */
-    interface Journal {
+    interface SyncLogWriter {
         /** Returns the sort key of the deleted version, given the tombstone in the cell {@link #REMOVED_NULL}. */
         String removedOrder(Bytes removal);
 
@@ -71,6 +71,6 @@ public interface ReplicationHooks {
          * Adds sync log entries and tombstones to an otherwise complete change. Returns a task to run when the change
          * is durable.
          */
-        Runnable record(ChangeObserver.Kind kind, ObjectVersion version, RowChange change);
+        Runnable record(ObjectChangeObserver.Kind kind, ObjectVersion version, RowChange change);
     }
 }

@@ -3,12 +3,12 @@ package io.spirula.rgw.gateway;
 import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.ObjectVersion.Content;
-import io.spirula.rgw.gateway.ObjectVersion.Place;
+import io.spirula.rgw.gateway.ObjectVersion.DataLayout;
+import io.spirula.rgw.gateway.ObjectVersion.DataLocation;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,27 +22,29 @@ import java.util.stream.LongStream;
  */
 final class StorageClassTransition {
     private final ObjectDataStore store;
-    private final ObjectIndex index;
+    private final BucketIndex index;
     private final Map<BlobRef, BlobRef> copies = new HashMap<>();
-    private final List<GarbageEntry.Intent> intents = new ArrayList<>();
+    private final List<GarbageEntry.UploadIntent> intents = new ArrayList<>();
 
-    StorageClassTransition(ObjectDataStore store, ObjectIndex index) {
+    StorageClassTransition(ObjectDataStore store, BucketIndex index) {
         this.store = store;
         this.index = index;
     }
 
     CompletableFuture<ObjectVersion> run(Bytes key, ObjectVersion version, String storageClass) {
-        CompletableFuture<Bytes> parts = version.content().place() == Place.PARTS
+        CompletableFuture<Bytes> parts = version.content().place() == DataLayout.PARTS
                 ? index.body(key, version)
                 : CompletableFuture.completedFuture(Bytes.EMPTY);
         return parts.thenCompose(listed -> {
-            List<Part> all = listed.isEmpty() ? List.of() : Part.all(listed);
-            List<BlobRef> blobs = new ArrayList<>(all.stream().map(Part::blob).toList());
+            List<UploadedPart> all = listed.isEmpty() ? List.of() : UploadedPart.all(listed);
+            List<BlobRef> blobs =
+                    new ArrayList<>(all.stream().map(UploadedPart::blob).toList());
             BlobRef single = version.content().blob();
             if (single != null) {
                 blobs.add(single);
             }
-            return Loop.each(blobs, blob -> copy(key, blob, store.placement().place(storageClass)))
+            return AsyncLoop.each(
+                            blobs, blob -> copy(key, blob, store.placement().place(storageClass)))
                     .thenCompose(x -> index.update(key, version.id(), (current, change) -> {
                         // Other transitions may have left the version in the same class, but with other blobs.
                         if (!current.order().equals(version.order())
@@ -54,24 +56,27 @@ final class StorageClassTransition {
                         intents.forEach(intent -> intent.adopt(change));
                         index.discard(blobs, change);
                         if (!all.isEmpty()) {
-                            change.replace(ObjectRow.body(version), listed, moved(all));
+                            change.replace(BucketIndexEntry.body(version), listed, moved(all));
                         }
                         return current.moved(
                                 storageClass,
-                                single == null ? version.content() : Content.of(requireNonNull(copies.get(single))));
+                                single == null
+                                        ? version.content()
+                                        : DataLocation.of(requireNonNull(copies.get(single))));
                     }));
         });
     }
 
-    private Bytes moved(List<Part> parts) {
-        return Part.toBytes(parts.stream()
+    private Bytes moved(List<UploadedPart> parts) {
+        return UploadedPart.toBytes(parts.stream()
                 .map(part -> part.moved(requireNonNull(copies.get(part.blob()))))
                 .toList());
     }
 
     private CompletableFuture<Void> copy(Bytes key, BlobRef from, String place) {
         BlobRef to = new BlobRef(place, index.names().unique(), from.length(), from.pieceBytes());
-        GarbageEntry.Intent intent = GarbageEntry.Intent.of(to, index.names().now());
+        GarbageEntry.UploadIntent intent =
+                GarbageEntry.UploadIntent.of(to, index.names().now());
         copies.put(from, to);
         intents.add(intent);
         BlobStore source = store.blobs(from.place());
@@ -79,7 +84,7 @@ final class StorageClassTransition {
         Iterable<Long> pieces = () -> LongStream.range(0, from.pieces()).iterator();
         return index.table()
                 .commit(intent.announce(key))
-                .thenCompose(x -> Loop.each(pieces, piece -> {
+                .thenCompose(x -> AsyncLoop.each(pieces, piece -> {
                     long offset = piece * from.pieceBytes();
                     int length = (int) Math.min(from.pieceBytes(), from.length() - offset);
                     return source.read(from.id(), piece, 0, length).thenCompose(data -> {

@@ -17,11 +17,11 @@ public record StorageUsage(long objects, long bytes, long rounded, long parts, l
     /** Returns the usage of a bucket from the counters of its table. */
     static StorageUsage of(Map<String, Long> counters) {
         return new StorageUsage(
-                counters.getOrDefault(ObjectIndex.OBJECTS, 0L),
-                counters.getOrDefault(ObjectIndex.BYTES, 0L),
-                counters.getOrDefault(ObjectIndex.ROUNDED, 0L),
-                counters.getOrDefault(ObjectIndex.PARTS, 0L),
-                counters.getOrDefault(ObjectIndex.PLACEHOLDERS, 0L));
+                counters.getOrDefault(BucketIndex.OBJECTS, 0L),
+                counters.getOrDefault(BucketIndex.BYTES, 0L),
+                counters.getOrDefault(BucketIndex.ROUNDED, 0L),
+                counters.getOrDefault(BucketIndex.PARTS, 0L),
+                counters.getOrDefault(BucketIndex.PLACEHOLDERS, 0L));
     }
 
     /** Returns the usage of one object. */
@@ -52,7 +52,7 @@ public record StorageUsage(long objects, long bytes, long rounded, long parts, l
     }
 
     /** Returns the part of this usage that quotas limit. */
-    Quota.Amount amount() {
-        return new Quota.Amount(objects + placeholders, rounded + parts);
+    Quota.UsageAmount amount() {
+        return new Quota.UsageAmount(objects + placeholders, rounded + parts);
     }
 }

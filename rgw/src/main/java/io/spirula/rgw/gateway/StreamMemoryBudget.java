@@ -16,16 +16,16 @@ import java.util.Map;
  * <p>Users who hold little get larger pieces and may exceed the limit by a quarter, so one user cannot starve them.
  */
 final class StreamMemoryBudget {
-    private final Budget uploads;
-    private final Budget downloads;
+    private final MemoryPool uploads;
+    private final MemoryPool downloads;
     private final UserThrottle user;
 
     /** @param limit the memory in bytes for upload buffers, and again for download buffers */
     StreamMemoryBudget(long limit) {
-        this(new Budget(limit, 6), new Budget(limit, 8), UserThrottle.NONE);
+        this(new MemoryPool(limit, 6), new MemoryPool(limit, 8), UserThrottle.NONE);
     }
 
-    private StreamMemoryBudget(Budget uploads, Budget downloads, UserThrottle user) {
+    private StreamMemoryBudget(MemoryPool uploads, MemoryPool downloads, UserThrottle user) {
         this.uploads = uploads;
         this.downloads = downloads;
         this.user = user;
@@ -37,10 +37,10 @@ final class StreamMemoryBudget {
     }
 
     /** Reserves buffer memory for an upload. Fails with SlowDown if the budget is exhausted. */
-    Share upload(int largestPiece, long length) {
+    Reservation upload(int largestPiece, long length) {
         // A slow client leaves one piece incomplete. The one before it is soon written, and not counted.
         long limit = uploads.limit + (uploads.holdsLittle(user) ? uploads.limit / 4 : 0);
-        Share share = uploads.share(user, largestPiece, 1, length);
+        Reservation share = uploads.share(user, largestPiece, 1, length);
         if (uploads.used > limit) {
             share.release();
             throw S3Error.SLOW_DOWN.exception("Too many uploads are in progress.");
@@ -51,11 +51,11 @@ final class StreamMemoryBudget {
     /**
      * Reserves buffer memory for a download. Never fails: if the budget is exhausted, the download gets small pieces.
      */
-    Share download(int largestPiece, long length) {
+    Reservation download(int largestPiece, long length) {
         return downloads.share(user, largestPiece, 3, length); // Two pieces in flight and one buffered.
     }
 
-    private static final class Budget {
+    private static final class MemoryPool {
         private final long limit;
         private final int mostHalvings;
         private final Map<UserThrottle, Long> usedByUser = new HashMap<>();
@@ -63,7 +63,7 @@ final class StreamMemoryBudget {
         /** The bytes lent to streams for extra pieces in flight: at most half of the limit, on top of it. */
         private long lent;
 
-        Budget(long limit, int mostHalvings) {
+        MemoryPool(long limit, int mostHalvings) {
             this.mostHalvings = mostHalvings;
             this.limit = limit;
         }
@@ -78,25 +78,25 @@ final class StreamMemoryBudget {
             usedByUser.remove(user, 0L);
         }
 
-        Share share(UserThrottle user, int largestPiece, int pieces, long length) {
+        Reservation share(UserThrottle user, int largestPiece, int pieces, long length) {
             int halvings = used < limit / 4
                     ? 0
                     : used < limit / 2 || holdsLittle(user) ? 2 : used < limit / 8 * 5 ? 4 : mostHalvings;
             int pieceBytes = largestPiece >> halvings;
-            return new Share(this, user, pieceBytes, Math.min((long) pieces * pieceBytes, length));
+            return new Reservation(this, user, pieceBytes, Math.min((long) pieces * pieceBytes, length));
         }
     }
 
     /** One stream's reservation of buffer memory. */
-    static final class Share {
-        private final Budget budget;
+    static final class Reservation {
+        private final MemoryPool budget;
         private final UserThrottle user;
         private final int pieceBytes;
         private long counted;
         private long borrowed;
         private boolean released;
 
-        private Share(Budget budget, UserThrottle user, int pieceBytes, long counted) {
+        private Reservation(MemoryPool budget, UserThrottle user, int pieceBytes, long counted) {
             this.budget = budget;
             this.pieceBytes = pieceBytes;
             this.counted = counted;

@@ -2,10 +2,10 @@ package io.spirula.rgw.gateway;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -56,7 +56,7 @@ public record UserRegistry(Table table) {
         List<User> members = new ArrayList<>();
         return new ScanPosition(TableSection.USER_ALIAS, ROW, prefix)
                 .eachPageWhile(table, PAGE, e -> e.column().startsWith(prefix), page -> {
-                    List<Cell> ids =
+                    List<TableCell> ids =
                             page.stream().map(e -> cell(e.value().utf8())).toList();
                     return ids.isEmpty()
                             ? CompletableFuture.allOf()
@@ -87,7 +87,7 @@ public record UserRegistry(Table table) {
     }
 
     private CompletableFuture<@Nullable User> findByAlias(String name) {
-        Cell cell = alias(name);
+        TableCell cell = alias(name);
         return table.read(ROW, List.of(cell)).thenCompose(cells -> {
             Bytes id = cells.get(cell);
             return id == null ? CompletableFuture.completedFuture(null) : find(id.utf8());
@@ -108,8 +108,8 @@ public record UserRegistry(Table table) {
         }
         RowChange change = new RowChange(ROW);
         change.expect(cell(any.id()), before == null ? null : User.CODEC.toBytes(before));
-        Set<Cell> old = new HashSet<>(aliases(before));
-        for (Cell alias : aliases(after)) {
+        Set<TableCell> old = new HashSet<>(aliases(before));
+        for (TableCell alias : aliases(after)) {
             if (!old.remove(alias)) {
                 change.replace(alias, null, Bytes.of(any.id()));
             }
@@ -124,16 +124,16 @@ public record UserRegistry(Table table) {
         return table.scan(TableSection.USER, ROW, from, max).thenApply(page -> page.values(User.CODEC));
     }
 
-    private static Cell cell(String id) {
-        return new Cell(TableSection.USER, Bytes.of(id));
+    private static TableCell cell(String id) {
+        return new TableCell(TableSection.USER, Bytes.of(id));
     }
 
-    private static Cell alias(String name) {
-        return new Cell(TableSection.USER_ALIAS, Bytes.of(name));
+    private static TableCell alias(String name) {
+        return new TableCell(TableSection.USER_ALIAS, Bytes.of(name));
     }
 
-    private static List<Cell> aliases(@Nullable User user) {
-        List<Cell> cells = new ArrayList<>();
+    private static List<TableCell> aliases(@Nullable User user) {
+        List<TableCell> cells = new ArrayList<>();
         if (user != null) {
             user.keys().forEach(k -> cells.add(alias("key/" + k.accessKey())));
             if (!user.email().isEmpty()) {

@@ -34,7 +34,7 @@ final class HeaderMemoryBudget {
         while (usedBytes > limitBytes) {
             var oldest = holders.pollFirstEntry();
             usedBytes -= oldest.getValue();
-            Channels.close(oldest.getKey());
+            NettyChannels.close(oldest.getKey());
         }
     }
 

@@ -29,9 +29,9 @@ import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.ErrorDocument;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -76,7 +76,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     /** The decoded request heads and body chunks that have not been consumed yet. */
     private final Deque<HttpObject> arrived = new ArrayDeque<>();
 
-    private @Nullable Body body;
+    private @Nullable RequestBody body;
     private @Nullable ResponseWriter writer;
     private boolean reading;
     private long decodedParts;
@@ -94,14 +94,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Consecutive small body chunks, coalesced into one buffer. */
-    private static final class Joined extends DefaultHttpContent {
-        Joined() {
+    private static final class CoalescedChunks extends DefaultHttpContent {
+        CoalescedChunks() {
             super(Unpooled.buffer());
         }
     }
 
     /** A request's body, whose pieces are taken from the connection. */
-    private final class Body implements ByteSource {
+    private final class RequestBody implements ByteSource {
         private final ChannelHandlerContext context;
         private boolean expectsContinue;
         private boolean ended;
@@ -113,7 +113,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         /** The time by which the client lags behind the minimum upload rate. */
         private long lateNanos;
 
-        Body(ChannelHandlerContext context, boolean expectsContinue) {
+        RequestBody(ChannelHandlerContext context, boolean expectsContinue) {
             this.context = context;
             this.expectsContinue = expectsContinue;
         }
@@ -227,14 +227,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         decodedParts++;
         if (arrived.size() >= MAX_ARRIVED || !context.channel().isActive()) {
             ReferenceCountUtil.release(message);
-            Channels.close(context);
+            NettyChannels.close(context);
         } else if (message instanceof HttpContent chunk
                 && !(chunk instanceof LastHttpContent)
                 && chunk.content().readableBytes() < SHORT_CHUNK_BYTES) {
-            if (!(arrived.peekLast() instanceof Joined)) {
-                arrived.add(new Joined());
+            if (!(arrived.peekLast() instanceof CoalescedChunks)) {
+                arrived.add(new CoalescedChunks());
             }
-            ((Joined) arrived.getLast()).content().writeBytes(chunk.content());
+            ((CoalescedChunks) arrived.getLast()).content().writeBytes(chunk.content());
             chunk.release();
         } else {
             arrived.add((HttpObject) message);
@@ -248,7 +248,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         // A client that sends a byte now and then is never idle, and would keep its connection without a request.
         if (unusedSinceNanos != null
                 && context.executor().ticker().nanoTime() - unusedSinceNanos > longestDelayNanos()) {
-            Channels.close(context);
+            NettyChannels.close(context);
         }
     }
 
@@ -310,7 +310,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         Headers headers = new Headers();
         request.headers().forEach(h -> headers.add(h.getKey(), h.getValue()));
-        Body source = new Body(context, HttpUtil.is100ContinueExpected(request));
+        RequestBody source = new RequestBody(context, HttpUtil.is100ContinueExpected(request));
         body = source;
         ResponseWriter out = new ResponseWriter(context, request);
         writer = out;
@@ -350,7 +350,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             if (failure == null) {
                 finish(context, source, keep);
             } else {
-                exceptionCaught(context, Failures.cause(failure));
+                exceptionCaught(context, FutureFailures.cause(failure));
             }
         });
     }
@@ -377,7 +377,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Returns whether the rest of a body can be read after the response. */
-    private static boolean mayRead(Body source, HttpRequest request) {
+    private static boolean mayRead(RequestBody source, HttpRequest request) {
         // A client that still waits for "100 Continue" may send its body or not.
         return source.ended
                 || source.failure == null
@@ -389,13 +389,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
      * Reads the unread rest of the body, then continues with the next request or closes the connection. A socket that
      * is closed while data arrives is reset, and many clients read no response before they have sent their whole body.
      */
-    private void finish(ChannelHandlerContext context, Body source, boolean keep) {
+    private void finish(ChannelHandlerContext context, RequestBody source, boolean keep) {
         unusedSinceNanos = context.executor().ticker().nanoTime();
         source.expectsContinue = false;
-        CompletableFuture<Void> rest = Loop.whileTrue(() -> source.next().thenApply(data -> !source.ended));
+        CompletableFuture<Void> rest = AsyncLoop.whileTrue(() -> source.next().thenApply(data -> !source.ended));
         if (!rest.isDone()) {
             Future<?> timeout =
-                    context.executor().schedule(() -> Channels.close(context), LINGER_SECONDS, TimeUnit.SECONDS);
+                    context.executor().schedule(() -> NettyChannels.close(context), LINGER_SECONDS, TimeUnit.SECONDS);
             Futures.whenDone(rest, (x, error) -> timeout.cancel(false));
             if (!keep && !secure && context.channel() instanceof DuplexChannel socket) {
                 var _ = socket.shutdownOutput(); // The timeout closes the connection in any case.
@@ -404,7 +404,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         Futures.whenDone(rest, (x, error) -> {
             body = null;
             if (error != null || !keep) {
-                Channels.close(context);
+                NettyChannels.close(context);
             } else if (arrived.isEmpty()) {
                 advance(context);
             } else {
@@ -423,7 +423,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 "");
         HttpRequest unknown = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
         Futures.whenDone(
-                new ResponseWriter(context, unknown).send(error, false), (x, failure) -> Channels.close(context));
+                new ResponseWriter(context, unknown).send(error, false), (x, failure) -> NettyChannels.close(context));
     }
 
     @Override
@@ -433,7 +433,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             if (body != null) {
                 body.fail(S3Error.REQUEST_TIMEOUT.exception());
             }
-            Channels.close(context);
+            NettyChannels.close(context);
         }
     }
 
@@ -449,6 +449,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         LOG.debug("connection {} failed: {}", context.channel().remoteAddress(), cause.toString());
-        Channels.close(context);
+        NettyChannels.close(context);
     }
 }

@@ -42,11 +42,11 @@ public final class HttpFrontend implements AutoCloseable {
     /**
      * The limits of a front end.
      *
-     * @param patience the idle timeout: a connection is closed if the gateway has waited this long for the client
+     * @param idleTimeout the idle timeout: a connection is closed if the gateway has waited this long for the client
      * @param maxConnections the connection limit, above which a new connection evicts one of a client that has more, or
      *     is closed
      */
-    public record Limits(Duration patience, int maxConnections) {
+    public record Limits(Duration idleTimeout, int maxConnections) {
         public static final Limits DEFAULT = new Limits(Duration.ofSeconds(65), 4096);
     }
 
@@ -64,7 +64,7 @@ public final class HttpFrontend implements AutoCloseable {
     public static HttpFrontend listen(
             NettyReactor reactor,
             InetSocketAddress address,
-            @Nullable Certificate certificate,
+            @Nullable TlsCertificate certificate,
             Limits limits,
             HttpHandler handler)
             throws IOException {
@@ -92,7 +92,7 @@ public final class HttpFrontend implements AutoCloseable {
                             channel.pipeline().addLast(tls.newHandler(channel.alloc()));
                         }
                         IdleStateHandler idle =
-                                new IdleStateHandler(0, 0, limits.patience.toMillis(), TimeUnit.MILLISECONDS);
+                                new IdleStateHandler(0, 0, limits.idleTimeout.toMillis(), TimeUnit.MILLISECONDS);
                         var connection = new HttpConnection(assigning(handler, shares, channel), idle, tls != null);
                         channel.config().setRecvByteBufAllocator(new ReadSizeAllocator(connection::readBytes));
                         channel.pipeline()
@@ -127,7 +127,7 @@ public final class HttpFrontend implements AutoCloseable {
                 : channel;
         channel.closeFuture().addListener(closed -> shares.remove(channel));
         if (evicted != null) {
-            Channels.close(evicted);
+            NettyChannels.close(evicted);
         }
         return !channel.equals(evicted);
     }

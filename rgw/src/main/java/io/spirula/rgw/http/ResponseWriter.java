@@ -13,11 +13,11 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.env.Futures;
 import io.spirula.rgw.message.Response;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Loop;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -88,7 +88,7 @@ final class ResponseWriter {
     }
 
     private CompletableFuture<Void> body(Response response) {
-        CompletableFuture<Void> sent = Loop.follow(
+        CompletableFuture<Void> sent = AsyncLoop.follow(
                 response.length(),
                 left -> next(response.body()).thenCompose(piece -> {
                     if (piece.isEmpty()) {
@@ -113,16 +113,16 @@ final class ResponseWriter {
     /** Returns the next bytes of a body. */
     private CompletableFuture<Bytes> next(ByteSource body) {
         return (rest.isEmpty() ? body.next() : CompletableFuture.completedFuture(rest)).thenApply(piece -> {
-            int size = LentBuffer.view(piece).isDirect() ? piece.size() : Math.min(piece.size(), WRITE_BYTES);
+            int size = PooledBuffer.view(piece).isDirect() ? piece.size() : Math.min(piece.size(), WRITE_BYTES);
             rest = piece.slice(size, piece.size() - size);
             return piece.slice(0, size);
         });
     }
 
     private ChannelFuture writeData(Bytes piece) {
-        LentBuffer.retain(piece);
-        return write(new DefaultHttpContent(Unpooled.wrappedBuffer(LentBuffer.view(piece))))
-                .addListener(sent -> LentBuffer.release(piece));
+        PooledBuffer.retain(piece);
+        return write(new DefaultHttpContent(Unpooled.wrappedBuffer(PooledBuffer.view(piece))))
+                .addListener(sent -> PooledBuffer.release(piece));
     }
 
     @SuppressWarnings("NullAway") // the only value of Void

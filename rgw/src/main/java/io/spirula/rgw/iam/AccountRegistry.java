@@ -21,24 +21,24 @@ public record AccountRegistry(ObjectGateway gateway) {
     private static final String CREATED = "created";
 
     /** The limits for the number of an account's entities of one kind. Ceph: RGWAccountInfo. */
-    public enum Limit {
+    public enum EntityLimit {
         USERS("max-users", 1000),
         ROLES("max-roles", 1000),
         GROUPS("max-groups", 1000),
         ACCESS_KEYS_PER_USER("max-access-keys", 4);
 
         private final String setting;
-        private final int usual;
+        private final int defaultLimit;
 
-        Limit(String setting, int usual) {
+        EntityLimit(String setting, int defaultLimit) {
             this.setting = setting;
-            this.usual = usual;
+            this.defaultLimit = defaultLimit;
         }
 
         /** Returns an account's limit. It is negative if there is none. */
         public int of(User account) {
             String set = account.settings().get(setting);
-            return set == null ? usual : Integer.parseInt(set);
+            return set == null ? defaultLimit : Integer.parseInt(set);
         }
 
         /**

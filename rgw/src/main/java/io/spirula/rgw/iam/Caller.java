@@ -79,32 +79,32 @@ public record Caller(
     /**
      * Adds the caller's condition keys, such as {@code aws:userid} and {@code aws:PrincipalArn}, for policy evaluation.
      */
-    public void describe(ConditionContext facts) {
+    public void describe(ConditionContext context) {
         if (user != null) {
-            facts.add("aws:userid", id).add("sts:authentication", Boolean.toString(temporary));
+            context.add("aws:userid", id).add("sts:authentication", Boolean.toString(temporary));
             switch (identity()) {
                 case Identity.User member
                 when member.member() != null ->
-                    facts.add("aws:username", member.member().name());
-                case Identity.User other -> facts.add("aws:username", id);
+                    context.add("aws:username", member.member().name());
+                case Identity.User other -> context.add("aws:username", id);
                 default -> {} // Sessions of roles have no user name.
             }
         }
         switch (identity()) {
-            case Identity.RoleSession role -> describe(facts, "AssumedRole", "role" + role.path() + role.role());
-            case Identity.User root when root.isRoot() -> describe(facts, "Account", "root");
+            case Identity.RoleSession role -> describe(context, "AssumedRole", "role" + role.path() + role.role());
+            case Identity.User root when root.isRoot() -> describe(context, "Account", "root");
             case Identity.User own -> {
-                Identity.Member member = own.member();
-                describe(facts, "User", member == null ? "user/" + own.id() : "user" + member.path() + member.name());
+                Identity.AccountMembership member = own.member();
+                describe(context, "User", member == null ? "user/" + own.id() : "user" + member.path() + member.name());
             }
-            default -> facts.add("aws:PrincipalType", "Anonymous");
+            default -> context.add("aws:PrincipalType", "Anonymous");
         }
-        tags.forEach((key, value) -> facts.add("aws:PrincipalTag/" + key, value));
+        tags.forEach((key, value) -> context.add("aws:PrincipalTag/" + key, value));
     }
 
-    private void describe(ConditionContext facts, String type, String resource) {
+    private void describe(ConditionContext context, String type, String resource) {
         String account = Objects.requireNonNullElse(identity().account(), tenant);
-        facts.add("aws:PrincipalType", type)
+        context.add("aws:PrincipalType", type)
                 .add("aws:PrincipalArn", Arn.ofIam(account, resource).toString())
                 .add("aws:PrincipalAccount", account.isEmpty() ? null : account)
                 .add("aws:PrincipalIsAWSService", "false");

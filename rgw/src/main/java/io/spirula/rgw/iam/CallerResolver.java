@@ -61,9 +61,9 @@ public final class CallerResolver {
 
     private CompletableFuture<Caller> ofUser(User user, KeyPermissions key, boolean temporary, UserThrottle pace) {
         String account = user.account();
-        Identity.Member member = account == null
+        Identity.AccountMembership member = account == null
                 ? null
-                : new Identity.Member(
+                : new Identity.AccountMembership(
                         account, AccountRegistry.path(user), user.displayName(), AccountRegistry.isRoot(user));
         String id = user.id().substring(user.id().indexOf('$') + 1);
         Identity identity = new Identity.User(user.tenant(), id, member);

@@ -1,12 +1,12 @@
 package io.spirula.rgw.iam;
 
-import io.spirula.rgw.gateway.DocumentStore;
-import io.spirula.rgw.gateway.DocumentStore.Edit;
+import io.spirula.rgw.gateway.MetadataDocumentStore;
+import io.spirula.rgw.gateway.MetadataDocumentStore.Edit;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.store.ThrottledTable;
-import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.stream.Step;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.LoopStep;
 import io.spirula.rgw.stream.UserThrottle;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The groups, the roles or the identity providers of all accounts, by their ID and by a unique key. */
 public record IamEntityRegistry<T extends IamEntityRegistry.Entity>(
-        DocumentStore settings, String kind, Class<T> type) {
+        MetadataDocumentStore settings, String kind, Class<T> type) {
     /** A record that is stored under its ID, which never changes. */
     public interface Entity {
         String id();
@@ -55,7 +55,8 @@ public record IamEntityRegistry<T extends IamEntityRegistry.Entity>(
 
     /** Returns a view of this registry whose store accesses are throttled by a user's {@code pace}. */
     public IamEntityRegistry<T> paced(UserThrottle pace) {
-        return new IamEntityRegistry<>(new DocumentStore(new ThrottledTable(settings.table(), pace)), kind, type);
+        return new IamEntityRegistry<>(
+                new MetadataDocumentStore(new ThrottledTable(settings.table(), pace)), kind, type);
     }
 
     /** Returns an entity, or null if it does not exist. */
@@ -87,7 +88,7 @@ public record IamEntityRegistry<T extends IamEntityRegistry.Entity>(
     public <S> CompletableFuture<List<S>> list(String owner, Function<T, S> summary) {
         String prefix = KEY + owner + "/";
         List<S> found = new ArrayList<>();
-        return Loop.iterate(
+        return AsyncLoop.iterate(
                 prefix,
                 after -> settings.list(kind, after, PAGE).thenCompose(page -> {
                     List<String> ids = page.entrySet().stream()
@@ -97,8 +98,8 @@ public record IamEntityRegistry<T extends IamEntityRegistry.Entity>(
                     return findAll(ids).thenApply(some -> {
                         some.stream().map(summary).forEach(found::add);
                         return ids.isEmpty()
-                                ? Step.last(found)
-                                : Step.next(page.lastEntry().getKey());
+                                ? LoopStep.last(found)
+                                : LoopStep.next(page.lastEntry().getKey());
                     });
                 }));
     }

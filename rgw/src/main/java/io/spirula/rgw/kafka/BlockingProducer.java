@@ -3,7 +3,7 @@ package io.spirula.rgw.kafka;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.notification.KafkaBroker;
 import io.spirula.rgw.notification.KafkaEndpoint;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -87,7 +87,7 @@ final class BlockingProducer {
     void send(String topic, Bytes key, Bytes value, CompletableFuture<Void> delivered) {
         var _ = producer.send(
                 new ProducerRecord<>(topic, key.toArray(), value.toArray()),
-                (_, error) -> Failures.settle(delivered, null, error));
+                (_, error) -> FutureFailures.settle(delivered, null, error));
     }
 
     /** Closes the connections immediately. Records in flight fail. */

@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.notification.KafkaEndpoint;
 import io.spirula.rgw.notification.Topic;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -64,8 +64,8 @@ public final class KafkaSender {
         }
         OpenProducer producer = producers.get(endpoint);
         if (producer == null) {
-            if (!makeRoom(other -> other.owner.equals(topic.owner()), MAX_PRODUCERS_PER_OWNER)
-                    || !makeRoom(_ -> true, MAX_PRODUCERS)) {
+            if (!evictIfFull(other -> other.owner.equals(topic.owner()), MAX_PRODUCERS_PER_OWNER)
+                    || !evictIfFull(_ -> true, MAX_PRODUCERS)) {
                 return CompletableFuture.failedFuture(new IOException("too many Kafka endpoints are in use"));
             }
             producer = new OpenProducer(endpoint, topic.owner());
@@ -78,7 +78,7 @@ public final class KafkaSender {
      * Evicts an idle producer if {@code limit} producers match {@code counts}. Returns false if the limit is reached
      * and all of them are busy.
      */
-    private boolean makeRoom(Predicate<OpenProducer> counts, int limit) {
+    private boolean evictIfFull(Predicate<OpenProducer> counts, int limit) {
         List<OpenProducer> counted = producers.values().stream().filter(counts).toList();
         if (counted.size() < limit) {
             return true;
@@ -100,7 +100,7 @@ public final class KafkaSender {
 
     /** Returns a failure as one line with the endpoint and the innermost reason. */
     private static IOException explained(KafkaEndpoint endpoint, Throwable error) {
-        Throwable root = Failures.cause(error);
+        Throwable root = FutureFailures.cause(error);
         if (root instanceof NoClassDefFoundError
                 && String.valueOf(root.getMessage()).startsWith("org/apache/kafka/")) {
             return new IOException("Kafka endpoints need org.apache.kafka:kafka-clients on the class path", root);
@@ -109,7 +109,7 @@ public final class KafkaSender {
             root = root.getCause();
         }
         String reason = root.getMessage() == null ? root.toString() : root.getMessage();
-        return new IOException(endpoint + ": " + reason.replaceAll("\\p{Cntrl}", " "), Failures.cause(error));
+        return new IOException(endpoint + ": " + reason.replaceAll("\\p{Cntrl}", " "), FutureFailures.cause(error));
     }
 
     /** A producer with the events that it has in flight. */
@@ -183,7 +183,7 @@ public final class KafkaSender {
             // A method reference would load Kafka's classes here, even if the library is missing.
             var _ = producer.thenAcceptAsync(ready -> ready.close(), threads).exceptionally(error -> {
                 if (!producer.isCompletedExceptionally()) {
-                    LOG.warn("cannot close the producer for {}: {}", endpoint, Failures.text(error));
+                    LOG.warn("cannot close the producer for {}: {}", endpoint, FutureFailures.text(error));
                 }
                 return null;
             });

@@ -15,8 +15,8 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.s3.lock.ObjectLock;
-import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.FutureFailures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ final class BucketLifecyclePass {
         }
         CompletableFuture<Void> uploads = rules.concernsUploads() ? abortUploads(rules, prefix) : completedFuture(null);
         return uploads.thenCompose(x -> list(prefix, lease.cursor(), null))
-                .thenCompose(first -> Loop.follow(first, page -> process(prefix, page)));
+                .thenCompose(first -> AsyncLoop.follow(first, page -> process(prefix, page)));
     }
 
     /** Applies the current lifecycle rules to a page. Returns the next page, or nothing if the pass ends. */
@@ -95,7 +95,7 @@ final class BucketLifecyclePass {
 
     private CompletableFuture<ObjectListing> list(Bytes prefix, Bytes after, @Nullable String afterVersion) {
         return gateway.objects(bucket)
-                .listVersions(new ObjectListing.Range(prefix, Bytes.EMPTY, after, afterVersion, pageSize()));
+                .listVersions(new ObjectListing.Query(prefix, Bytes.EMPTY, after, afterVersion, pageSize()));
     }
 
     /**
@@ -177,9 +177,9 @@ final class BucketLifecyclePass {
             BucketObjects objects, LifecycleCandidate candidate, Action action, Instant now) {
         ObjectVersion version = candidate.version();
         return switch (action) {
-            case Action.Move(String storageClass) ->
+            case Action.Transition(String storageClass) ->
                 objects.transition(candidate.key(), version, storageClass)
-                        .handle((moved, error) -> error == null || skip(candidate, Failures.cause(error)));
+                        .handle((moved, error) -> error == null || skip(candidate, FutureFailures.cause(error)));
             case Action.Expire() -> expire(objects, candidate, now);
         };
     }
@@ -210,7 +210,9 @@ final class BucketLifecyclePass {
             return completedFuture(null);
         }
         // Since the page was read, a client may have restored the version by deleting the newer ones.
-        BucketObjects.Rank rank = candidate.latest() ? BucketObjects.Rank.ONLY : BucketObjects.Rank.OLDER;
+        BucketObjects.RequiredVersionPosition rank = candidate.latest()
+                ? BucketObjects.RequiredVersionPosition.ONLY
+                : BucketObjects.RequiredVersionPosition.OLDER;
         return objects.deleteVersion(candidate.key(), version.id(), rank, present -> {
             unchanged.accept(present);
             ObjectLock.checkDelete(version, now, false);
@@ -220,8 +222,8 @@ final class BucketLifecyclePass {
     private CompletableFuture<Void> abortUploads(LifecycleConfiguration rules, Bytes prefix) {
         MultipartUploads uploads = gateway.objects(bucket).uploads();
         Instant now = gateway.clock().now();
-        ObjectListing.Range first = ObjectListing.Range.first(prefix, pageSize());
-        return Loop.follow(
+        ObjectListing.Query first = ObjectListing.Query.first(prefix, pageSize());
+        return AsyncLoop.follow(
                 first,
                 range -> uploads.list(range).thenCompose(page -> {
                     List<List<Supplier<CompletableFuture<?>>>> changes = new ArrayList<>();
@@ -233,14 +235,15 @@ final class BucketLifecyclePass {
                     }
                     return runAll(changes)
                             .thenApply(x -> page.more()
-                                    ? Optional.of(range.behind(page.last(), page.lastId()))
+                                    ? Optional.of(range.nextPage(page.last(), page.lastId()))
                                     : Optional.empty());
                 }));
     }
 
     /** Runs the changes of several objects at the same time, and those of one object in sequence. */
     private static CompletableFuture<Void> runAll(List<List<Supplier<CompletableFuture<?>>>> changes) {
-        return Loop.each(changes, CONCURRENT, ofObject -> Loop.each(ofObject, BucketLifecyclePass::unlessRefused));
+        return AsyncLoop.each(
+                changes, CONCURRENT, ofObject -> AsyncLoop.each(ofObject, BucketLifecyclePass::unlessRefused));
     }
 
     /**
@@ -250,6 +253,6 @@ final class BucketLifecyclePass {
     private static CompletableFuture<Void> unlessRefused(Supplier<CompletableFuture<?>> change) {
         return change.get()
                 .thenAccept(x -> {})
-                .exceptionallyCompose(Failures.on(S3Exception.class, CompletableFuture::allOf));
+                .exceptionallyCompose(FutureFailures.on(S3Exception.class, CompletableFuture::allOf));
     }
 }

@@ -36,7 +36,7 @@ public final class LifecycleConfiguration {
         /** Deletes the version as a client would do: a current one gets a delete marker if the bucket has versions. */
         record Expire() implements Action {}
 
-        record Move(String storageClass) implements Action {}
+        record Transition(String storageClass) implements Action {}
     }
 
     private LifecycleConfiguration(List<LifecycleRule> rules, TransitionMinimumSize minimum) {
@@ -154,7 +154,7 @@ public final class LifecycleConfiguration {
             if (rule.expires(candidate, now, day)) {
                 return new Action.Expire();
             }
-            for (LifecycleRule.Move move : candidate.latest() ? rule.moves() : rule.olderMoves()) {
+            for (LifecycleRule.Transition move : candidate.latest() ? rule.moves() : rule.olderMoves()) {
                 Instant due = move.due().after(candidate.since(), day);
                 boolean largeEnough =
                         rule.filter().dependsOnSize() || minimum.allows(version.size(), move.storageClass());
@@ -167,6 +167,6 @@ public final class LifecycleConfiguration {
         }
         return version.deleteMarker() || storageClass.equals(version.storageClass())
                 ? null
-                : new Action.Move(storageClass);
+                : new Action.Transition(storageClass);
     }
 }

@@ -23,16 +23,16 @@ record LifecycleRule(
         LifecycleFilter filter,
         @Nullable LifecycleDueDate expiration,
         boolean expiresMarkers,
-        List<Move> moves,
+        List<Transition> moves,
         @Nullable LifecycleDueDate olderExpiration,
         int keptOlder,
-        List<Move> olderMoves,
+        List<Transition> olderMoves,
         @Nullable LifecycleDueDate uploadExpiration) {
     private static final int MAX_ID = 255;
     private static final int MAX_KEPT = 100;
 
     /** A lifecycle transition to a storage class. It exempts the {@code kept} newest noncurrent versions. */
-    record Move(LifecycleDueDate due, String storageClass, int kept) {}
+    record Transition(LifecycleDueDate due, String storageClass, int kept) {}
 
     static LifecycleRule of(XmlElement rule) {
         String id = rule.required("ID");
@@ -54,12 +54,12 @@ record LifecycleRule(
         }
         XmlElement older = rule.child("NoncurrentVersionExpiration");
         XmlElement uploads = rule.child("AbortIncompleteMultipartUpload");
-        List<Move> moves = new ArrayList<>();
+        List<Transition> moves = new ArrayList<>();
         rule.all("Transition")
-                .forEach(t -> moves.add(new Move(LifecycleDueDate.of(t, 0), t.required("StorageClass"), 0)));
-        List<Move> olderMoves = new ArrayList<>();
+                .forEach(t -> moves.add(new Transition(LifecycleDueDate.of(t, 0), t.required("StorageClass"), 0)));
+        List<Transition> olderMoves = new ArrayList<>();
         rule.all("NoncurrentVersionTransition")
-                .forEach(t -> olderMoves.add(new Move(
+                .forEach(t -> olderMoves.add(new Transition(
                         new LifecycleDueDate(LifecycleDueDate.number(t, "NoncurrentDays", 0), null),
                         t.required("StorageClass"),
                         kept(t))));

@@ -2,7 +2,7 @@ package io.spirula.rgw.lifecycle;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.DocumentStore;
+import io.spirula.rgw.gateway.MetadataDocumentStore;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.lifecycle.LifecycleProgress.Status;
 import java.time.Duration;
@@ -57,7 +57,7 @@ public record LifecycleWorker(ObjectGateway gateway, Duration day) {
         if (bucket.document(LifecycleConfiguration.DOCUMENT) == null) {
             return CompletableFuture.completedFuture(null);
         }
-        DocumentStore settings = gateway.settings(bucket);
+        MetadataDocumentStore settings = gateway.settings(bucket);
         return settings.find(KIND, PROGRESS).thenCompose(stored -> {
             LifecycleProgress begun = begin(LifecycleProgress.of(stored), now);
             if (begun == null) {
@@ -97,10 +97,10 @@ public record LifecycleWorker(ObjectGateway gateway, Duration day) {
 
     /** This gateway's lease on a bucket's lifecycle pass. It ends when another gateway changes the stored progress. */
     final class Lease {
-        private final DocumentStore settings;
+        private final MetadataDocumentStore settings;
         private LifecycleProgress progress;
 
-        private Lease(DocumentStore settings, LifecycleProgress progress) {
+        private Lease(MetadataDocumentStore settings, LifecycleProgress progress) {
             this.settings = settings;
             this.progress = progress;
         }

@@ -1,7 +1,7 @@
 package io.spirula.rgw.message;
 
 import io.spirula.common.env.Clock;
-import io.spirula.common.env.LogLimit;
+import io.spirula.common.env.LogRateLimiter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,10 +10,10 @@ import org.slf4j.LoggerFactory;
 public final class AccessDeniedLog {
     private static final Logger LOG = LoggerFactory.getLogger("audit");
 
-    private final LogLimit limit;
+    private final LogRateLimiter limit;
 
     public AccessDeniedLog(Clock clock) {
-        limit = new LogLimit(clock);
+        limit = new LogRateLimiter(clock);
     }
 
     /**

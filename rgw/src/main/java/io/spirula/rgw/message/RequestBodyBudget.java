@@ -19,15 +19,15 @@ public final class RequestBodyBudget {
     private long used;
 
     /** Returns an empty reservation for one request, which grows as the body is read. */
-    public Share share() {
-        return new Share();
+    public Reservation share() {
+        return new Reservation();
     }
 
     /** The memory reserved for one request's buffered body. */
-    public final class Share {
+    public final class Reservation {
         private int counted;
 
-        private Share() {}
+        private Reservation() {}
 
         /**
          * Reads a whole body. Fails with MaxMessageLengthExceeded if it is too long, and with SlowDown if other

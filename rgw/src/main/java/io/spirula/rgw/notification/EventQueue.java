@@ -2,18 +2,18 @@ package io.spirula.rgw.notification;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ChangeLog;
-import io.spirula.rgw.gateway.ChangeObserver;
-import io.spirula.rgw.gateway.DocumentStore;
 import io.spirula.rgw.gateway.EventCause;
+import io.spirula.rgw.gateway.MetadataDocumentStore;
+import io.spirula.rgw.gateway.ObjectChangeLog;
+import io.spirula.rgw.gateway.ObjectChangeObserver;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.stream.RecentlyUsed;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.FutureFailures;
+import io.spirula.rgw.stream.LruMap;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * version that it reports, and removed when the endpoint has accepted it. The gateway that made the change sends it
  * immediately. Events that could not be sent, or whose gateway died, are sent by {@link #retry}.
  */
-public final class EventQueue implements ChangeObserver {
+public final class EventQueue implements ObjectChangeObserver {
     /** The maximum number of events in flight to all endpoints. */
     private static final int MAX_ACTIVE = 512;
 
@@ -60,10 +60,10 @@ public final class EventQueue implements ChangeObserver {
     private static final int MAX_DETAILED_BYTES = 64 << 10;
 
     /** The time slice for resending the stored events of one bucket in a retry pass. */
-    private static final Duration TURN = Duration.ofMinutes(1);
+    private static final Duration BUCKET_TIME_SLICE = Duration.ofMinutes(1);
 
     /** The total time in a retry pass after which the remaining buckets of one owner get no events resent. */
-    private static final Duration OWNERS_TURN = Duration.ofMinutes(5);
+    private static final Duration OWNER_TIME_SLICE = Duration.ofMinutes(5);
 
     /** The maximum number of undelivered events stored per bucket. Further ones are discarded. */
     private static final int MAX_STORED = 100_000;
@@ -87,21 +87,21 @@ public final class EventQueue implements ChangeObserver {
         CompletableFuture<Void> send(Topic topic, Bytes key, Bytes document);
     }
 
-    private record Held(ChangeLog log, Bytes key, String name, StoredEvent event) {
+    private record QueuedEvent(ObjectChangeLog log, Bytes key, String name, StoredEvent event) {
         long bytes() {
             return 256L + key.size() + event.document().size();
         }
     }
 
     /** The in-memory queue of one topic's events, with its size in bytes and its number of sends in flight. */
-    private static final class Lane {
-        final Queue<Held> waiting = new ArrayDeque<>();
+    private static final class TopicQueue {
+        final Queue<QueuedEvent> waiting = new ArrayDeque<>();
         long bytes;
         int active;
     }
 
     /** The queued bytes and the events in flight of all topics of one user. */
-    private static final class Load {
+    private static final class OwnerLoad {
         long bytes;
         int active;
     }
@@ -111,10 +111,10 @@ public final class EventQueue implements ChangeObserver {
     private final ObjectGateway gateway;
     private final TopicRegistry topics;
     private final Sender sender;
-    private final Map<Destination, Lane> lanes = new HashMap<>();
-    private final Map<String, Load> loads = new HashMap<>();
+    private final Map<Destination, TopicQueue> topicQueues = new HashMap<>();
+    private final Map<String, OwnerLoad> loads = new HashMap<>();
     private final Set<String> held = new HashSet<>();
-    private final Map<String, Instant> paused = new RecentlyUsed<>(MAX_PAUSED);
+    private final Map<String, Instant> paused = new LruMap<>(MAX_PAUSED);
     /** The names of the events whose delivery has failed most recently, oldest first. */
     private final LinkedHashSet<String> refused = new LinkedHashSet<>();
 
@@ -141,7 +141,7 @@ public final class EventQueue implements ChangeObserver {
             case REMOVED -> cause.removal() + ":Delete";
             case MARKED -> cause.removal() + ":DeleteMarkerCreated";
         };
-        List<Held> events = new ArrayList<>();
+        List<QueuedEvent> events = new ArrayList<>();
         if (!event.isEmpty() && bucket.document(NotificationRule.DOCUMENT) != null) {
             Instant now = gateway.clock().now();
             QueryParameters owners = new QueryParameters(bucket.documents().getOrDefault(NotificationRule.OWNERS, ""));
@@ -156,42 +156,42 @@ public final class EventQueue implements ChangeObserver {
                     String arn = topics.arn(rule.topic().account(), rule.topic().resource())
                             .toString();
                     StoredEvent stored = new StoredEvent(arn, owners.get(arn, bucket.owner()), now, document);
-                    ChangeLog.add(change, StoredEvent.PREFIX + id, StoredEvent.CODEC.toBytes(stored));
-                    events.add(new Held(gateway.changeLog(bucket), key, StoredEvent.PREFIX + id, stored));
+                    ObjectChangeLog.add(change, StoredEvent.PREFIX + id, StoredEvent.CODEC.toBytes(stored));
+                    events.add(new QueuedEvent(gateway.changeLog(bucket), key, StoredEvent.PREFIX + id, stored));
                 }
             }
         }
         return () -> events.forEach(this::offer);
     }
 
-    private void offer(Held event) {
+    private void offer(QueuedEvent event) {
         Destination to = new Destination(event.event.topic(), event.event.owner());
-        Lane lane = lanes.getOrDefault(to, new Lane());
-        Load load = loads.getOrDefault(to.owner, new Load());
+        TopicQueue queue = topicQueues.getOrDefault(to, new TopicQueue());
+        OwnerLoad load = loads.getOrDefault(to.owner, new OwnerLoad());
         boolean mayStart =
-                active < MAX_ACTIVE && load.active < MAX_ACTIVE / OWNER_SHARES && lane.active < MAX_ACTIVE / SHARES;
+                active < MAX_ACTIVE && load.active < MAX_ACTIVE / OWNER_SHARES && queue.active < MAX_ACTIVE / SHARES;
         if (heldBytes >= MAX_HELD_BYTES
                 || load.bytes >= MAX_HELD_BYTES / OWNER_SHARES
-                || lane.bytes >= MAX_HELD_BYTES / SHARES
-                || (lane.active == 0 && !mayStart)) {
+                || queue.bytes >= MAX_HELD_BYTES / SHARES
+                || (queue.active == 0 && !mayStart)) {
             return;
         }
-        lanes.put(to, lane);
+        topicQueues.put(to, queue);
         loads.put(to.owner, load);
         held.add(event.name);
         heldBytes += event.bytes();
         load.bytes += event.bytes();
-        lane.bytes += event.bytes();
-        lane.waiting.add(event);
+        queue.bytes += event.bytes();
+        queue.waiting.add(event);
         if (mayStart) {
             active++;
             load.active++;
-            lane.active++;
+            queue.active++;
             gateway.background()
-                    .start("send the queued events", () -> Loop.whileTrue(() -> sendNext(lane, load)), () -> {
+                    .start("send the queued events", () -> AsyncLoop.whileTrue(() -> sendNext(queue, load)), () -> {
                         active--;
-                        if (--lane.active == 0) {
-                            lanes.remove(to);
+                        if (--queue.active == 0) {
+                            topicQueues.remove(to);
                         }
                         if (--load.active == 0) {
                             loads.remove(to.owner);
@@ -201,8 +201,8 @@ public final class EventQueue implements ChangeObserver {
     }
 
     /** Sends the oldest queued event of a topic. Returns false if its queue is empty. */
-    private CompletableFuture<Boolean> sendNext(Lane lane, Load load) {
-        Held next = lane.waiting.poll();
+    private CompletableFuture<Boolean> sendNext(TopicQueue queue, OwnerLoad load) {
+        QueuedEvent next = queue.waiting.poll();
         if (next == null) {
             return CompletableFuture.completedFuture(false);
         }
@@ -212,7 +212,7 @@ public final class EventQueue implements ChangeObserver {
                     held.remove(next.name);
                     heldBytes -= next.bytes();
                     load.bytes -= next.bytes();
-                    lane.bytes -= next.bytes();
+                    queue.bytes -= next.bytes();
                     return true;
                 });
     }
@@ -223,7 +223,7 @@ public final class EventQueue implements ChangeObserver {
      * @param latest the time after which the event is not sent, and only removed if it has expired
      * @param lives the times to live of the topics read so far, so that events that only wait need no further reads
      */
-    private CompletableFuture<Void> send(Held event, Instant latest, Map<String, Duration> lives) {
+    private CompletableFuture<Void> send(QueuedEvent event, Instant latest, Map<String, Duration> lives) {
         String arn = event.event.topic();
         Duration known = lives.get(arn);
         if (known != null && mustWait(arn, latest) && !isExpired(event.event, known)) {
@@ -253,7 +253,7 @@ public final class EventQueue implements ChangeObserver {
      * Records the outcome of a delivery, and pauses the topic after a failure. Returns whether the endpoint has
      * accepted the event.
      */
-    private boolean noteAnswer(Held event, @Nullable Throwable error) {
+    private boolean noteAnswer(QueuedEvent event, @Nullable Throwable error) {
         String arn = event.event.topic();
         String task = "send events to " + arn;
         if (error == null) {
@@ -267,12 +267,12 @@ public final class EventQueue implements ChangeObserver {
             refused.removeFirst();
         }
         paused.put(arn, gateway.clock().now().plus(PAUSE));
-        gateway.background().failed(task, Failures.text(error));
+        gateway.background().failed(task, FutureFailures.text(error));
         return false;
     }
 
     /** Removes an event that was never delivered. */
-    private CompletableFuture<Void> discard(Held event, String reason) {
+    private CompletableFuture<Void> discard(QueuedEvent event, String reason) {
         gateway.background().failed(keeping(event.event.topic()), reason);
         return remove(event);
     }
@@ -310,7 +310,7 @@ public final class EventQueue implements ChangeObserver {
         return event.time().plus(life).isBefore(gateway.clock().now());
     }
 
-    private CompletableFuture<Void> remove(Held event) {
+    private CompletableFuture<Void> remove(QueuedEvent event) {
         refused.remove(event.name);
         return event.log.remove(event.key, event.name);
     }
@@ -326,17 +326,20 @@ public final class EventQueue implements ChangeObserver {
 
     /** Resends the stored events of a bucket, unless another gateway holds the lease for that. */
     private CompletableFuture<Void> retry(Bucket bucket, Map<String, Duration> spentByOwner) {
-        DocumentStore settings = gateway.settings(bucket);
+        MetadataDocumentStore settings = gateway.settings(bucket);
         Instant now = gateway.clock().now();
         boolean hasTurn =
-                spentByOwner.getOrDefault(bucket.owner(), Duration.ZERO).compareTo(OWNERS_TURN) < 0;
+                spentByOwner.getOrDefault(bucket.owner(), Duration.ZERO).compareTo(OWNER_TIME_SLICE) < 0;
         String lease = now.plus(LEASE).toString();
         return settings.find(KIND, NEXT_RETRY)
                 .thenCompose(next -> next != null && Instant.parse(next).isAfter(now)
                         ? CompletableFuture.completedFuture(false)
                         : settings.replace(KIND, NEXT_RETRY, next, lease))
                 .thenCompose(won -> won
-                        ? new RetryPass(gateway.changeLog(bucket), now, hasTurn ? now.plus(TURN) : Instant.MIN)
+                        ? new RetryPass(
+                                        gateway.changeLog(bucket),
+                                        now,
+                                        hasTurn ? now.plus(BUCKET_TIME_SLICE) : Instant.MIN)
                                 .run()
                                 .whenComplete((x, error) -> spentByOwner.merge(
                                         bucket.owner(),
@@ -358,38 +361,38 @@ public final class EventQueue implements ChangeObserver {
     private final class RetryPass {
         private static final int WIDTH = MAX_ACTIVE / SHARES;
 
-        private final ChangeLog log;
+        private final ObjectChangeLog log;
         private final Instant start;
         private final Instant end;
-        private final Map<String, Held> refusedBefore = new HashMap<>();
-        private final Map<String, Duration> lives = new RecentlyUsed<>(MAX_PAUSED);
+        private final Map<String, QueuedEvent> refusedBefore = new HashMap<>();
+        private final Map<String, Duration> lives = new LruMap<>(MAX_PAUSED);
         private Bytes lastKey = Bytes.EMPTY;
         private String lastName = "";
         private int stored;
 
-        RetryPass(ChangeLog log, Instant start, Instant end) {
+        RetryPass(ObjectChangeLog log, Instant start, Instant end) {
             this.log = log;
             this.start = start;
             this.end = end;
         }
 
         CompletableFuture<Void> run() {
-            return Loop.whileTrue(() -> log.list(lastKey, lastName, PAGE)
-                            .thenCompose(page -> Loop.each(page.entries(), WIDTH, this::visit)
+            return AsyncLoop.whileTrue(() -> log.list(lastKey, lastName, PAGE)
+                            .thenCompose(page -> AsyncLoop.each(page.entries(), WIDTH, this::visit)
                                     .thenApply(x -> page.more())))
                     .thenApply(x -> refused.stream()
                             .flatMap(name -> Stream.ofNullable(refusedBefore.get(name)))
                             .toList())
-                    .thenCompose(last -> Loop.each(last, WIDTH, event -> send(event, end, lives)));
+                    .thenCompose(last -> AsyncLoop.each(last, WIDTH, event -> send(event, end, lives)));
         }
 
-        private CompletableFuture<Void> visit(ChangeLog.Entry entry) {
+        private CompletableFuture<Void> visit(ObjectChangeLog.Entry entry) {
             lastKey = entry.key();
             lastName = entry.name();
             if (!entry.name().startsWith(StoredEvent.PREFIX) || held.contains(entry.name())) {
                 return CompletableFuture.allOf();
             }
-            Held event = new Held(
+            QueuedEvent event = new QueuedEvent(
                     log,
                     entry.key(),
                     entry.name(),

@@ -1,12 +1,12 @@
 package io.spirula.rgw.notification;
 
-import io.spirula.rgw.gateway.DocumentStore;
+import io.spirula.rgw.gateway.MetadataDocumentStore;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.policy.Arn;
-import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.stream.Step;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.LoopStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +53,8 @@ public record TopicRegistry(ObjectGateway gateway) {
                     if (before == null && after == null) {
                         return CompletableFuture.completedFuture(true);
                     }
-                    var change = new DocumentStore.Edit(key(arn), stored, after == null ? null : after.toDocument());
+                    var change =
+                            new MetadataDocumentStore.Edit(key(arn), stored, after == null ? null : after.toDocument());
                     if (before == null && after != null) {
                         return commit(change, after.owner(), 1);
                     }
@@ -65,12 +66,12 @@ public record TopicRegistry(ObjectGateway gateway) {
     }
 
     /** Stores a change together with the new number of the owner's topics. */
-    private CompletableFuture<Boolean> commit(DocumentStore.Edit change, String owner, int added) {
+    private CompletableFuture<Boolean> commit(MetadataDocumentStore.Edit change, String owner, int added) {
         String name = "count-" + UriEncoding.encode(owner); // Without a slash, it is not the key of any topic.
         return gateway.settings().find(KIND, name).thenCompose(stored -> {
             int count = (stored == null ? 0 : Integer.parseInt(stored)) + added;
             S3Error.LIMIT_EXCEEDED.throwIf(count > MAX_OWNED, "A user can have up to " + MAX_OWNED + " topics.");
-            var counted = new DocumentStore.Edit(name, stored, count > 0 ? Integer.toString(count) : null);
+            var counted = new MetadataDocumentStore.Edit(name, stored, count > 0 ? Integer.toString(count) : null);
             return gateway.settings().replace(KIND, List.of(change, counted));
         });
     }
@@ -79,7 +80,7 @@ public record TopicRegistry(ObjectGateway gateway) {
     public CompletableFuture<List<Topic>> list(String tenant, String after, int max) {
         List<Topic> found = new ArrayList<>();
         String prefix = tenant + "/";
-        return Loop.iterate(
+        return AsyncLoop.iterate(
                 prefix + after,
                 last -> gateway.settings().list(KIND, last, max).thenApply(page -> {
                     page.forEach((key, document) -> {
@@ -90,7 +91,7 @@ public record TopicRegistry(ObjectGateway gateway) {
                     boolean more = found.size() < max
                             && !page.isEmpty()
                             && page.lastEntry().getKey().startsWith(prefix);
-                    return more ? Step.next(page.lastEntry().getKey()) : Step.last(found);
+                    return more ? LoopStep.next(page.lastEntry().getKey()) : LoopStep.last(found);
                 }));
     }
 

@@ -90,11 +90,13 @@ public final class Authorizer {
      */
     private S3Exception missing(RequestContext call) {
         Bucket bucket = call.bucket();
-        ConditionContext facts =
+        ConditionContext context =
                 ConditionContextBuilder.of(call).add("s3:prefix", call.key().utf8());
         Arn resource = Arn.ofBucket(bucket.tenant(), bucket.name());
         if (!call.caller().isAdministrator()
-                && !call.caller().requester().mayAccess(settings(bucket), null, Action.LIST_BUCKET, resource, facts)) {
+                && !call.caller()
+                        .requester()
+                        .mayAccess(settings(bucket), null, Action.LIST_BUCKET, resource, context)) {
             return S3Error.ACCESS_DENIED.exception();
         }
         boolean current = call.versionId() == null;

@@ -28,12 +28,12 @@ public final class ConditionContextBuilder {
                 || action == Action.LIST_BUCKET_MULTIPART_UPLOADS;
         return !lists
                 ? of(call)
-                : ConditionContext.lazy(call.budget(), facts -> {
-                    addCommon(facts, call);
+                : ConditionContext.lazy(call.budget(), context -> {
+                    addCommon(context, call);
                     QueryParameters query = call.query();
-                    facts.add("s3:prefix", query.get("prefix")).add("s3:delimiter", query.get("delimiter"));
+                    context.add("s3:prefix", query.get("prefix")).add("s3:delimiter", query.get("delimiter"));
                     if (query.has("max-keys")) {
-                        facts.add(
+                        context.add(
                                 "s3:max-keys",
                                 Integer.toString(
                                         NumberParser.upTo(query.get("max-keys"), "max-keys", Integer.MAX_VALUE)));
@@ -42,97 +42,97 @@ public final class ConditionContextBuilder {
     }
 
     public static ConditionContext of(RequestContext call) {
-        ConditionContext facts = ConditionContext.lazy(call.budget(), common -> addCommon(common, call));
+        ConditionContext context = ConditionContext.lazy(call.budget(), common -> addCommon(common, call));
         String method = call.request().method();
         if (method.equals("PUT") || method.equals("POST") && !call.query().has("delete")) {
-            addUpload(facts, call);
-            addTags(facts, call);
-            addLocks(facts, call);
+            addUpload(context, call);
+            addTags(context, call);
+            addLocks(context, call);
         } else if (method.equals("DELETE")) {
-            addIfMatch(facts, call.headers());
+            addIfMatch(context, call.headers());
         }
-        return facts;
+        return context;
     }
 
     /** Returns the condition keys of a copy that keeps the tags of its source. */
     static ConditionContext ofCopy(RequestContext call, Map<String, String> tags) {
-        ConditionContext facts = of(call);
-        tags.forEach((name, value) -> addTag(facts, name, value));
-        return facts;
+        ConditionContext context = of(call);
+        tags.forEach((name, value) -> addTag(context, name, value));
+        return context;
     }
 
-    private static void addCommon(ConditionContext facts, RequestContext call) {
-        facts.add("aws:SourceIp", call.request().peer())
+    private static void addCommon(ConditionContext context, RequestContext call) {
+        context.add("aws:SourceIp", call.request().peer())
                 .add("aws:SecureTransport", Boolean.toString(call.request().secure()))
                 .add("aws:CurrentTime", call.gateway().clock().now().toString())
                 .add("aws:EpochTime", Long.toString(call.gateway().clock().now().getEpochSecond()));
         Headers headers = call.headers();
-        facts.add("aws:Referer", headers.get("referer"));
-        facts.add("aws:UserAgent", headers.get("user-agent"));
-        call.caller().describe(facts);
+        context.add("aws:Referer", headers.get("referer"));
+        context.add("aws:UserAgent", headers.get("user-agent"));
+        call.caller().describe(context);
         Bucket bucket = call.found();
         if (bucket != null) {
-            facts.add("aws:ResourceAccount", bucket.owner()).add("s3:ResourceAccount", bucket.owner());
+            context.add("aws:ResourceAccount", bucket.owner()).add("s3:ResourceAccount", bucket.owner());
         }
 
         if (headers.has("x-amz-copy-source") && !call.request().isRead()) {
-            addCopySource(facts, call);
+            addCopySource(context, call);
         }
-        facts.add("s3:VersionId", call.versionId());
+        context.add("s3:VersionId", call.versionId());
         headers.forEach((name, value) -> {
             // A header that was sent twice is one value, so that a condition cannot hold for the unused one alone.
-            if (name.startsWith("x-amz-") && facts.values("s3:" + name).isEmpty()) {
-                facts.add("s3:" + name, Headers.decode(String.join(",", headers.all(name))));
+            if (name.startsWith("x-amz-") && context.values("s3:" + name).isEmpty()) {
+                context.add("s3:" + name, Headers.decode(String.join(",", headers.all(name))));
             }
         });
-        addSignature(facts, call);
+        addSignature(context, call);
 
         ObjectVersion version = call.version();
         if (version != null) {
-            version.tags().forEach((name, value) -> facts.add("s3:ExistingObjectTag/" + name, value));
+            version.tags().forEach((name, value) -> context.add("s3:ExistingObjectTag/" + name, value));
         }
     }
 
     /** Adds the condition key {@code s3:x-amz-copy-source}, with and without a leading slash, as policies use both. */
-    private static void addCopySource(ConditionContext facts, RequestContext call) {
+    private static void addCopySource(ConditionContext context, RequestContext call) {
         RequestTarget source = RequestTarget.ofCopySource(call.tenant(), call.headers());
         String tenant = source.tenant().equals(call.target().tenant()) ? "" : source.tenant() + ":";
         String path = tenant + source.bucket() + "/" + source.key().utf8();
-        facts.add("s3:x-amz-copy-source", path).add("s3:x-amz-copy-source", "/" + path);
+        context.add("s3:x-amz-copy-source", path).add("s3:x-amz-copy-source", "/" + path);
     }
 
-    private static void addSignature(ConditionContext facts, RequestContext call) {
+    private static void addSignature(ConditionContext context, RequestContext call) {
         AuthType type = call.sender().type();
         if (type != AuthType.ANONYMOUS) {
-            facts.add("s3:authType", type.place()).add("s3:signatureversion", type.version());
+            context.add("s3:authType", type.policyAuthType()).add("s3:signatureversion", type.version());
         }
         if (type == AuthType.QUERY_V4 || type == AuthType.QUERY_V2) { // S3 documents this value for all presigned URLs.
-            facts.add("s3:x-amz-content-sha256", "UNSIGNED-PAYLOAD");
+            context.add("s3:x-amz-content-sha256", "UNSIGNED-PAYLOAD");
         }
         Instant signed = call.sender().presignedAt();
         if (signed != null) {
             Duration age = Duration.between(signed, call.gateway().clock().now());
-            facts.add("s3:signatureAge", Long.toString(age.toMillis()));
+            context.add("s3:signatureAge", Long.toString(age.toMillis()));
         }
     }
 
-    private static void addUpload(ConditionContext facts, RequestContext call) {
+    private static void addUpload(ConditionContext context, RequestContext call) {
         boolean incomplete = call.query().has(call.request().method().equals("PUT") ? "uploadId" : "uploads");
-        facts.add("s3:ObjectCreationOperation", Boolean.toString(!incomplete));
-        addIfMatch(facts, call.headers());
+        context.add("s3:ObjectCreationOperation", Boolean.toString(!incomplete));
+        addIfMatch(context, call.headers());
         if ("*".equals(call.headers().get("if-none-match"))) { // No other value keeps objects from being replaced.
-            facts.add("s3:if-none-match", "*");
+            context.add("s3:if-none-match", "*");
         }
     }
 
-    private static void addIfMatch(ConditionContext facts, Headers headers) {
+    private static void addIfMatch(ConditionContext context, Headers headers) {
         String match = headers.get("if-match");
         if (match != null) {
-            facts.add("s3:if-match", match.replace("\"", ""));
+            context.add("s3:if-match", match.replace("\"", ""));
         }
     }
 
-    private static void addTags(ConditionContext facts, RequestContext call) {
+    private static void addTags(ConditionContext context, RequestContext call) {
         Headers headers = call.headers();
         boolean keepsTags = call.request().method().equals("PUT")
                 && headers.has("x-amz-copy-source")
@@ -141,19 +141,19 @@ public final class ConditionContextBuilder {
         if (!keepsTags) {
             for (QueryParameters.Parameter tag :
                     new QueryParameters(Headers.decode(headers.get("x-amz-tagging", ""))).all()) {
-                addTag(facts, tag.name(), tag.value());
+                addTag(context, tag.name(), tag.value());
             }
         }
     }
 
-    private static void addTag(ConditionContext facts, String name, String value) {
-        facts.add("s3:RequestObjectTag/" + name, value).add("s3:RequestObjectTagKeys", name);
+    private static void addTag(ConditionContext context, String name, String value) {
+        context.add("s3:RequestObjectTag/" + name, value).add("s3:RequestObjectTagKeys", name);
     }
 
-    private static void addLocks(ConditionContext facts, RequestContext call) {
+    private static void addLocks(ConditionContext context, RequestContext call) {
         Headers headers = call.headers();
-        facts.add("s3:object-lock-mode", headers.get("x-amz-object-lock-mode"));
-        facts.add("s3:object-lock-legal-hold", headers.get("x-amz-object-lock-legal-hold"));
+        context.add("s3:object-lock-mode", headers.get("x-amz-object-lock-mode"));
+        context.add("s3:object-lock-legal-hold", headers.get("x-amz-object-lock-legal-hold"));
         String until = headers.get("x-amz-object-lock-retain-until-date");
         EventHoldDuration hold = EventHoldDuration.of(headers);
         if (until == null && hold == null) {
@@ -168,8 +168,8 @@ public final class ConditionContextBuilder {
             }
             long seconds = Duration.between(now, end).toSeconds();
             long days = Math.ceilDiv(seconds, Duration.ofDays(1).toSeconds());
-            facts.add("s3:object-lock-retain-until-date", end.toString());
-            facts.add("s3:object-lock-remaining-retention-days", Long.toString(days));
+            context.add("s3:object-lock-retain-until-date", end.toString());
+            context.add("s3:object-lock-remaining-retention-days", Long.toString(days));
         } catch (DateTimeException e) {
             throw S3Error.INVALID_ARGUMENT.exception("The retention's end must be a time in ISO 8601.");
         }

@@ -1,7 +1,7 @@
 package io.spirula.rgw.operation;
 
 import io.spirula.rgw.gateway.UserRegistry;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,7 +18,7 @@ public final class OwnerDisplayNames {
     /** Looks up users. A user who does not exist any more keeps the id as name. */
     public static CompletableFuture<OwnerDisplayNames> find(UserRegistry users, Collection<String> ids) {
         OwnerDisplayNames owners = new OwnerDisplayNames();
-        return Loop.each(
+        return AsyncLoop.each(
                         new TreeSet<>(ids),
                         id -> users.find(id)
                                 .thenAccept(user -> owners.names.put(id, user == null ? id : user.displayName())))

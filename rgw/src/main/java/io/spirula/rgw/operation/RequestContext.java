@@ -3,7 +3,7 @@ package io.spirula.rgw.operation;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.auth.AuthenticatedRequest;
 import io.spirula.rgw.checksum.ChecksummedBody;
-import io.spirula.rgw.checksum.VerifiedSource;
+import io.spirula.rgw.checksum.VerifyingByteSource;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.BucketRegistry;
@@ -47,7 +47,7 @@ public record RequestContext(
         Authorizer access,
         AuthenticatedRequest sender,
         Caller caller,
-        RequestBodyBudget.Share memory,
+        RequestBodyBudget.Reservation memory,
         ResponseKeepAlive keepAlive,
         EvaluationBudget budget,
         UserThrottle pace,
@@ -82,7 +82,7 @@ public record RequestContext(
     }
 
     public BucketObjects objects() {
-        return gateway.objects(bucket(), EventCauses.of(this), user(), pace);
+        return gateway.objects(bucket(), NotificationEventResolver.of(this), user(), pace);
     }
 
     public BucketRegistry buckets() {
@@ -150,7 +150,7 @@ public record RequestContext(
         checkSize(sender.length());
         return gateway.maxPutBytes() == ObjectGateway.MAX_PUT_BYTES
                 ? data // The store enforces this limit itself.
-                : VerifiedSource.ofSize(data, this::checkSize, size -> {});
+                : VerifyingByteSource.ofSize(data, this::checkSize, size -> {});
     }
 
     /** Returns the ID of the owner of what the request creates, or the name of the anonymous user. */

@@ -7,7 +7,7 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.stream.ByteAccumulator;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.XmlWriter;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -65,27 +65,27 @@ public final class ResponseKeepAlive {
         Futures.whenDone(result, (response, error) -> {
             if (!due.isDone()) {
                 stop();
-                Failures.settle(answer, response, error);
+                FutureFailures.settle(answer, response, error);
             }
         });
         Futures.whenDone(due, (headers, never) -> {
             CompletableFuture<Bytes> document = result.exceptionally(refuse)
                     .thenCompose(late -> ByteAccumulator.all(late.body(), size -> {}))
                     .thenApply(XmlWriter::withoutDeclaration);
-            answer.complete(
-                    new Response(200, headers.set("content-type", "application/xml"), new Blanks(document), -1));
+            answer.complete(new Response(
+                    200, headers.set("content-type", "application/xml"), new WhitespaceBody(document), -1));
         });
         return answer;
     }
 
     /** The body of a keep-alive response: the XML declaration, periodic spaces, then the result document. */
-    private final class Blanks implements ByteSource {
+    private final class WhitespaceBody implements ByteSource {
         private final CompletableFuture<Bytes> document;
         private CompletableFuture<Bytes> wanted = CompletableFuture.completedFuture(Bytes.EMPTY);
         private boolean begun;
         private boolean ended;
 
-        Blanks(CompletableFuture<Bytes> document) {
+        WhitespaceBody(CompletableFuture<Bytes> document) {
             this.document = document;
             Futures.whenDone(document, (x, error) -> deliver());
         }

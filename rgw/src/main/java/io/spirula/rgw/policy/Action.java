@@ -230,8 +230,8 @@ public enum Action {
     /**
      * Returns the actions that a pattern such as {@code s3:Get*} matches, without regard to case.
      *
-     * @throws EvaluationBudget.Exhausted if the budget does not cover a pattern with other wildcards than a last
-     *     asterisk
+     * @throws EvaluationBudget.ExhaustedException if the budget does not cover a pattern with other wildcards than a
+     *     last asterisk
      */
     static Set<Action> matching(String pattern, EvaluationBudget budget) {
         Predicate<String> matches = matcher(pattern.toLowerCase(Locale.ROOT), budget);

@@ -16,7 +16,7 @@ record Condition(ConditionOperator operator, Quantifier quantifier, boolean ifEx
     }
 
     /** A value as it is written in the policy and as its operator understands it. */
-    record Value(String source, ConditionOperator.Value parsed) {}
+    record Value(String source, ConditionOperator.ValueMatcher parsed) {}
 
     /**
      * The keys that can keep a statement for everyone from being public. Taken from "The meaning of public" in the

@@ -33,9 +33,9 @@ public final class ConditionContext {
      * keys.
      */
     public static ConditionContext lazy(EvaluationBudget request, Consumer<ConditionContext> collect) {
-        ConditionContext facts = new ConditionContext(request);
-        facts.deferred = collect;
-        return facts;
+        ConditionContext context = new ConditionContext(request);
+        context.deferred = collect;
+        return context;
     }
 
     private Map<String, List<String>> all() {

@@ -1,7 +1,7 @@
 package io.spirula.rgw.policy;
 
 import io.spirula.common.types.IpNetwork;
-import io.spirula.rgw.message.Enums;
+import io.spirula.rgw.message.EnumLookup;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -48,13 +48,13 @@ enum ConditionOperator {
     NULL("Null", false, ordered(ConditionOperator::truth, order -> order == 0));
 
     /** A value of the policy, ready to be compared with one of a request. */
-    interface Value {
+    interface ValueMatcher {
         boolean matches(String actual, ConditionContext environment);
     }
 
     /** Parses a value of the policy. Throws {@link IllegalArgumentException} if it is not valid. */
     private interface Parser {
-        Value parse(String text, boolean variables);
+        ValueMatcher parse(String text, boolean variables);
     }
 
     /** The {@link EvaluationBudget} cost of the exception thrown for a request value of the wrong type. */
@@ -72,7 +72,7 @@ enum ConditionOperator {
 
     /** Returns the operator of a name, or null if there is none. */
     static @Nullable ConditionOperator named(String name) {
-        return Enums.find(values(), operator -> operator.text, name);
+        return EnumLookup.find(values(), operator -> operator.text, name);
     }
 
     /** Returns whether the condition holds if no value of the policy matches. */
@@ -81,7 +81,7 @@ enum ConditionOperator {
     }
 
     /** Parses a value of the policy. Throws {@link IllegalArgumentException} if the operator cannot compare it. */
-    Value value(String source, boolean variables) {
+    ValueMatcher value(String source, boolean variables) {
         return parser.parse(source, variables);
     }
 
@@ -93,11 +93,11 @@ enum ConditionOperator {
         };
     }
 
-    private static Value like(String source, boolean variables) {
+    private static ValueMatcher like(String source, boolean variables) {
         return PolicyTemplate.of(source, variables)::matches;
     }
 
-    private static Value arn(String source, boolean variables) {
+    private static ValueMatcher arn(String source, boolean variables) {
         ArnPattern pattern = ArnPattern.of(source, variables);
         return (actual, environment) -> {
             Arn arn = Arn.parse(actual);
@@ -105,7 +105,7 @@ enum ConditionOperator {
         };
     }
 
-    private static Value network(String source, boolean variables) {
+    private static ValueMatcher network(String source, boolean variables) {
         IpNetwork network = network(source);
         return (actual, environment) -> {
             try {

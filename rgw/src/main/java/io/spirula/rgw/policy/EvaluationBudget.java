@@ -16,8 +16,8 @@ public final class EvaluationBudget {
     private static final long REQUEST_STEPS = 50_000_000;
 
     /** Aborts a policy evaluation that has exceeded its budget. Never leaves this package. */
-    static final class Exhausted extends RuntimeException {
-        Exhausted() {
+    static final class ExhaustedException extends RuntimeException {
+        ExhaustedException() {
             super(null, null, false, false);
         }
     }
@@ -51,12 +51,12 @@ public final class EvaluationBudget {
     /**
      * Charges steps to the budget.
      *
-     * @throws Exhausted if the budget does not cover it
+     * @throws ExhaustedException if the budget does not cover it
      */
     void spend(long cost) {
         count(cost);
         if (steps < 0 || request != null && request.steps < 0) {
-            throw new Exhausted();
+            throw new ExhaustedException();
         }
     }
 }

@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.rgw.message.Enums;
+import io.spirula.rgw.message.EnumLookup;
 import org.jspecify.annotations.Nullable;
 
 /** The user or predefined group to which an ACL grants a permission. */
@@ -34,7 +34,7 @@ public sealed interface Grantee {
 
         /** Returns the group of a URI, or null if there is none. */
         public static @Nullable Group ofUri(String uri) {
-            return Enums.find(values(), Group::uri, uri);
+            return EnumLookup.find(values(), Group::uri, uri);
         }
 
         /** Returns whether anyone, or anyone with an account, belongs to this group. */

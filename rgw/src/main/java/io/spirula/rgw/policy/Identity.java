@@ -30,7 +30,7 @@ public sealed interface Identity {
     record Anonymous() implements Identity {}
 
     /** An RGW user. The tenant is empty for the default tenant; {@code member} is null outside IAM accounts. */
-    record User(String tenant, String id, @Nullable Member member) implements Identity {
+    record User(String tenant, String id, @Nullable AccountMembership member) implements Identity {
         @Override
         public Set<String> canonicalIds() {
             String canonical = tenant.isEmpty() ? id : tenant + "$" + id;
@@ -49,7 +49,7 @@ public sealed interface Identity {
     }
 
     /** A user's membership in an IAM account. The path starts and ends with a slash. */
-    record Member(String account, String path, String name, boolean root) {}
+    record AccountMembership(String account, String path, String name, boolean root) {}
 
     /** Temporary credentials of a role. The account is null for roles that belong to a tenant only. */
     record RoleSession(String tenant, @Nullable String account, String path, String role, String session)

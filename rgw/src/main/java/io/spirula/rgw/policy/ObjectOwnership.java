@@ -1,6 +1,6 @@
 package io.spirula.rgw.policy;
 
-import io.spirula.rgw.message.Enums;
+import io.spirula.rgw.message.EnumLookup;
 import io.spirula.rgw.message.S3Error;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ public enum ObjectOwnership {
 
     /** Returns the ownership setting with an S3 name such as {@code ObjectWriter}, or null if there is none. */
     public static @Nullable ObjectOwnership named(String name) {
-        return Enums.find(values(), ObjectOwnership::toString, name);
+        return EnumLookup.find(values(), ObjectOwnership::toString, name);
     }
 
     /**

@@ -23,7 +23,7 @@ public final class PolicyDocument {
      *     tenant or bucket
      */
     public static PolicyDocument ofBucket(String text, String tenant, String bucket) {
-        return of(new PolicyParser.Kind.OfBucket(tenant, bucket), text);
+        return of(new PolicyParser.PolicyType.OfBucket(tenant, bucket), text);
     }
 
     /**
@@ -33,7 +33,7 @@ public final class PolicyDocument {
      * @throws io.spirula.rgw.message.S3Exception with MalformedPolicyDocument if the policy is invalid
      */
     public static PolicyDocument ofIdentity(String text, @Nullable String tenant) {
-        return of(new PolicyParser.Kind.OfIdentity(tenant, false), text);
+        return of(new PolicyParser.PolicyType.OfIdentity(tenant, false), text);
     }
 
     /**
@@ -41,7 +41,7 @@ public final class PolicyDocument {
      * principals, which have no effect: radosgw accepts them.
      */
     public static PolicyDocument ofRolePermissions(String text, @Nullable String tenant) {
-        return of(new PolicyParser.Kind.OfIdentity(tenant, true), text);
+        return of(new PolicyParser.PolicyType.OfIdentity(tenant, true), text);
     }
 
     /**
@@ -50,10 +50,10 @@ public final class PolicyDocument {
      * @throws io.spirula.rgw.message.S3Exception with MalformedPolicyDocument if it is invalid
      */
     public static PolicyDocument ofRole(String text) {
-        return of(new PolicyParser.Kind.OfRole(), text);
+        return of(new PolicyParser.PolicyType.OfRoleTrust(), text);
     }
 
-    static PolicyDocument of(PolicyParser.Kind kind, String text) {
+    static PolicyDocument of(PolicyParser.PolicyType kind, String text) {
         return new PolicyDocument(text, new PolicyParser(kind).parse(text));
     }
 
@@ -63,7 +63,7 @@ public final class PolicyDocument {
      * @throws io.spirula.rgw.message.S3Exception with MalformedPolicyDocument if it is invalid
      */
     public static PolicyDocument ofTopic(String text) {
-        return of(new PolicyParser.Kind.OfTopic(), text);
+        return of(new PolicyParser.PolicyType.OfTopic(), text);
     }
 
     /**
@@ -116,7 +116,7 @@ public final class PolicyDocument {
                     decision = decision.and(statement.evaluate(identity, action, resource, environment));
                 }
             }
-        } catch (EvaluationBudget.Exhausted e) {
+        } catch (EvaluationBudget.ExhaustedException e) {
             return PolicyDecision.DENY; // One of the remaining statements may deny.
         }
         return decision;

@@ -9,7 +9,7 @@ import io.spirula.common.json.Jackson;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.policy.Condition.Quantifier;
-import io.spirula.rgw.policy.Statement.Selection;
+import io.spirula.rgw.policy.Statement.ElementMatcher;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
 /** Parses a policy's JSON into statements. Refuses invalid documents with an error that names the element. */
 final class PolicyParser {
     /** The kind of resource that a policy is attached to. Decides which elements the policy must and may have. */
-    sealed interface Kind {
-        record OfBucket(String tenant, String bucket) implements Kind {}
+    sealed interface PolicyType {
+        record OfBucket(String tenant, String bucket) implements PolicyType {}
 
         /**
          * An identity policy. The tenant is null for members of IAM accounts, whose policies may name resources of any
          * account. Policies of roles may name principals, which have no effect.
          */
-        record OfIdentity(@Nullable String tenant, boolean ofRole) implements Kind {}
+        record OfIdentity(@Nullable String tenant, boolean ofRole) implements PolicyType {}
 
-        record OfRole() implements Kind {}
+        record OfRoleTrust() implements PolicyType {}
 
-        record OfTopic() implements Kind {}
+        record OfTopic() implements PolicyType {}
     }
 
     private static final ObjectReader JSON = Jackson.mapper()
@@ -56,7 +56,7 @@ final class PolicyParser {
 
     private static final int MAX_CHARS = 20 << 10;
 
-    private final Kind kind;
+    private final PolicyType kind;
     /**
      * Limits the work of parsing to that of one access decision, because any decision may have to parse the policy
      * again.
@@ -66,7 +66,7 @@ final class PolicyParser {
     /** True if the document's version has policy variables. */
     private boolean variables;
 
-    PolicyParser(Kind kind) {
+    PolicyParser(PolicyType kind) {
         this.kind = kind;
     }
 
@@ -82,7 +82,7 @@ final class PolicyParser {
         }
         variables = version.equals("2012-10-17");
         List<JsonNode> nodes = oneOrMore(document.path("Statement"), "Statement");
-        if (kind instanceof Kind.OfIdentity) {
+        if (kind instanceof PolicyType.OfIdentity) {
             requireDistinctSids(nodes);
         }
         return nodes.stream().map(this::statement).toList();
@@ -129,7 +129,7 @@ final class PolicyParser {
     }
 
     /** Parses an element or its Not form. Fails if a statement has both or none. */
-    private <T> Selection<T> selection(JsonNode statement, String name, Function<JsonNode, List<T>> members) {
+    private <T> ElementMatcher<T> selection(JsonNode statement, String name, Function<JsonNode, List<T>> members) {
         JsonNode listed = statement.get(name);
         JsonNode excluded = statement.get("Not" + name);
         if (listed != null && excluded != null) {
@@ -138,17 +138,17 @@ final class PolicyParser {
         if (listed == null && excluded == null) {
             throw missing(name);
         }
-        return new Selection<>(listed == null, members.apply(listed == null ? excluded : listed));
+        return new ElementMatcher<>(listed == null, members.apply(listed == null ? excluded : listed));
     }
 
-    private Selection<Principal> principals(JsonNode statement, PolicyDecision effect) {
-        if (kind instanceof Kind.OfIdentity identity) {
+    private ElementMatcher<Principal> principals(JsonNode statement, PolicyDecision effect) {
+        if (kind instanceof PolicyType.OfIdentity identity) {
             if (!identity.ofRole()) {
                 forbid(statement, "Principal");
             }
-            return Selection.everything();
+            return ElementMatcher.everything();
         }
-        Selection<Principal> principals = selection(statement, "Principal", this::principals);
+        ElementMatcher<Principal> principals = selection(statement, "Principal", this::principals);
         if (principals.inverted() && effect == PolicyDecision.ALLOW) {
             throw invalid("Allow with NotPrincipal is not allowed");
         }
@@ -183,7 +183,7 @@ final class PolicyParser {
         Set<Action> actions;
         try {
             actions = pattern.equals("*") || pattern.contains(":") ? Action.matching(pattern, budget) : Set.of();
-        } catch (EvaluationBudget.Exhausted e) {
+        } catch (EvaluationBudget.ExhaustedException e) {
             throw invalid("The policy's actions have too many wildcards");
         }
         if (actions.isEmpty()) {
@@ -192,16 +192,16 @@ final class PolicyParser {
         return actions.stream();
     }
 
-    private Selection<ArnPattern> resources(JsonNode statement) {
-        if (kind instanceof Kind.OfRole) {
+    private ElementMatcher<ArnPattern> resources(JsonNode statement) {
+        if (kind instanceof PolicyType.OfRoleTrust) {
             forbid(statement, "Resource");
-            return Selection.everything();
+            return ElementMatcher.everything();
         }
-        Selection<ArnPattern> resources = selection(
+        ElementMatcher<ArnPattern> resources = selection(
                 statement,
                 "Resource",
                 node -> texts(node, "Resource").stream().map(this::resource).toList());
-        if (kind instanceof Kind.OfBucket target
+        if (kind instanceof PolicyType.OfBucket target
                 && !resources.inverted()
                 && !resources.members().stream().allMatch(pattern -> pattern.reachesBucket(target.bucket()))) {
             throw invalid("Policy has invalid resource: " + statement.get("Resource"));
@@ -219,8 +219,8 @@ final class PolicyParser {
         String account = pattern.account().widest().text();
         boolean any = account.isEmpty() || account.equals("*");
         String tenant = switch (kind) {
-            case Kind.OfBucket bucket -> bucket.tenant();
-            case Kind.OfIdentity identity when identity.tenant() != null -> identity.tenant();
+            case PolicyType.OfBucket bucket -> bucket.tenant();
+            case PolicyType.OfIdentity identity when identity.tenant() != null -> identity.tenant();
             default -> any ? "*" : account;
         };
         if (!any && !account.equals(tenant)) {
@@ -306,6 +306,7 @@ final class PolicyParser {
 
     private S3Exception invalid(String message) {
         return new S3Exception(
-                kind instanceof Kind.OfBucket ? S3Error.MALFORMED_POLICY : S3Error.MALFORMED_POLICY_DOCUMENT, message);
+                kind instanceof PolicyType.OfBucket ? S3Error.MALFORMED_POLICY : S3Error.MALFORMED_POLICY_DOCUMENT,
+                message);
     }
 }

@@ -27,7 +27,7 @@ record PolicyTemplate(List<Part> parts) {
         public List<WildcardPattern> values(ConditionContext environment) {
             List<String> values = environment.values(key);
             List<String> texts = values.isEmpty() ? otherwise : values;
-            texts.forEach(text -> payForCopy(text.length(), environment));
+            texts.forEach(text -> chargeForCopy(text.length(), environment));
             return texts.stream().map(WildcardPattern::literal).toList();
         }
     }
@@ -91,11 +91,11 @@ record PolicyTemplate(List<Part> parts) {
         List<WildcardPattern> chosen = values.stream()
                 .map(choices -> choices.get(choices.size() == 1 ? 0 : choice))
                 .toList();
-        chosen.forEach(pattern -> payForCopy(pattern.length(), environment));
+        chosen.forEach(pattern -> chargeForCopy(pattern.length(), environment));
         return WildcardPattern.join(chosen);
     }
 
-    private static void payForCopy(long characters, ConditionContext environment) {
+    private static void chargeForCopy(long characters, ConditionContext environment) {
         environment.budget().spend(EvaluationBudget.ITEM_STEPS * (EvaluationBudget.ITEM_STEPS + characters));
     }
 

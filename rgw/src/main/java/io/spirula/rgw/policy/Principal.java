@@ -15,9 +15,9 @@ sealed interface Principal {
     record Role(String account, String name) implements Principal {}
 
     /** One session of a role: {@code role/session}. */
-    record Session(String account, String name) implements Principal {}
+    record RoleSession(String account, String name) implements Principal {}
 
-    record Provider(String url) implements Principal {}
+    record FederatedProvider(String url) implements Principal {}
 
     record Service(String name) implements Principal {}
 
@@ -33,11 +33,12 @@ sealed interface Principal {
                 identity instanceof Identity.RoleSession session
                         && account.equals(ownerOf(session))
                         && name.equals((session.path() + session.role()).substring(1));
-            case Session(String account, String name) ->
+            case RoleSession(String account, String name) ->
                 identity instanceof Identity.RoleSession session
                         && account.equals(ownerOf(session))
                         && name.equals(session.role() + "/" + session.session());
-            case Provider(String url) -> identity instanceof Identity.WebIdentity user && url.equals(user.provider());
+            case FederatedProvider(String url) ->
+                identity instanceof Identity.WebIdentity user && url.equals(user.provider());
             case Service(String name) -> identity instanceof Identity.Service service && name.equals(service.name());
             case CanonicalUser(String id) -> identity.owns(id);
         };
@@ -65,7 +66,7 @@ sealed interface Principal {
     }
 
     private static boolean isUser(Identity.User user, String account, String name) {
-        Identity.Member member = user.member();
+        Identity.AccountMembership member = user.member();
         return member != null && account.equals(member.account())
                 ? name.equals((member.path() + member.name()).substring(1))
                 : account.equals(user.tenant()) && name.equals(user.id());
@@ -78,7 +79,7 @@ sealed interface Principal {
     static @Nullable Principal parse(String type, String text) {
         return switch (type) {
             case "AWS" -> text.equals("*") ? new Everyone() : aws(text);
-            case "Federated" -> aws(text) instanceof Provider provider ? provider : null;
+            case "Federated" -> aws(text) instanceof FederatedProvider provider ? provider : null;
             case "Service" -> new Service(text);
             case "CanonicalUser" -> new CanonicalUser(text);
             default -> null;
@@ -99,8 +100,8 @@ sealed interface Principal {
             case "" -> name.equals("root") ? new Account(arn.account()) : null;
             case "user" -> new User(arn.account(), name);
             case "role" -> new Role(arn.account(), name);
-            case "assumed-role" -> new Session(arn.account(), name);
-            case "oidc-provider" -> new Provider(name);
+            case "assumed-role" -> new RoleSession(arn.account(), name);
+            case "oidc-provider" -> new FederatedProvider(name);
             default -> null;
         };
     }

@@ -6,16 +6,16 @@ import java.util.function.Predicate;
 /** One statement of a policy: it allows or denies some actions on some resources for some principals. */
 record Statement(
         PolicyDecision effect,
-        Selection<Principal> principals,
-        Selection<Action> actions,
-        Selection<ArnPattern> resources,
+        ElementMatcher<Principal> principals,
+        ElementMatcher<Action> actions,
+        ElementMatcher<ArnPattern> resources,
         List<Condition> conditions) {
 
     /** Matches the values that a statement element such as Action lists, or all others for one such as NotAction. */
-    record Selection<T>(boolean inverted, List<T> members) {
+    record ElementMatcher<T>(boolean inverted, List<T> members) {
         /** Returns a matcher for everything, used if a statement lacks the element. */
-        static <T> Selection<T> everything() {
-            return new Selection<>(true, List.of());
+        static <T> ElementMatcher<T> everything() {
+            return new ElementMatcher<>(true, List.of());
         }
 
         boolean includes(Predicate<T> same) {
@@ -55,7 +55,8 @@ record Statement(
     boolean namesSession(Identity identity) {
         return !principals.inverted()
                 && principals.members().stream()
-                        .anyMatch(principal -> principal instanceof Principal.Session && principal.matches(identity));
+                        .anyMatch(
+                                principal -> principal instanceof Principal.RoleSession && principal.matches(identity));
     }
 
     /** Returns whether this statement allows something to everyone, with no condition that restricts the requesters. */

@@ -2,7 +2,7 @@ package io.spirula.rgw.ratelimit;
 
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.stream.UserThrottle;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * used on the reactor thread.
  */
 public final class FairScheduler {
-    private static final long TURN_NANOS = 1_000_000;
+    private static final long TIME_SLICE_NANOS = 1_000_000;
     private static final long LONG_STEP_NANOS = 5_000_000;
     private static final int PAUSE_FACTOR = 4;
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -43,7 +43,7 @@ public final class FairScheduler {
 
     private final Reactor reactor;
     private final @Nullable LongSupplier cpuNanos;
-    private @Nullable Lane last;
+    private @Nullable UserQueue last;
     private long lastNanos;
 
     /** The time of the latest request from a user other than the most recent one; null if there is no contention. */
@@ -57,8 +57,8 @@ public final class FairScheduler {
         this.cpuNanos = cpuNanos;
     }
 
-    public Lane newLane() {
-        return new Lane();
+    public UserQueue newLane() {
+        return new UserQueue();
     }
 
     private long now() {
@@ -66,7 +66,7 @@ public final class FairScheduler {
     }
 
     /** The queue of one user's pending steps and store calls. */
-    public final class Lane implements UserThrottle {
+    public final class UserQueue implements UserThrottle {
         private final Queue<Runnable> steps = new ArrayDeque<>();
         private final Queue<Runnable> calls = new ArrayDeque<>();
         private long inFlightBytes;
@@ -78,7 +78,7 @@ public final class FairScheduler {
         /** True while a time slice of this queue runs or is scheduled. */
         private boolean active;
 
-        private Lane() {}
+        private UserQueue() {}
 
         /** Records that this user has sent a request, for the detection of contention between users. */
         public void compete() {
@@ -104,7 +104,7 @@ public final class FairScheduler {
         /** Starts work in one of this user's time slices, or immediately if there is no contention. */
         public <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> work) {
             if (!isContended()) {
-                return Failures.attempt(work);
+                return FutureFailures.attempt(work);
             }
             CompletableFuture<Boolean> turn = new CompletableFuture<>();
             CompletableFuture<T> result = turn.thenCompose(x -> work.get());
@@ -122,7 +122,8 @@ public final class FairScheduler {
             // A time slice must not begin before the caller has added the dependent stages.
             boolean pending = !future.isDone();
             CompletableFuture<T> result = new CompletableFuture<>();
-            Futures.whenDone(future, (value, error) -> submit(() -> Failures.settle(result, value, error), pending));
+            Futures.whenDone(
+                    future, (value, error) -> submit(() -> FutureFailures.settle(result, value, error), pending));
             return result;
         }
 
@@ -132,17 +133,17 @@ public final class FairScheduler {
                 return call.get();
             }
             int weight = Math.max(CALL_BYTES, bytes);
-            CompletableFuture<Boolean> room = new CompletableFuture<>();
+            CompletableFuture<Boolean> permit = new CompletableFuture<>();
             if (inFlightBytes < IN_FLIGHT_BYTES) {
                 inFlightBytes += weight;
-                room.complete(true);
+                permit.complete(true);
             } else {
                 calls.add(() -> {
                     inFlightBytes += weight;
-                    submit(() -> room.complete(true), false);
+                    submit(() -> permit.complete(true), false);
                 });
             }
-            return resume(room.thenCompose(x -> call.get())).whenComplete((x, error) -> {
+            return resume(permit.thenCompose(x -> call.get())).whenComplete((x, error) -> {
                 inFlightBytes -= weight;
                 while (inFlightBytes < IN_FLIGHT_BYTES && !calls.isEmpty()) {
                     calls.remove().run();
@@ -150,23 +151,23 @@ public final class FairScheduler {
             });
         }
 
-        private void submit(Runnable step, boolean atOnce) {
+        private void submit(Runnable step, boolean immediately) {
             steps.add(step);
             if (!active) {
                 active = true;
-                if (atOnce && !inTurn) {
-                    turn();
+                if (immediately && !inTurn) {
+                    runTimeSlice();
                 } else {
-                    giveWay();
+                    yieldReactor();
                 }
             }
         }
 
-        private void turn() {
+        private void runTimeSlice() {
             LongSupplier cpu = Objects.requireNonNull(cpuNanos);
             inTurn = true;
             long before = cpu.getAsLong();
-            while (spentNanos < TURN_NANOS && !steps.isEmpty()) {
+            while (spentNanos < TIME_SLICE_NANOS && !steps.isEmpty()) {
                 steps.remove().run();
                 long took = cpu.getAsLong() - before;
                 before += took;
@@ -179,15 +180,15 @@ public final class FairScheduler {
             inTurn = false;
             active = !steps.isEmpty();
             if (active) {
-                giveWay();
+                yieldReactor();
             }
         }
 
-        private void giveWay() {
+        private void yieldReactor() {
             long pause = isContended() ? Math.clamp(pausedUntilNanos - now() - WAIVED_NANOS, 0, MAX_PAUSE_NANOS) : 0;
             pausedUntilNanos = Math.min(pausedUntilNanos, now() + pause + WAIVED_NANOS);
             spentNanos = 0;
-            reactor.schedule(Duration.ofNanos(pause), this::turn);
+            reactor.schedule(Duration.ofNanos(pause), this::runTimeSlice);
         }
     }
 }

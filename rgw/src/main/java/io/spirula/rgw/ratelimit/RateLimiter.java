@@ -1,7 +1,7 @@
 package io.spirula.rgw.ratelimit;
 
 import io.spirula.common.env.Clock;
-import io.spirula.rgw.stream.RecentlyUsed;
+import io.spirula.rgw.stream.LruMap;
 import java.time.Duration;
 import java.util.Map;
 
@@ -13,26 +13,26 @@ public final class RateLimiter {
     private static final int MAX_SUBJECTS = 100_000;
 
     private final Clock clock;
-    private final Map<String, Subject> subjects = new RecentlyUsed<>(MAX_SUBJECTS);
+    private final Map<String, TokenBuckets> subjects = new LruMap<>(MAX_SUBJECTS);
 
-    private record Subject(TokenBucket requests, TokenBucket bytes) {}
+    private record TokenBuckets(TokenBucket requests, TokenBucket bytes) {}
 
     public RateLimiter(Clock clock) {
         this.clock = clock;
     }
 
     /** The charge of one request against the rate limit of one user or bucket. */
-    public final class Use {
-        private final Subject subject;
+    public final class RequestCharge {
+        private final TokenBuckets subject;
         private final long requests;
         private final long bytes;
 
-        private Use(String name, RateLimit limit, boolean read) {
+        private RequestCharge(String name, RateLimit limit, boolean read) {
             requests = read ? limit.readRequests() : limit.writeRequests();
             bytes = read ? limit.readBytes() : limit.writeBytes();
             subject = subjects.computeIfAbsent((read ? "read " : "write ") + name, x -> {
                 long now = clock.nanoTime();
-                return new Subject(new TokenBucket(requests, now), new TokenBucket(bytes, now));
+                return new TokenBuckets(new TokenBucket(requests, now), new TokenBucket(bytes, now));
             });
         }
 
@@ -65,7 +65,7 @@ public final class RateLimiter {
      * @param name a name of the user or bucket that no other one has
      * @param read whether the request reads
      */
-    public Use use(String name, RateLimit limit, boolean read) {
-        return new Use(name, limit, read);
+    public RequestCharge use(String name, RateLimit limit, boolean read) {
+        return new RequestCharge(name, limit, read);
     }
 }

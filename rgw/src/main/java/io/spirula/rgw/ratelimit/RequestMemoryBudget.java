@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 public final class RequestMemoryBudget {
     private final Reactor reactor;
     private final long limitBytes;
-    private final Set<Account> waiting = new LinkedHashSet<>();
+    private final Set<UserAccount> waiting = new LinkedHashSet<>();
     private long totalBytes;
 
     public RequestMemoryBudget(Reactor reactor, long limitBytes) {
@@ -25,8 +25,8 @@ public final class RequestMemoryBudget {
         this.limitBytes = limitBytes;
     }
 
-    public Account newAccount() {
-        return new Account();
+    public UserAccount newAccount() {
+        return new UserAccount();
     }
 
     /** Returns the SlowDown error for a request that does not fit into the memory budget. */
@@ -37,11 +37,11 @@ public final class RequestMemoryBudget {
     private record Waiter(long bytes, CompletableFuture<Lease> granted) {}
 
     /** The memory that one user's requests hold, and that user's requests that wait for memory. */
-    public final class Account {
+    public final class UserAccount {
         private final SequencedMap<Waiter, Reactor.Timer> queue = new LinkedHashMap<>();
         private long usedBytes;
 
-        private Account() {}
+        private UserAccount() {}
 
         public boolean fits(long bytes) {
             return usedBytes == 0 ? totalBytes < limitBytes : usedBytes + bytes <= limitBytes - totalBytes;
@@ -56,10 +56,10 @@ public final class RequestMemoryBudget {
         }
 
         /** Waits for memory that does not fit now, or fails with SlowDown. The caller bounds the number of waiters. */
-        public CompletableFuture<Lease> await(long bytes, Duration patience) {
+        public CompletableFuture<Lease> await(long bytes, Duration timeout) {
             Waiter waiter = new Waiter(bytes, new CompletableFuture<>());
             waiting.add(this);
-            queue.put(waiter, reactor.schedule(patience, () -> {
+            queue.put(waiter, reactor.schedule(timeout, () -> {
                 queue.remove(waiter);
                 waiter.granted.completeExceptionally(refusal());
                 grantAll();
@@ -79,17 +79,17 @@ public final class RequestMemoryBudget {
 
     private void grantAll() {
         if (!waiting.isEmpty()) {
-            waiting.forEach(Account::grant);
+            waiting.forEach(UserAccount::grant);
             waiting.removeIf(account -> account.queue.isEmpty());
         }
     }
 
     /** The memory reserved by one request. */
     public final class Lease {
-        private final Account account;
+        private final UserAccount account;
         private long bytes;
 
-        private Lease(Account account, long bytes) {
+        private Lease(UserAccount account, long bytes) {
             this.account = account;
             resize(bytes);
         }

@@ -4,18 +4,18 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ChangeObserver;
+import io.spirula.rgw.gateway.BucketIndexEntry;
+import io.spirula.rgw.gateway.ObjectChangeObserver;
 import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.gateway.ObjectRow;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.ReplicationHooks;
 import io.spirula.rgw.store.BlobStore;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -26,7 +26,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** This zone's replica of one bucket in a multisite setup: its object versions, tombstones and sync log. */
-public final class BucketReplica implements ReplicationHooks.Journal {
+public final class BucketReplica implements ReplicationHooks.SyncLogWriter {
     /** The result of {@link #merge} if the version needs no more data. */
     public static final long COMPLETE = -1;
 
@@ -38,35 +38,36 @@ public final class BucketReplica implements ReplicationHooks.Journal {
 
     private final ObjectGateway gateway;
     private final Bucket bucket;
-    private final ReplicationTargets audience;
+    private final ReplicationTargets targets;
     private final Table table;
 
     /** One page of a bucket index section, and the position of the next page, which is null at the section's end. */
     public record Page<T>(List<T> entries, @Nullable ScanPosition next) {}
 
-    public BucketReplica(ObjectGateway gateway, Bucket bucket, ReplicationTargets audience) {
+    public BucketReplica(ObjectGateway gateway, Bucket bucket, ReplicationTargets targets) {
         this.gateway = gateway;
         this.bucket = bucket;
-        this.audience = audience;
+        this.targets = targets;
         this.table = gateway.store().table(bucket.table());
     }
 
     @Override
     public String removedOrder(Bytes removal) {
-        return VersionState.ofRemoval(Bytes.EMPTY, VersionState.NULL, removal).order();
+        return ReplicatedVersionState.ofRemoval(Bytes.EMPTY, ReplicatedVersionState.NULL, removal)
+                .order();
     }
 
     @Override
     public ObjectVersion stamp(ObjectVersion before, ObjectVersion after) {
-        return EditTimestamps.stamp(before, after, gateway.clock().now());
+        return MetadataEditTimestamps.stamp(before, after, gateway.clock().now());
     }
 
     @Override
-    public Runnable record(ChangeObserver.Kind kind, ObjectVersion version, RowChange change) {
-        VersionState item = VersionState.of(change.row(), version);
+    public Runnable record(ObjectChangeObserver.Kind kind, ObjectVersion version, RowChange change) {
+        ReplicatedVersionState item = ReplicatedVersionState.of(change.row(), version);
         return record(
-                kind == ChangeObserver.Kind.REMOVED ? item.removed() : item,
-                kind == ChangeObserver.Kind.UPDATED,
+                kind == ObjectChangeObserver.Kind.REMOVED ? item.removed() : item,
+                kind == ObjectChangeObserver.Kind.UPDATED,
                 "",
                 change);
     }
@@ -75,8 +76,8 @@ public final class BucketReplica implements ReplicationHooks.Journal {
      * Adds the sync log entries for a version to a change, and a tombstone if the version is deleted. Returns a task to
      * run when the change is durable.
      */
-    Runnable record(VersionState item, boolean isEdit, String origin, RowChange change) {
-        Cell removal = VersionState.removalCell(item.id());
+    Runnable record(ReplicatedVersionState item, boolean isEdit, String origin, RowChange change) {
+        TableCell removal = ReplicatedVersionState.removalCell(item.id());
         if (item.version() == null) {
             change.put(removal, item.toRemoval(gateway.clock().now()));
         } else if (change.expected().getOrDefault(removal, Optional.empty()).isPresent()) {
@@ -84,31 +85,32 @@ public final class BucketReplica implements ReplicationHooks.Journal {
         }
         // A version can arrive between two older ones. The removal of the current version, which looks for the next
         // one, notices that only because the value of the key's main cell never repeats.
-        Bytes row =
-                change.values().getOrDefault(ObjectRow.CELL, Optional.empty()).orElse(null);
+        Bytes row = change.values()
+                .getOrDefault(BucketIndexEntry.CELL, Optional.empty())
+                .orElse(null);
         if (row != null) {
             Bytes nonce = Bytes.ofHex(gateway.uniqueName().substring(16));
-            change.put(ObjectRow.CELL, Bytes.concat(List.of(row, nonce)));
+            change.put(BucketIndexEntry.CELL, Bytes.concat(List.of(row, nonce)));
         }
-        List<SyncLogMark> marks = new ArrayList<>();
-        audience.zones(bucket, item.key(), origin)
-                .forEach(zone -> marks.add(SyncLogMark.of(item, isEdit, zone, gateway)));
-        ObjectRow rest = item.version() != null ? null : ObjectRow.of(row);
+        List<SyncLogEntry> marks = new ArrayList<>();
+        targets.zones(bucket, item.key(), origin)
+                .forEach(zone -> marks.add(SyncLogEntry.of(item, isEdit, zone, gateway)));
+        BucketIndexEntry rest = item.version() != null ? null : BucketIndexEntry.of(row);
         if (rest != null && rest.current().order().compareTo(item.order()) > 0) {
             // An older version becomes the current one. A full sync that has passed the current ones would miss it.
-            VersionState uncovered = VersionState.of(item.key(), rest.current());
-            audience.zones(bucket, item.key(), "")
-                    .forEach(zone -> marks.add(SyncLogMark.of(uncovered, true, zone, gateway)));
+            ReplicatedVersionState uncovered = ReplicatedVersionState.of(item.key(), rest.current());
+            targets.zones(bucket, item.key(), "")
+                    .forEach(zone -> marks.add(SyncLogEntry.of(uncovered, true, zone, gateway)));
         }
         marks.forEach(mark -> mark.addTo(change));
-        return () -> marks.forEach(mark -> audience.marked(bucket, mark));
+        return () -> marks.forEach(mark -> targets.marked(bucket, mark));
     }
 
     /**
      * Returns the replication state of an object version, or null if this zone has neither the version nor its
      * tombstone.
      */
-    public CompletableFuture<@Nullable VersionState> find(Bytes key, String id) {
+    public CompletableFuture<@Nullable ReplicatedVersionState> find(Bytes key, String id) {
         return StoredVersionState.read(table, key, id, List.of()).thenApply(StoredVersionState::item);
     }
 
@@ -120,9 +122,9 @@ public final class BucketReplica implements ReplicationHooks.Journal {
      * @param maxBytes the most bytes of pieces
      */
     public CompletableFuture<@Nullable VersionTransfer> ship(Bytes key, String id, long first, int maxBytes) {
-        return StoredVersionState.read(table, key, id, List.of(ObjectRow.body(id)))
+        return StoredVersionState.read(table, key, id, List.of(BucketIndexEntry.body(id)))
                 .thenCompose(stored -> {
-                    VersionState item = stored.item();
+                    ReplicatedVersionState item = stored.item();
                     if (item == null || item.version() == null) {
                         return completedFuture(
                                 item == null ? null : new VersionTransfer(item, Bytes.EMPTY, 0, List.of()));
@@ -149,7 +151,7 @@ public final class BucketReplica implements ReplicationHooks.Journal {
     }
 
     private static CompletableFuture<@Nullable VersionTransfer> shipment(
-            VersionState item, Bytes body, long first, List<CompletableFuture<Bytes>> reads) {
+            ReplicatedVersionState item, Bytes body, long first, List<CompletableFuture<Bytes>> reads) {
         return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
                 .thenApply(x -> new VersionTransfer(
                         item,
@@ -160,37 +162,38 @@ public final class BucketReplica implements ReplicationHooks.Journal {
 
     /**
      * Merges a version that another zone has sent into this replica, and resolves conflicts with
-     * {@link VersionState#join}.
+     * {@link ReplicatedVersionState#join}.
      *
      * @param origin the id of that zone
      * @return the number of the next piece that is needed, or {@link #COMPLETE}
      */
     public CompletableFuture<Long> merge(VersionTransfer shipment, String origin) {
-        return new VersionMerge(gateway, this, table, shipment, origin).run();
+        return new IncomingVersionMerge(gateway, this, table, shipment, origin).run();
     }
 
     /**
      * Reads a page of version states: current versions, noncurrent versions or tombstones, depending on the section of
      * {@code from}.
      */
-    public CompletableFuture<Page<VersionState>> items(ScanPosition from) {
+    public CompletableFuture<Page<ReplicatedVersionState>> items(ScanPosition from) {
         return page(
                 from,
                 entry -> from.section() == TableSection.REMOVED
-                        ? VersionState.ofRemoval(entry.row(), entry.column().utf8(), entry.value())
-                        : VersionState.of(entry.row(), ObjectVersion.CODEC.fromBytes(entry.value())));
+                        ? ReplicatedVersionState.ofRemoval(
+                                entry.row(), entry.column().utf8(), entry.value())
+                        : ReplicatedVersionState.of(entry.row(), ObjectVersion.CODEC.fromBytes(entry.value())));
     }
 
     /** Reads a page of the bucket's sync log, which is stored in the section PENDING. */
-    public CompletableFuture<Page<SyncLogMark>> marks(ScanPosition from) {
-        return page(from, SyncLogMark::of);
+    public CompletableFuture<Page<SyncLogEntry>> marks(ScanPosition from) {
+        return page(from, SyncLogEntry::of);
     }
 
     private <T> CompletableFuture<Page<T>> page(ScanPosition from, Function<Table.Entry, T> decode) {
         return from.scan(table, PAGE)
                 .thenApply(page -> page.limitedTo(PAGE_BYTES))
                 .thenApply(
-                        page -> new Page<>(page.entries().stream().map(decode).toList(), from.behind(page)));
+                        page -> new Page<>(page.entries().stream().map(decode).toList(), from.after(page)));
     }
 
     /** Returns whether a section has an entry. */
@@ -201,40 +204,41 @@ public final class BucketReplica implements ReplicationHooks.Journal {
     }
 
     /** Returns whether the sync log has an entry that sends this version to a zone. */
-    public CompletableFuture<Boolean> isMarked(VersionState item, String zone) {
-        Bytes prefix = SyncLogMark.prefix(zone, item.id());
+    public CompletableFuture<Boolean> isMarked(ReplicatedVersionState item, String zone) {
+        Bytes prefix = SyncLogEntry.prefix(zone, item.id());
         return table.scanUpTo(TableSection.PENDING, item.key(), prefix, item.key(), 1)
                 .thenApply(page ->
                         page.entries().stream().anyMatch(entry -> entry.column().startsWith(prefix)));
     }
 
     /** Adds a sync log entry that sends a version to a zone that lacks it. */
-    public CompletableFuture<Void> mark(VersionState item, String zone) {
-        SyncLogMark mark = SyncLogMark.of(item, false, zone, gateway);
+    public CompletableFuture<Void> mark(ReplicatedVersionState item, String zone) {
+        SyncLogEntry mark = SyncLogEntry.of(item, false, zone, gateway);
         RowChange change = new RowChange(item.key());
         mark.addTo(change);
-        return table.commit(change).thenRun(() -> audience.marked(bucket, mark));
+        return table.commit(change).thenRun(() -> targets.marked(bucket, mark));
     }
 
     /** Removes sync log entries, which must all belong to one object key. */
-    public CompletableFuture<Boolean> unmark(List<SyncLogMark> marks) {
+    public CompletableFuture<Boolean> unmark(List<SyncLogEntry> marks) {
         RowChange change = new RowChange(marks.getFirst().key());
         marks.forEach(mark -> change.remove(mark.cell()));
         return table.commit(change);
     }
 
     /** Trims the tombstones that are older than {@code before}, except those of keys with entries in the sync log. */
-    public CompletableFuture<Void> forgetRemovals(Instant before) {
+    public CompletableFuture<Void> trimTombstones(Instant before) {
         return ScanPosition.start(TableSection.REMOVED).eachPage(table, PAGE, page -> {
             List<Table.Entry> old = page.stream()
-                    .filter(entry -> VersionState.timeOfRemoval(entry.value()).isBefore(before))
+                    .filter(entry ->
+                            ReplicatedVersionState.timeOfRemoval(entry.value()).isBefore(before))
                     .toList();
-            return Loop.each(old, PARALLEL, this::forget);
+            return AsyncLoop.each(old, PARALLEL, this::forget);
         });
     }
 
     private CompletableFuture<Boolean> forget(Table.Entry removal) {
-        Cell cell = new Cell(TableSection.REMOVED, removal.column());
+        TableCell cell = new TableCell(TableSection.REMOVED, removal.column());
         RowChange change = new RowChange(removal.row()).remove(cell, removal.value());
         return table.scanUpTo(TableSection.PENDING, removal.row(), Bytes.EMPTY, removal.row(), 1)
                 .thenCompose(log -> log.entries().isEmpty() ? table.commit(change) : completedFuture(false));

@@ -14,5 +14,5 @@ public interface ReplicationTargets {
     List<String> zones(Bucket bucket, Bytes key, String origin);
 
     /** Is called when a new sync log entry is durable, so that its change can be sent. */
-    void marked(Bucket bucket, SyncLogMark mark);
+    void marked(Bucket bucket, SyncLogEntry mark);
 }

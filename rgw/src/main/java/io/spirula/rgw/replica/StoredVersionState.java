@@ -3,11 +3,11 @@ package io.spirula.rgw.replica;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.ObjectRow;
+import io.spirula.rgw.gateway.BucketIndexEntry;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,23 +20,24 @@ import org.jspecify.annotations.Nullable;
  * @param cells the values of the cells that were read
  * @param older the cell that the version has, or would have, if it is not the current one
  */
-record StoredVersionState(Bytes key, String id, Map<Cell, Bytes> cells, Cell older) {
+record StoredVersionState(Bytes key, String id, Map<TableCell, Bytes> cells, TableCell older) {
     /** Reads the state of a version together with further cells of its row. */
-    static CompletableFuture<StoredVersionState> read(Table table, Bytes key, String id, List<Cell> more) {
-        return read(table, key, id, more, ObjectRow.older(id));
+    static CompletableFuture<StoredVersionState> read(Table table, Bytes key, String id, List<TableCell> more) {
+        return read(table, key, id, more, BucketIndexEntry.older(id));
     }
 
     private static CompletableFuture<StoredVersionState> read(
-            Table table, Bytes key, String id, List<Cell> more, Cell older) {
-        List<Cell> wanted = new ArrayList<>(List.of(ObjectRow.CELL, VersionState.removalCell(id), older));
+            Table table, Bytes key, String id, List<TableCell> more, TableCell older) {
+        List<TableCell> wanted =
+                new ArrayList<>(List.of(BucketIndexEntry.CELL, ReplicatedVersionState.removalCell(id), older));
         wanted.addAll(more);
         return table.read(key, wanted).thenCompose(cells -> {
-            ObjectRow row = ObjectRow.of(cells.get(ObjectRow.CELL));
+            BucketIndexEntry row = BucketIndexEntry.of(cells.get(BucketIndexEntry.CELL));
             // Only the row knows the cell of an older version "null".
-            Cell right = row != null
-                            && id.equals(VersionState.NULL)
+            TableCell right = row != null
+                            && id.equals(ReplicatedVersionState.NULL)
                             && !row.olderNull().isEmpty()
-                    ? ObjectRow.older(row.olderNull())
+                    ? BucketIndexEntry.older(row.olderNull())
                     : older;
             return right.equals(older)
                     ? completedFuture(new StoredVersionState(key, id, cells, older))
@@ -45,34 +46,34 @@ record StoredVersionState(Bytes key, String id, Map<Cell, Bytes> cells, Cell old
     }
 
     @Nullable
-    ObjectRow row() {
-        return ObjectRow.of(cells.get(ObjectRow.CELL));
+    BucketIndexEntry row() {
+        return BucketIndexEntry.of(cells.get(BucketIndexEntry.CELL));
     }
 
     /** Returns the version's replication state, or null if this zone has neither the version nor its tombstone. */
     @Nullable
-    VersionState item() {
-        ObjectRow row = row();
+    ReplicatedVersionState item() {
+        BucketIndexEntry row = row();
         Bytes old = cells.get(older);
-        Bytes removal = cells.get(VersionState.removalCell(id));
+        Bytes removal = cells.get(ReplicatedVersionState.removalCell(id));
         if (row != null && row.current().id().equals(id)) {
-            return VersionState.of(key, row.current());
+            return ReplicatedVersionState.of(key, row.current());
         }
         if (old != null) {
-            return VersionState.of(key, ObjectVersion.CODEC.fromBytes(old));
+            return ReplicatedVersionState.of(key, ObjectVersion.CODEC.fromBytes(old));
         }
-        return removal == null ? null : VersionState.ofRemoval(key, id, removal);
+        return removal == null ? null : ReplicatedVersionState.ofRemoval(key, id, removal);
     }
 
     /** Returns the version's inline data or its list of parts, if that was read. */
     Bytes body() {
-        return cells.getOrDefault(ObjectRow.body(id), Bytes.EMPTY);
+        return cells.getOrDefault(BucketIndexEntry.body(id), Bytes.EMPTY);
     }
 
     /** Returns an empty change with the precondition that the version's cells still match this snapshot. */
     RowChange change() {
         RowChange change = new RowChange(key);
-        for (Cell cell : List.of(ObjectRow.CELL, VersionState.removalCell(id), older)) {
+        for (TableCell cell : List.of(BucketIndexEntry.CELL, ReplicatedVersionState.removalCell(id), older)) {
             change.expect(cell, cells.get(cell));
         }
         return change;

@@ -3,7 +3,7 @@ package io.spirula.rgw.replica;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.BlobRef;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.Part;
+import io.spirula.rgw.gateway.UploadedPart;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param body the version's inline data or its list of parts; empty if there is none, or if the zone has no need of it
  * @param first the number of the first piece, counted over all blobs of the version
  */
-public record VersionTransfer(VersionState item, Bytes body, long first, List<Bytes> pieces) {
+public record VersionTransfer(ReplicatedVersionState item, Bytes body, long first, List<Bytes> pieces) {
 
     /** One piece of a blob. */
     record Piece(BlobRef blob, long index) {
@@ -35,8 +35,8 @@ public record VersionTransfer(VersionState item, Bytes body, long first, List<By
 
     /** Returns the blobs of a version, given the value of its cell in the section BODY. */
     static List<BlobRef> blobs(ObjectVersion version, Bytes body) {
-        return version.content().place() == ObjectVersion.Place.PARTS
-                ? Part.all(body).stream().map(Part::blob).toList()
+        return version.content().place() == ObjectVersion.DataLayout.PARTS
+                ? UploadedPart.all(body).stream().map(UploadedPart::blob).toList()
                 : Stream.ofNullable(version.content().blob()).toList();
     }
 }

@@ -19,10 +19,10 @@ import io.spirula.rgw.policy.PolicyDocument;
 import io.spirula.rgw.ratelimit.FairScheduler;
 import io.spirula.rgw.ratelimit.RequestMemoryBudget;
 import io.spirula.rgw.s3.bucket.DeleteObjects;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.stream.RecentlyUsed;
+import io.spirula.rgw.stream.FutureFailures;
+import io.spirula.rgw.stream.LruMap;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AdmissionControl {
     /** The maximum time that a request waits for memory. Shorter than the response timeout of the AWS SDKs. */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
     private static final int MAX_USERS = 10_000;
     private static final int REQUEST_BYTES = 56 << 10;
@@ -52,11 +52,11 @@ final class AdmissionControl {
     private static final int SMALLEST_PART_BYTES = 5 << 20;
 
     /** The scheduler queue and the memory accounts of one user. */
-    record Share(
-            FairScheduler.Lane lane,
-            RequestMemoryBudget.Account running,
-            RequestMemoryBudget.Account waiting,
-            RequestMemoryBudget.Account spare,
+    record UserShare(
+            FairScheduler.UserQueue lane,
+            RequestMemoryBudget.UserAccount running,
+            RequestMemoryBudget.UserAccount waiting,
+            RequestMemoryBudget.UserAccount spare,
             RequestBodyBudget documents) {}
 
     /**
@@ -65,8 +65,8 @@ final class AdmissionControl {
      * @param spare a reserve for plain object requests, used when listings and XML documents have exhausted
      *     {@code running}
      */
-    private record Pool(RequestMemoryBudget running, RequestMemoryBudget waiting, RequestMemoryBudget spare) {
-        Pool(Reactor reactor, long runningBytes, long spareBytes) {
+    private record MemoryBudgets(RequestMemoryBudget running, RequestMemoryBudget waiting, RequestMemoryBudget spare) {
+        MemoryBudgets(Reactor reactor, long runningBytes, long spareBytes) {
             this(
                     new RequestMemoryBudget(reactor, runningBytes),
                     new RequestMemoryBudget(reactor, runningBytes / 2),
@@ -75,7 +75,7 @@ final class AdmissionControl {
     }
 
     /** An admitted request, with its user's share and its memory reservation. */
-    record Ticket(Share share, RequestMemoryBudget.Lease lease) {
+    record Ticket(UserShare share, RequestMemoryBudget.Lease lease) {
         /** Charges the memory of the caller's parsed policies to the request. Fails with SlowDown. */
         void count(Caller caller) {
             long bytes = 0;
@@ -125,18 +125,18 @@ final class AdmissionControl {
     }
 
     private final Reactor reactor;
-    private final FairScheduler turns;
-    private final Pool ofUsers;
+    private final FairScheduler scheduler;
+    private final MemoryBudgets ofUsers;
     /** The budgets of anonymous requests. Separate, because one client can use any number of addresses. */
-    private final Pool ofAnonymous;
+    private final MemoryBudgets ofAnonymous;
 
-    private final Map<String, Share> shares = new RecentlyUsed<>(MAX_USERS);
+    private final Map<String, UserShare> shares = new LruMap<>(MAX_USERS);
 
     AdmissionControl(Reactor reactor, @Nullable LongSupplier cpuNanos, long heapBytes) {
         this.reactor = reactor;
-        turns = new FairScheduler(reactor, cpuNanos);
-        ofUsers = new Pool(reactor, heapBytes / 4, 0);
-        ofAnonymous = new Pool(reactor, heapBytes / 8, heapBytes / 64);
+        scheduler = new FairScheduler(reactor, cpuNanos);
+        ofUsers = new MemoryBudgets(reactor, heapBytes / 4, 0);
+        ofAnonymous = new MemoryBudgets(reactor, heapBytes / 8, heapBytes / 64);
     }
 
     /**
@@ -151,11 +151,11 @@ final class AdmissionControl {
             AuthenticatedRequest sender,
             RequestTarget target,
             Function<Ticket, CompletableFuture<Response>> work) {
-        Pool pool = sender.user() == null ? ofAnonymous : ofUsers;
-        Share share = shares.computeIfAbsent(
+        MemoryBudgets pool = sender.user() == null ? ofAnonymous : ofUsers;
+        UserShare share = shares.computeIfAbsent(
                 user,
-                x -> new Share(
-                        turns.newLane(),
+                x -> new UserShare(
+                        scheduler.newLane(),
                         pool.running.newAccount(),
                         pool.waiting.newAccount(),
                         pool.spare.newAccount(),
@@ -189,7 +189,8 @@ final class AdmissionControl {
         return Character.BYTES * chars;
     }
 
-    private static CompletableFuture<RequestMemoryBudget.Lease> reserve(Share share, long headBytes, long workBytes) {
+    private static CompletableFuture<RequestMemoryBudget.Lease> reserve(
+            UserShare share, long headBytes, long workBytes) {
         long bytes = REQUEST_BYTES + headBytes + workBytes;
         if (share.running.fits(bytes)) {
             return CompletableFuture.completedFuture(share.running.take(bytes));
@@ -198,16 +199,16 @@ final class AdmissionControl {
             return CompletableFuture.completedFuture(share.spare.take(bytes));
         }
         RequestMemoryBudget.Lease head = share.waiting.take(headBytes);
-        return share.running.await(bytes, PATIENCE).whenComplete((x, error) -> head.resize(0));
+        return share.running.await(bytes, MAX_WAIT).whenComplete((x, error) -> head.resize(0));
     }
 
     /** Delays a SlowDown error by one second while users compete, because a client may retry immediately. */
-    private CompletableFuture<Response> delay(Share share, Throwable error) {
+    private CompletableFuture<Response> delay(UserShare share, Throwable error) {
         return share.lane.isContended()
-                        && Failures.cause(error) instanceof S3Exception refusal
+                        && FutureFailures.cause(error) instanceof S3Exception refusal
                         && refusal.error() == S3Error.SLOW_DOWN
                 ? share.lane
-                        .resume(Loop.pause(reactor, Duration.ofSeconds(1)))
+                        .resume(AsyncLoop.pause(reactor, Duration.ofSeconds(1)))
                         .thenCompose(x -> CompletableFuture.failedFuture(error))
                 : CompletableFuture.failedFuture(error);
     }
@@ -252,7 +253,7 @@ final class AdmissionControl {
             public void close() {
                 if (response.length() < 0) { // A keep-alive response: its operation continues until the body ends.
                     Futures.whenDone(
-                            Loop.whileTrue(() -> next().thenApply(piece -> !piece.isEmpty())),
+                            AsyncLoop.whileTrue(() -> next().thenApply(piece -> !piece.isEmpty())),
                             (x, error) -> body.close());
                 } else {
                     lease.resize(0);

@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3;
 
 import io.spirula.common.metrics.Counter;
-import io.spirula.common.metrics.Latency;
+import io.spirula.common.metrics.LatencyCounter;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfCounters.Description;
 import io.spirula.rgw.message.Response;
@@ -15,16 +15,16 @@ final class RequestCounters {
     private final PerfCounters group = new PerfCounters("rgw");
     private final Counter all = counter("req", "Requests");
     private final Counter failed = counter("failed_req", "Aborted requests");
-    private final Kind gets = new Kind("get", "Gets", "Get");
-    private final Kind puts = new Kind("put", "Puts", "Put");
+    private final OperationCounters gets = new OperationCounters("get", "Gets", "Get");
+    private final OperationCounters puts = new OperationCounters("put", "Puts", "Put");
 
     /** The counters of successful requests that read or write objects. */
-    private final class Kind {
+    private final class OperationCounters {
         private final Counter count;
         private final Counter bytes;
-        private final Latency latency;
+        private final LatencyCounter latency;
 
-        Kind(String name, String several, String one) {
+        OperationCounters(String name, String several, String one) {
             count = counter(name, several);
             bytes = group.counter(
                     name + "_b", new Description("Size of " + name + "s", "", PerfCounters.SHOWN, "bytes"));

@@ -35,9 +35,9 @@ final class RequestMeter {
     private final boolean log;
     private final RequestCounters counters;
     private final long sinceNanos;
-    private final List<RateLimiter.Use> uses = new ArrayList<>();
+    private final List<RateLimiter.RequestCharge> uses = new ArrayList<>();
     private long received;
-    private RateLimiter.@Nullable Use ofOthersBucket;
+    private RateLimiter.@Nullable RequestCharge ofOthersBucket;
     private @Nullable RequestContext call;
     private String category = "";
     private final Request request;
@@ -111,11 +111,12 @@ final class RequestMeter {
             }
         }
         if (bucket != null) {
-            RateLimiter.Use ofBucket = use("bucket " + bucket.id(), bucket.document(RateLimit.SETTING), "bucket", read);
+            RateLimiter.RequestCharge ofBucket =
+                    use("bucket " + bucket.id(), bucket.document(RateLimit.SETTING), "bucket", read);
             ofOthersBucket = started.userId().equals(bucket.owner()) ? null : ofBucket;
         }
         Duration delay = uses.stream()
-                .map(RateLimiter.Use::delay)
+                .map(RateLimiter.RequestCharge::delay)
                 .max(Duration::compareTo)
                 .orElse(Duration.ZERO);
         if (!delay.isZero()) {
@@ -125,10 +126,10 @@ final class RequestMeter {
                     .withHeader(
                             "retry-after", Long.toString(delay.plusMillis(999).toSeconds()));
         }
-        uses.forEach(RateLimiter.Use::start);
+        uses.forEach(RateLimiter.RequestCharge::start);
     }
 
-    private RateLimiter.@Nullable Use use(String name, @Nullable String own, String scope, boolean read) {
+    private RateLimiter.@Nullable RequestCharge use(String name, @Nullable String own, String scope, boolean read) {
         RateLimit limit = RateLimit.of(own);
         if (!limit.enabled()) {
             limit = RateLimit.of(gateway.global().get(RateLimit.SETTING + "-" + scope));

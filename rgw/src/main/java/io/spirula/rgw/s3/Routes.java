@@ -34,7 +34,7 @@ import io.spirula.rgw.s3.cors.Cors;
 import io.spirula.rgw.s3.encryption.BucketEncryption;
 import io.spirula.rgw.s3.lifecycle.BucketLifecycle;
 import io.spirula.rgw.s3.lock.LegalHold;
-import io.spirula.rgw.s3.lock.LockConfiguration;
+import io.spirula.rgw.s3.lock.ObjectLockConfiguration;
 import io.spirula.rgw.s3.lock.ObjectRetention;
 import io.spirula.rgw.s3.logging.BucketLogging;
 import io.spirula.rgw.s3.multipart.AbortMultipartUpload;
@@ -106,8 +106,8 @@ final class Routes {
         add("bucket GET versioning", BucketVersioning::get, GET_BUCKET_VERSIONING);
         add("bucket PUT versioning", BucketVersioning::put, PUT_BUCKET_VERSIONING, "set_bucket_versioning");
         document(BucketTagging.DOCUMENT, GET_BUCKET_TAGGING, PUT_BUCKET_TAGGING);
-        add("bucket GET object-lock", LockConfiguration::get, GET_BUCKET_OBJECT_LOCK_CONFIGURATION);
-        add("bucket PUT object-lock", LockConfiguration::put, PUT_BUCKET_OBJECT_LOCK_CONFIGURATION);
+        add("bucket GET object-lock", ObjectLockConfiguration::get, GET_BUCKET_OBJECT_LOCK_CONFIGURATION);
+        add("bucket PUT object-lock", ObjectLockConfiguration::put, PUT_BUCKET_OBJECT_LOCK_CONFIGURATION);
         add("bucket GET requestPayment", RequestPayment::get, GET_BUCKET_REQUEST_PAYMENT, "get_request_payment");
         add(
                 "bucket PUT requestPayment",

@@ -27,8 +27,8 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.message.VersionReplacedException;
 import io.spirula.rgw.operation.Authorizer;
-import io.spirula.rgw.operation.EventCauses;
 import io.spirula.rgw.operation.GatewayApi;
+import io.spirula.rgw.operation.NotificationEventResolver;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.operation.ResponseKeepAlive;
@@ -46,7 +46,7 @@ import io.spirula.rgw.s3.object.PostObject;
 import io.spirula.rgw.s3.website.Website;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.ErrorDocument;
 import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +74,7 @@ public final class S3Service {
     private final ObjectGateway gateway;
     private final Reactor reactor;
     private final Authenticator authenticator;
-    private final RequestTargetParser addressing;
+    private final RequestTargetParser targetParser;
     private final Authorizer access = new Authorizer();
     private final CallerResolver callers;
     private final Routes routes;
@@ -91,9 +91,9 @@ public final class S3Service {
             ObjectGateway gateway,
             Reactor reactor,
             Authenticator authenticator,
-            RequestTargetParser addressing,
+            RequestTargetParser targetParser,
             S3ServiceOptions options) {
-        this(gateway, reactor, authenticator, addressing, options, null);
+        this(gateway, reactor, authenticator, targetParser, options, null);
     }
 
     /**
@@ -103,7 +103,7 @@ public final class S3Service {
             ObjectGateway gateway,
             Reactor reactor,
             Authenticator authenticator,
-            RequestTargetParser addressing,
+            RequestTargetParser targetParser,
             S3ServiceOptions options,
             @Nullable LongSupplier cpuNanos) {
         this.admission =
@@ -115,7 +115,7 @@ public final class S3Service {
         this.admin = new AdminApi(gateway, new UserAdmin(gateway, options.userDefaults()), options.adminEntry());
         this.gateway = gateway;
         this.authenticator = authenticator;
-        this.addressing = addressing;
+        this.targetParser = targetParser;
         this.callers = new CallerResolver(gateway);
         this.log = new AccessLog(new LogObjectWriter(gateway, access));
         this.counters = new RequestCounters(gateway::backgroundFailures);
@@ -130,10 +130,10 @@ public final class S3Service {
     public CompletableFuture<Response> handle(Request received) {
         Request request = options.proxy().original(received);
         String id = requestId();
-        request.headers().set(EventCauses.REQUEST_ID, id);
+        request.headers().set(NotificationEventResolver.REQUEST_ID, id);
         RequestMeter meter = new RequestMeter(request, gateway, limiter, options.usageLog(), counters);
-        return Failures.attempt(() -> run(meter.counted(), meter))
-                .exceptionally(error -> refuse(request, id, Failures.cause(error)))
+        return FutureFailures.attempt(() -> run(meter.counted(), meter))
+                .exceptionally(error -> errorResponse(request, id, FutureFailures.cause(error)))
                 .thenApply(meter::finish)
                 .thenApply(response -> (response.headers().has("x-amz-request-id")
                                 ? response
@@ -145,18 +145,22 @@ public final class S3Service {
         if (request.method().equals("OPTIONS")) {
             GatewayApi.S3.require(options.apis());
             return admit(
-                    anonymous(request), addressing.target(request, ""), meter, (caller, ticket) -> preflight(request));
+                    anonymous(request),
+                    targetParser.target(request, ""),
+                    meter,
+                    (caller, ticket) -> preflight(request));
         }
-        String site = addressing.bucketOfWebsite(request);
+        String site = targetParser.bucketOfWebsite(request);
         if (!site.isEmpty()) {
             GatewayApi.S3WEBSITE.require(options.apis());
-            return visit(request, site, meter);
+            return serveWebsite(request, site, meter);
         }
-        RequestTarget addressed = addressing.target(request, "");
+        RequestTarget addressed = targetParser.target(request, "");
         if (Routes.isForm(request, addressed)) {
             GatewayApi.S3.require(options.apis());
             return FormUpload.read(request)
-                    .thenCompose(form -> authenticator.authenticate(request, form, addressing.bucketAsWritten(request)))
+                    .thenCompose(
+                            form -> authenticator.authenticate(request, form, targetParser.bucketAsWritten(request)))
                     .exceptionallyCompose(error -> failWithCors(request, error))
                     .thenCompose(form -> {
                         AuthenticatedRequest upload = PostObject.asUpload(form, request);
@@ -166,7 +170,7 @@ public final class S3Service {
                                 upload, addressed.withKey(key), meter, target -> target.withKey(key), target -> FORM);
                     });
         }
-        String hostBucket = addressing.bucketOfHost(request);
+        String hostBucket = targetParser.bucketOfHost(request);
         return authenticator
                 .authenticate(request, hostBucket.isEmpty() ? null : hostBucket)
                 .exceptionallyCompose(error -> failWithCors(request, error))
@@ -222,7 +226,7 @@ public final class S3Service {
             UnaryOperator<RequestTarget> address,
             Function<RequestTarget, Route> find) {
         return admit(sender, addressed, meter, (caller, ticket) -> {
-            RequestTarget target = address.apply(addressing.target(sender.request(), caller.tenant()));
+            RequestTarget target = address.apply(targetParser.target(sender.request(), caller.tenant()));
             Route route = find.apply(target);
             return call(sender, caller, target, ticket).thenCompose(call -> Cors.added(call, run(call, route, meter)));
         });
@@ -234,8 +238,10 @@ public final class S3Service {
         return call.keepAlive()
                 .answer(
                         result.whenComplete((response, error) -> call.memory().release()),
-                        error -> refuse(
-                                call.request(), call.headers().get(EventCauses.REQUEST_ID, ""), Failures.cause(error)));
+                        error -> errorResponse(
+                                call.request(),
+                                call.headers().get(NotificationEventResolver.REQUEST_ID, ""),
+                                FutureFailures.cause(error)));
     }
 
     private CompletableFuture<Response> runUnrecorded(RequestContext call, Route route, RequestMeter meter) {
@@ -259,7 +265,7 @@ public final class S3Service {
             String region = gateway.location(call.bucket()).region();
             S3Exception redirect =
                     S3Error.PERMANENT_REDIRECT.ofBucket(call.bucket().name()).withHeader("x-amz-bucket-region", region);
-            String path = addressing.bucketOfHost(request).isEmpty()
+            String path = targetParser.bucketOfHost(request).isEmpty()
                     ? ""
                     : "/" + call.bucket().name();
             String query = request.rawQuery().isEmpty() ? "" : "?" + request.rawQuery();
@@ -289,17 +295,18 @@ public final class S3Service {
                 action == null ? CompletableFuture.completedFuture(call) : access.authorize(call, action);
         return authorized
                 .thenCompose(route.operation()::run)
-                .exceptionallyCompose(error -> attempts > 1 && Failures.cause(error) instanceof VersionReplacedException
-                        ? run(call, route, attempts - 1)
-                        : CompletableFuture.failedFuture(error))
-                .exceptionallyCompose(error -> checkBucket(call, Failures.cause(error)));
+                .exceptionallyCompose(
+                        error -> attempts > 1 && FutureFailures.cause(error) instanceof VersionReplacedException
+                                ? run(call, route, attempts - 1)
+                                : CompletableFuture.failedFuture(error))
+                .exceptionallyCompose(error -> checkBucket(call, FutureFailures.cause(error)));
     }
 
     /** Fails with NoSuchBucket if the bucket was deleted while the request ran, and with {@code error} otherwise. */
     private CompletableFuture<Response> checkBucket(RequestContext call, Throwable error) {
         Bucket bucket = call.found();
         CompletableFuture<Boolean> exists = CompletableFuture.completedFuture(true);
-        if (bucket != null && error instanceof StoreException.Sealed) {
+        if (bucket != null && error instanceof StoreException.TableSealed) {
             exists = gateway.buckets().removeSealed(bucket).thenApply(x -> false);
         } else if (bucket != null && error instanceof StoreException.Missing) {
             exists = gateway.buckets().findAgain(bucket).thenApply(now -> now != null);
@@ -309,7 +316,7 @@ public final class S3Service {
     }
 
     /** Handles an anonymous request to a bucket's static website endpoint. */
-    private CompletableFuture<Response> visit(Request request, String bucket, RequestMeter meter) {
+    private CompletableFuture<Response> serveWebsite(Request request, String bucket, RequestMeter meter) {
         String key = UriEncoding.decode(request.path().replaceFirst("^/", ""), false);
         AuthenticatedRequest visitor = anonymous(request);
         RequestTarget target = new RequestTarget("", bucket, Bytes.of(key), null);
@@ -335,7 +342,7 @@ public final class S3Service {
 
     /** Fails with an authentication error, such as an expired URL, after adding the bucket's CORS headers to it. */
     private CompletableFuture<AuthenticatedRequest> failWithCors(Request request, Throwable error) {
-        if (!request.headers().has("origin") || !(Failures.cause(error) instanceof S3Exception refused)) {
+        if (!request.headers().has("origin") || !(FutureFailures.cause(error) instanceof S3Exception refused)) {
             return CompletableFuture.failedFuture(error);
         }
         return unverifiedTarget(request)
@@ -356,7 +363,7 @@ public final class S3Service {
                 request.query().get("X-Amz-Credential", request.query().get("AWSAccessKeyId", ""));
         return gateway.users()
                 .findByKey(credential.split("/", 2)[0])
-                .thenApply(user -> addressing.target(request, user == null ? "" : user.tenant()));
+                .thenApply(user -> targetParser.target(request, user == null ? "" : user.tenant()));
     }
 
     private CompletableFuture<@Nullable Bucket> bucket(RequestTarget target) {
@@ -366,7 +373,7 @@ public final class S3Service {
     private CompletableFuture<RequestContext> call(
             AuthenticatedRequest sender, Caller caller, RequestTarget target, AdmissionControl.Ticket ticket) {
         ticket.count(caller);
-        FairScheduler.Lane lane = ticket.share().lane();
+        FairScheduler.UserQueue lane = ticket.share().lane();
         RequestBodyBudget memory = sender.type() == AuthType.ANONYMOUS
                 ? anonymousDocuments
                 : ticket.share().documents();
@@ -397,7 +404,7 @@ public final class S3Service {
                 });
     }
 
-    private Response refuse(Request request, String id, Throwable error) {
+    private Response errorResponse(Request request, String id, Throwable error) {
         S3Exception known = switch (error) {
             case S3Exception s3 -> s3;
             case StoreException.Full full -> S3Error.QUOTA_EXCEEDED.exception(String.valueOf(full.getMessage()));
@@ -415,11 +422,11 @@ public final class S3Service {
             return new Response(status, known.headers(), ByteSource.EMPTY, 0);
         }
         if (AwsQueryProtocol.includes(request)
-                && addressing.bucketOfHost(request).isEmpty()) {
+                && targetParser.bucketOfHost(request).isEmpty()) {
             return AwsQueryProtocol.refuse(known, id);
         }
         if (admin.serves(request)
-                && addressing.bucketOfHost(request).isEmpty()
+                && targetParser.bucketOfHost(request).isEmpty()
                 && !request.query().get("format", "").equals("xml")) {
             Formatter json = JsonFormatter.compact()
                     .openObject("Error")

@@ -16,43 +16,44 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table with a read cache, which {@link #remember} turns on. Each change invalidates the caches of the other gateways
- * before it is acknowledged, so none of them answers with an older value afterwards. Missing cells are not cached, so
- * the creation of a cell needs no invalidation.
+ * A table with a read cache, which {@link #enableCache} turns on. Each change invalidates the caches of the other
+ * gateways before it is acknowledged, so none of them answers with an older value afterwards. Missing cells are not
+ * cached, so the creation of a cell needs no invalidation.
  */
 public final class CachedTable implements Table {
     private static final long MAX_BYTES = 32 << 20;
     /**
      * The time to live of a cached value. It bounds staleness if a commit took effect after it had reported a failure.
      */
-    private static final Duration LIFE = Duration.ofMinutes(1);
+    private static final Duration TTL = Duration.ofMinutes(1);
 
-    private record Place(Bytes row, Cell cell) {
+    private record CacheKey(Bytes row, TableCell cell) {
         long size() {
             return 100L + row.size() + cell.column().size();
         }
     }
 
-    private record Known(Bytes value, long sinceNanos) {}
+    private record CachedValue(Bytes value, long sinceNanos) {}
 
     private final Table table;
-    private final GatewayNotifier notices;
+    private final CacheInvalidationChannel notices;
     private final Clock clock;
-    private final BiPredicate<Bytes, Cell> isOnlyListed;
+    private final BiPredicate<Bytes, TableCell> isOnlyListed;
     /** The cached cells, least recently used first. */
-    private final LinkedHashMap<Place, Known> known = new LinkedHashMap<>(16, 0.75f, true);
+    private final LinkedHashMap<CacheKey, CachedValue> cache = new LinkedHashMap<>(16, 0.75f, true);
 
     private long bytes;
     /** Counts invalidations. A read that overlaps one may return the old value, and must not be cached. */
     private long changes;
 
-    private volatile GatewayNotifier.@Nullable Subscription subscription;
+    private volatile CacheInvalidationChannel.@Nullable Subscription subscription;
 
     /**
      * @param isOnlyListed tests whether a cell is read only by scans, which bypass the cache. Changes of such a cell
      *     need no invalidation.
      */
-    public CachedTable(Table table, GatewayNotifier notices, Clock clock, BiPredicate<Bytes, Cell> isOnlyListed) {
+    public CachedTable(
+            Table table, CacheInvalidationChannel notices, Clock clock, BiPredicate<Bytes, TableCell> isOnlyListed) {
         this.isOnlyListed = isOnlyListed;
         this.table = table;
         this.notices = notices;
@@ -60,19 +61,19 @@ public final class CachedTable implements Table {
     }
 
     /** Turns the cache on. */
-    public void remember() {
-        subscription = notices.subscribe(this::learn);
+    public void enableCache() {
+        subscription = notices.subscribe(this::invalidate);
     }
 
     @Override
-    public CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells) {
-        GatewayNotifier.Subscription subscribed = subscription;
+    public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
+        CacheInvalidationChannel.Subscription subscribed = subscription;
         if (subscribed == null || !subscribed.isCurrent()) {
             return table.read(row, cells);
         }
         long before;
         synchronized (this) {
-            Map<Cell, Bytes> found = find(row, cells);
+            Map<TableCell, Bytes> found = find(row, cells);
             if (found.size() == cells.size()) {
                 return CompletableFuture.completedFuture(found);
             }
@@ -84,11 +85,11 @@ public final class CachedTable implements Table {
         });
     }
 
-    private Map<Cell, Bytes> find(Bytes row, Collection<Cell> cells) {
-        long oldest = clock.nanoTime() - LIFE.toNanos();
-        Map<Cell, Bytes> found = new HashMap<>();
-        for (Cell cell : cells) {
-            Known value = known.get(new Place(row, cell));
+    private Map<TableCell, Bytes> find(Bytes row, Collection<TableCell> cells) {
+        long oldest = clock.nanoTime() - TTL.toNanos();
+        Map<TableCell, Bytes> found = new HashMap<>();
+        for (TableCell cell : cells) {
+            CachedValue value = cache.get(new CacheKey(row, cell));
             if (value == null || value.sinceNanos - oldest < 0) {
                 break;
             }
@@ -97,25 +98,25 @@ public final class CachedTable implements Table {
         return found;
     }
 
-    private synchronized void add(Bytes row, Map<Cell, Bytes> found, long changesBefore) {
+    private synchronized void add(Bytes row, Map<TableCell, Bytes> found, long changesBefore) {
         if (changes != changesBefore) {
             return;
         }
         found.forEach((cell, value) -> {
-            Place place = new Place(row, cell);
-            forget(place);
-            known.put(place, new Known(value.compact(), clock.nanoTime()));
-            bytes += place.size() + value.size();
+            CacheKey cacheKey = new CacheKey(row, cell);
+            evict(cacheKey);
+            cache.put(cacheKey, new CachedValue(value.compact(), clock.nanoTime()));
+            bytes += cacheKey.size() + value.size();
         });
         while (bytes > MAX_BYTES) {
-            forget(known.firstEntry().getKey());
+            evict(cache.firstEntry().getKey());
         }
     }
 
-    private void forget(Place place) {
-        Known old = known.remove(place);
+    private void evict(CacheKey cacheKey) {
+        CachedValue old = cache.remove(cacheKey);
         if (old != null) {
-            bytes -= place.size() + old.value.size();
+            bytes -= cacheKey.size() + old.value.size();
         }
     }
 
@@ -129,9 +130,9 @@ public final class CachedTable implements Table {
         CompletableFuture<Boolean> result = table.commit(change);
         return result.handle((held, error) -> error != null || held).thenCompose(mayBeApplied -> {
             // If the commit was rejected, the cached values of the cells that it expected may be stale.
-            learn(change.row(), change.expected().keySet());
-            learn(change.row(), change.values().keySet());
-            List<Cell> old = change.values().keySet().stream()
+            invalidate(change.row(), change.expected().keySet());
+            invalidate(change.row(), change.values().keySet());
+            List<TableCell> old = change.values().keySet().stream()
                     .filter(cell -> !isNew(change, cell) && !isOnlyListed.test(change.row(), cell))
                     .toList();
             return old.isEmpty() || !mayBeApplied
@@ -140,7 +141,7 @@ public final class CachedTable implements Table {
         });
     }
 
-    private static boolean isNew(RowChange change, Cell cell) {
+    private static boolean isNew(RowChange change, TableCell cell) {
         Optional<Bytes> expected = change.expected().get(cell);
         return expected != null && expected.isEmpty();
     }
@@ -155,27 +156,27 @@ public final class CachedTable implements Table {
         return table.counters();
     }
 
-    private static Bytes encode(Bytes row, List<Cell> cells) {
+    private static Bytes encode(Bytes row, List<TableCell> cells) {
         return new Encoder()
                 .bytes(row)
                 .list(cells, (cell, out) -> out.string(cell.section().name()).bytes(cell.column()))
                 .toBytes();
     }
 
-    private synchronized void learn(Bytes notice) {
+    private synchronized void invalidate(Bytes notice) {
         if (notice.isEmpty()) {
             changes++;
-            known.clear();
+            cache.clear();
             bytes = 0;
             return;
         }
         Decoder in = new Decoder(notice);
         Bytes row = in.bytes();
-        learn(row, in.list(i -> new Cell(TableSection.valueOf(i.string()), i.bytes())));
+        invalidate(row, in.list(i -> new TableCell(TableSection.valueOf(i.string()), i.bytes())));
     }
 
-    private synchronized void learn(Bytes row, Collection<Cell> changed) {
+    private synchronized void invalidate(Bytes row, Collection<TableCell> changed) {
         changes++;
-        changed.forEach(cell -> forget(new Place(row, cell)));
+        changed.forEach(cell -> evict(new CacheKey(row, cell)));
     }
 }

@@ -35,7 +35,7 @@ public interface GatewayStore extends AutoCloseable {
     default void requireSpace(String table, String place) {}
 
     /** Returns the channel for cache invalidation notices between the gateways that share this store. */
-    GatewayNotifier notices();
+    CacheInvalidationChannel notices();
 
     /** Returns the fsid of the cluster that holds this store. A store in a directory or in memory has none. */
     default Optional<Uuid> cluster() {

@@ -19,40 +19,41 @@ import org.jspecify.annotations.Nullable;
  * only one thread may use it.
  */
 public final class MemoryStore implements GatewayStore {
-    private record Key(TableSection section, Bytes row, Bytes column) {
-        static final Comparator<Key> ORDER =
-                Comparator.comparing(Key::section).thenComparing(Key::row).thenComparing(Key::column);
+    private record EntryKey(TableSection section, Bytes row, Bytes column) {
+        static final Comparator<EntryKey> ORDER = Comparator.comparing(EntryKey::section)
+                .thenComparing(EntryKey::row)
+                .thenComparing(EntryKey::column);
     }
 
-    private static final class Contents {
-        final NavigableMap<Key, Bytes> entries = new TreeMap<>(Key.ORDER);
+    private static final class TableData {
+        final NavigableMap<EntryKey, Bytes> entries = new TreeMap<>(EntryKey.ORDER);
         final Map<String, Long> counters = new TreeMap<>();
         boolean sealed;
         long changes;
     }
 
-    private record ChangeCount(Contents table, long changes) implements TableRevision {
+    private record ChangeCountRevision(TableData table, long changes) implements TableRevision {
         @Override
         public CompletableFuture<Boolean> isCurrent() {
             return CompletableFuture.completedFuture(table.changes == changes);
         }
     }
 
-    private record Piece(String id, long index) {}
+    private record BlobPieceKey(String id, long index) {}
 
-    private final Map<String, Contents> tables = new HashMap<>();
-    private final Map<String, Map<Piece, Bytes>> places = new HashMap<>();
-    private final GatewayNotifier notices = new LocalNotifier();
+    private final Map<String, TableData> tables = new HashMap<>();
+    private final Map<String, Map<BlobPieceKey, Bytes>> places = new HashMap<>();
+    private final CacheInvalidationChannel notices = new LocalCacheInvalidationChannel();
 
     @Override
     public CompletableFuture<Void> createTable(String name) {
-        tables.computeIfAbsent(NameValidator.check(name), _ -> new Contents());
+        tables.computeIfAbsent(StoreNameValidator.check(name), _ -> new TableData());
         return CompletableFuture.allOf();
     }
 
     @Override
     public CompletableFuture<Void> dropTable(String name) {
-        Contents dropped = tables.remove(name);
+        TableData dropped = tables.remove(name);
         if (dropped != null) {
             dropped.changes++;
         }
@@ -61,28 +62,28 @@ public final class MemoryStore implements GatewayStore {
 
     @Override
     public Table table(String name) {
-        return new MemoryTable(tables, NameValidator.check(name));
+        return new MemoryTable(tables, StoreNameValidator.check(name));
     }
 
     @Override
     public BlobStore blobs(String place) {
-        return new MemoryBlobs(places.computeIfAbsent(NameValidator.check(place), _ -> new HashMap<>()));
+        return new MemoryBlobs(places.computeIfAbsent(StoreNameValidator.check(place), _ -> new HashMap<>()));
     }
 
     @Override
-    public GatewayNotifier notices() {
+    public CacheInvalidationChannel notices() {
         return notices;
     }
 
     @Override
     public void close() {}
 
-    private record MemoryTable(Map<String, Contents> tables, String name) implements Table {
+    private record MemoryTable(Map<String, TableData> tables, String name) implements Table {
 
         @Override
-        public CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells) {
+        public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
             return contents().thenApply(table -> {
-                Map<Cell, Bytes> found = new HashMap<>();
+                Map<TableCell, Bytes> found = new HashMap<>();
                 cells.forEach(cell -> found.computeIfAbsent(cell, _ -> table.entries.get(key(row, cell))));
                 return found;
             });
@@ -91,12 +92,12 @@ public final class MemoryStore implements GatewayStore {
         @Override
         public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
             return contents().thenApply(table -> {
-                Set<TableRevision> revisions = Set.of(new ChangeCount(table, table.changes));
+                Set<TableRevision> revisions = Set.of(new ChangeCountRevision(table, table.changes));
                 List<Entry> page = new ArrayList<>();
                 long bytes = 0;
-                Key first = new Key(section, fromRow, fromColumn);
-                for (Map.Entry<Key, Bytes> e : table.entries.tailMap(first).entrySet()) {
-                    Key key = e.getKey();
+                EntryKey first = new EntryKey(section, fromRow, fromColumn);
+                for (Map.Entry<EntryKey, Bytes> e : table.entries.tailMap(first).entrySet()) {
+                    EntryKey key = e.getKey();
                     if (key.section() != section) {
                         break;
                     }
@@ -114,9 +115,9 @@ public final class MemoryStore implements GatewayStore {
         public CompletableFuture<Boolean> commit(RowChange change) {
             return contents().thenApply(table -> {
                 if (table.sealed && change.putsValues()) {
-                    throw new StoreException.Sealed("table '" + name + "' is sealed");
+                    throw new StoreException.TableSealed("table '" + name + "' is sealed");
                 }
-                for (Map.Entry<Cell, Optional<Bytes>> e : change.expected().entrySet()) {
+                for (Map.Entry<TableCell, Optional<Bytes>> e : change.expected().entrySet()) {
                     Optional<Bytes> value = Optional.ofNullable(table.entries.get(key(change.row(), e.getKey())));
                     if (!value.equals(e.getValue())) {
                         return false;
@@ -124,7 +125,7 @@ public final class MemoryStore implements GatewayStore {
                 }
                 table.changes++;
                 change.values().forEach((cell, value) -> {
-                    Key key = key(change.row(), cell);
+                    EntryKey key = key(change.row(), cell);
                     value.ifPresentOrElse(v -> table.entries.put(key, v), () -> table.entries.remove(key));
                 });
                 change.counters().forEach((counter, amount) -> table.counters.merge(counter, amount, Long::sum));
@@ -135,7 +136,7 @@ public final class MemoryStore implements GatewayStore {
         @Override
         public CompletableFuture<Boolean> seal(TableSection section) {
             return contents().thenApply(table -> {
-                Key next = table.entries.ceilingKey(new Key(section, Bytes.EMPTY, Bytes.EMPTY));
+                EntryKey next = table.entries.ceilingKey(new EntryKey(section, Bytes.EMPTY, Bytes.EMPTY));
                 table.sealed |= next == null || next.section() != section;
                 return table.sealed;
             });
@@ -146,28 +147,28 @@ public final class MemoryStore implements GatewayStore {
             return contents().thenApply(table -> Map.copyOf(table.counters));
         }
 
-        private static Key key(Bytes row, Cell cell) {
-            return new Key(cell.section(), row, cell.column());
+        private static EntryKey key(Bytes row, TableCell cell) {
+            return new EntryKey(cell.section(), row, cell.column());
         }
 
-        private CompletableFuture<Contents> contents() {
-            Contents table = tables.get(name);
+        private CompletableFuture<TableData> contents() {
+            TableData table = tables.get(name);
             return table == null
                     ? CompletableFuture.failedFuture(new StoreException.Missing("there is no table '" + name + "'"))
                     : CompletableFuture.completedFuture(table);
         }
     }
 
-    private record MemoryBlobs(Map<Piece, Bytes> pieces) implements BlobStore {
+    private record MemoryBlobs(Map<BlobPieceKey, Bytes> pieces) implements BlobStore {
         @Override
         public CompletableFuture<Void> write(String id, long index, Bytes data) {
-            pieces.put(new Piece(NameValidator.check(id), index), data.compact());
+            pieces.put(new BlobPieceKey(StoreNameValidator.check(id), index), data.compact());
             return CompletableFuture.allOf();
         }
 
         @Override
         public CompletableFuture<Bytes> read(String id, long index, int offset, int length) {
-            @Nullable Bytes piece = pieces.get(new Piece(id, index));
+            @Nullable Bytes piece = pieces.get(new BlobPieceKey(id, index));
             if (piece == null) {
                 return CompletableFuture.failedFuture(
                         new StoreException.Missing("blob " + id + " has no piece " + index));
@@ -179,7 +180,7 @@ public final class MemoryStore implements GatewayStore {
         @Override
         public CompletableFuture<Void> remove(String id, long count) {
             for (long index = 0; index < count; index++) {
-                pieces.remove(new Piece(id, index));
+                pieces.remove(new BlobPieceKey(id, index));
             }
             return CompletableFuture.allOf();
         }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RowChange {
     private final Bytes row;
-    private final Map<Cell, Optional<Bytes>> expected = new LinkedHashMap<>();
-    private final Map<Cell, Optional<Bytes>> values = new LinkedHashMap<>();
+    private final Map<TableCell, Optional<Bytes>> expected = new LinkedHashMap<>();
+    private final Map<TableCell, Optional<Bytes>> values = new LinkedHashMap<>();
     private final Map<String, Long> counters = new TreeMap<>();
 
     public RowChange(Bytes row) {
@@ -22,34 +22,34 @@ public final class RowChange {
     }
 
     /** Adds the precondition that a cell has this value, or has none if {@code value} is null. */
-    public RowChange expect(Cell cell, @Nullable Bytes value) {
+    public RowChange expect(TableCell cell, @Nullable Bytes value) {
         expected.put(cell, Optional.ofNullable(value));
         return this;
     }
 
-    public RowChange put(Cell cell, Bytes value) {
+    public RowChange put(TableCell cell, Bytes value) {
         values.put(cell, Optional.of(value));
         return this;
     }
 
-    public RowChange remove(Cell cell) {
+    public RowChange remove(TableCell cell) {
         values.put(cell, Optional.empty());
         return this;
     }
 
     /** Puts a value in a cell, or removes the cell if {@code value} is null. */
-    public RowChange set(Cell cell, @Nullable Bytes value) {
+    public RowChange set(TableCell cell, @Nullable Bytes value) {
         values.put(cell, Optional.ofNullable(value));
         return this;
     }
 
     /** Expects one value in a cell and sets another one. Null stands for a cell without a value. */
-    public RowChange replace(Cell cell, @Nullable Bytes before, @Nullable Bytes after) {
+    public RowChange replace(TableCell cell, @Nullable Bytes before, @Nullable Bytes after) {
         return expect(cell, before).set(cell, after);
     }
 
     /** Removes a cell that is expected to have this value. */
-    public RowChange remove(Cell cell, @Nullable Bytes value) {
+    public RowChange remove(TableCell cell, @Nullable Bytes value) {
         return replace(cell, value, null);
     }
 
@@ -73,12 +73,12 @@ public final class RowChange {
     }
 
     /** Returns the expected values; an empty one stands for a cell without a value. */
-    public Map<Cell, Optional<Bytes>> expected() {
+    public Map<TableCell, Optional<Bytes>> expected() {
         return expected;
     }
 
     /** Returns the new values; an empty one stands for the removal of a cell. */
-    public Map<Cell, Optional<Bytes>> values() {
+    public Map<TableCell, Optional<Bytes>> values() {
         return values;
     }
 

@@ -1,7 +1,7 @@
 package io.spirula.rgw.store;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +22,7 @@ public record ScanPosition(TableSection section, Bytes row, Bytes column) {
     /**
      * Returns the position after a page that was read from this position, or null if that was the section's last page.
      */
-    public @Nullable ScanPosition behind(Table.Page page) {
+    public @Nullable ScanPosition after(Table.Page page) {
         if (!page.more()) {
             return null;
         }
@@ -42,12 +42,12 @@ public record ScanPosition(TableSection section, Bytes row, Bytes column) {
             int max,
             Predicate<Table.Entry> wanted,
             Function<List<Table.Entry>, CompletableFuture<?>> visitor) {
-        return Loop.follow(
+        return AsyncLoop.follow(
                 this,
                 from -> from.scan(table, max)
                         .thenApply(page -> page.takeWhile(wanted))
                         .thenCompose(page ->
-                                visitor.apply(page.entries()).thenApply(x -> Optional.ofNullable(from.behind(page)))));
+                                visitor.apply(page.entries()).thenApply(x -> Optional.ofNullable(from.after(page)))));
     }
 
     /** Returns whether this position sorts after a table entry. */

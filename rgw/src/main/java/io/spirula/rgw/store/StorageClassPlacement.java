@@ -43,7 +43,7 @@ public record StorageClassPlacement(SortedMap<String, String> pools) {
      * @throws IllegalArgumentException if the pool's name is not valid in a store
      */
     public static String placeOfPool(String pool) {
-        return NameValidator.check(POOL + pool);
+        return StoreNameValidator.check(POOL + pool);
     }
 
     /** Returns the pool of a placement target, or {@code usual} if the target names no pool. */

@@ -18,8 +18,8 @@ public class StoreException extends RuntimeException {
     }
 
     /** A write was rejected because its table is sealed (closed to new values) before its removal. */
-    public static final class Sealed extends StoreException {
-        public Sealed(String message) {
+    public static final class TableSealed extends StoreException {
+        public TableSealed(String message) {
             super(message);
         }
     }

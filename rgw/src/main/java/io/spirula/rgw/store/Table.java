@@ -66,10 +66,10 @@ public interface Table {
     }
 
     /** Reads several cells of one row atomically. Cells without a value are absent from the result. */
-    CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells);
+    CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells);
 
     /** Returns the decoded value of a cell, or null if it has none. */
-    default <T> CompletableFuture<@Nullable T> find(Bytes row, Cell cell, Function<Bytes, T> decode) {
+    default <T> CompletableFuture<@Nullable T> find(Bytes row, TableCell cell, Function<Bytes, T> decode) {
         return read(row, List.of(cell)).thenApply(cells -> {
             Bytes value = cells.get(cell);
             return value == null ? null : decode.apply(value);
@@ -77,7 +77,7 @@ public interface Table {
     }
 
     /** Returns the decoded values of cells of one row in the order of the cells, and skips those without a value. */
-    default <T> CompletableFuture<List<T>> readAll(Bytes row, List<Cell> cells, Function<Bytes, T> decode) {
+    default <T> CompletableFuture<List<T>> readAll(Bytes row, List<TableCell> cells, Function<Bytes, T> decode) {
         return read(row, cells)
                 .thenApply(found -> cells.stream()
                         .filter(found::containsKey)
@@ -109,8 +109,8 @@ public interface Table {
 
     /**
      * Seals the table if a section is empty: from then on, changes that put values fail with
-     * {@link StoreException.Sealed}, and others are applied. Succeeds if the table is sealed already. If the future
-     * fails, the table may have been sealed.
+     * {@link StoreException.TableSealed}, and others are applied. Succeeds if the table is sealed already. If the
+     * future fails, the table may have been sealed.
      *
      * @return false if the section has entries
      */

@@ -36,7 +36,7 @@ public enum TableSection {
     OWNED_BUCKET('O'),
     /** Settings of the whole gateway, such as roles, IAM groups and topics, by kind and name. */
     SETTING('S'),
-    /** The bucket's {@code ChangeLog} records, such as undelivered events, and the usage log. */
+    /** The bucket's {@code ObjectChangeLog} records, such as undelivered events, and the usage log. */
     LOG('L');
 
     private final byte code;

@@ -7,23 +7,23 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** A table whose calls pass through a user's {@link UserThrottle}, so that users share the store fairly. */
-public record ThrottledTable(Table table, UserThrottle pace) implements Table {
+public record ThrottledTable(Table table, UserThrottle throttle) implements Table {
     private static final int ENTRY_BYTES = 4 << 10;
 
     @Override
-    public CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells) {
-        return pace.call(0, () -> table.read(row, cells));
+    public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
+        return throttle.call(0, () -> table.read(row, cells));
     }
 
     @Override
     public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
-        return pace.call(pageBytes(max), () -> table.scan(section, fromRow, fromColumn, max));
+        return throttle.call(pageBytes(max), () -> table.scan(section, fromRow, fromColumn, max));
     }
 
     @Override
     public CompletableFuture<Page> scanUpTo(
             TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
-        return pace.call(pageBytes(max), () -> table.scanUpTo(section, fromRow, fromColumn, lastRow, max));
+        return throttle.call(pageBytes(max), () -> table.scanUpTo(section, fromRow, fromColumn, lastRow, max));
     }
 
     private static int pageBytes(int entries) {
@@ -32,16 +32,16 @@ public record ThrottledTable(Table table, UserThrottle pace) implements Table {
 
     @Override
     public CompletableFuture<Boolean> commit(RowChange change) {
-        return pace.call(0, () -> table.commit(change));
+        return throttle.call(0, () -> table.commit(change));
     }
 
     @Override
     public CompletableFuture<Boolean> seal(TableSection section) {
-        return pace.call(0, () -> table.seal(section));
+        return throttle.call(0, () -> table.seal(section));
     }
 
     @Override
     public CompletableFuture<Map<String, Long>> counters() {
-        return pace.call(0, table::counters);
+        return throttle.call(0, table::counters);
     }
 }

@@ -13,7 +13,7 @@ import java.util.function.Function;
 public record WriteForwardingTable(Table table, Function<RowChange, CompletableFuture<Boolean>> committer)
         implements Table {
     @Override
-    public CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells) {
+    public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
         return table.read(row, cells);
     }
 

@@ -1,7 +1,7 @@
 package io.spirula.rgw.stream;
 
 import io.spirula.common.env.Clock;
-import io.spirula.common.env.LogLimit;
+import io.spirula.common.env.LogRateLimiter;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -28,14 +28,14 @@ public final class BackgroundTasks {
 
     private static final int LINES_PER_TASK_AND_MINUTE = 5;
 
-    private final LogLimit limit;
+    private final LogRateLimiter limit;
     /** The reason that was last logged, for each task that has not succeeded since. */
-    private final Map<String, String> failing = new RecentlyUsed<>(MAX_FAILING);
+    private final Map<String, String> failing = new LruMap<>(MAX_FAILING);
 
     private long failures;
 
     public BackgroundTasks(Clock clock) {
-        limit = new LogLimit(clock, LINES_PER_TASK_AND_MINUTE);
+        limit = new LogRateLimiter(clock, LINES_PER_TASK_AND_MINUTE);
     }
 
     /** Starts a task that nothing waits for. */
@@ -53,15 +53,16 @@ public final class BackgroundTasks {
 
     /** Runs a task whose failure must not fail its caller. The returned future succeeds when the task has ended. */
     public CompletableFuture<Void> run(String task, Supplier<? extends CompletableFuture<?>> work) {
-        return Failures.attempt(() -> work.get().thenRun(() -> succeeded(task))).exceptionally(error -> {
-            failed(task, error);
-            return null;
-        });
+        return FutureFailures.attempt(() -> work.get().thenRun(() -> succeeded(task)))
+                .exceptionally(error -> {
+                    failed(task, error);
+                    return null;
+                });
     }
 
     /** Records a failure. Logs a stack trace if the exception comes from a bug, such as a NullPointerException. */
     public void failed(String task, Throwable error) {
-        Throwable cause = Failures.cause(error);
+        Throwable cause = FutureFailures.cause(error);
         boolean isOwn = cause.getClass().getName().startsWith("io.spirula.");
         String message = cause.getMessage();
         boolean isBug = !isOwn && (cause instanceof RuntimeException || cause instanceof Error);

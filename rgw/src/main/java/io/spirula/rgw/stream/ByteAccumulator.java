@@ -26,7 +26,7 @@ public final class ByteAccumulator {
      */
     public static CompletableFuture<Bytes> all(ByteSource source, IntConsumer check) {
         ByteAccumulator all = new ByteAccumulator(0);
-        return Loop.whileTrue(() -> source.next().thenApply(piece -> {
+        return AsyncLoop.whileTrue(() -> source.next().thenApply(piece -> {
                     check.accept(all.size + piece.size());
                     all.add(piece);
                     return !piece.isEmpty();

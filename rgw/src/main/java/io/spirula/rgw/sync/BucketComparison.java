@@ -5,10 +5,10 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.replica.BucketReplica;
-import io.spirula.rgw.replica.VersionState;
+import io.spirula.rgw.replica.ReplicatedVersionState;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Compares a bucket in this zone with the same one in another zone, page by page. For a page that is the same in both,
  * only its digest is sent.
  */
-record BucketComparison(BucketReplica replica, ZoneRpc.BucketName bucket, ZoneLink link, List<String> prefixes) {
+record BucketComparison(BucketReplica replica, ZoneRpc.BucketName bucket, ZoneRpcClient link, List<String> prefixes) {
     /** The scan position at which the comparison of a bucket starts. */
     static final ScanPosition START = ScanPosition.start(TableSection.CURRENT);
 
@@ -40,10 +40,10 @@ record BucketComparison(BucketReplica replica, ZoneRpc.BucketName bucket, ZoneLi
      * @param lacking the version states that one zone has and the other lacks
      * @param next the position of the next page; null at the end
      */
-    record Step(
+    record PageResult(
             long versions,
             boolean same,
-            List<VersionState> lacking,
+            List<ReplicatedVersionState> lacking,
             @Nullable ScanPosition next) {}
 
     /** @param prefixes the prefixes of the object keys to compare */
@@ -52,43 +52,45 @@ record BucketComparison(BucketReplica replica, ZoneRpc.BucketName bucket, ZoneLi
     }
 
     /** Compares one page of the local bucket with the peer zone, and finds the version states that the peer lacks. */
-    CompletableFuture<Step> lackingThere(ScanPosition from) {
+    CompletableFuture<PageResult> lackingThere(ScanPosition from) {
         return replica.items(from).thenCompose(page -> {
-            List<VersionState> items = wanted(page.entries());
-            return link.call(ZoneRpc.COMPARE, new ZoneRpc.Probe(bucket, from, digest(page), List.of()))
+            List<ReplicatedVersionState> items = wanted(page.entries());
+            return link.call(ZoneRpc.COMPARE, new ZoneRpc.BucketPageRequest(bucket, from, digest(page), List.of()))
                     .thenCompose(first -> lackingThere(from, first.same() ? List.of() : items)
                             .thenApply(lacking ->
-                                    new Step(versions(items), first.same(), lacking, next(from, page.next()))));
+                                    new PageResult(versions(items), first.same(), lacking, next(from, page.next()))));
         });
     }
 
     /** Asks the peer zone which of these version states it lacks, and returns them. */
-    CompletableFuture<List<VersionState>> lackingThere(ScanPosition from, List<VersionState> items) {
-        List<VersionState> lacking = new ArrayList<>();
-        return Loop.each(
+    CompletableFuture<List<ReplicatedVersionState>> lackingThere(
+            ScanPosition from, List<ReplicatedVersionState> items) {
+        List<ReplicatedVersionState> lacking = new ArrayList<>();
+        return AsyncLoop.each(
                         batches(items),
                         batch -> link.call(ZoneRpc.COMPARE, probe(from, batch))
                                 .thenAccept(verdict -> verdict.lacking().forEach(i -> lacking.add(batch.get(i)))))
                 .thenApply(x -> lacking);
     }
 
-    private ZoneRpc.Probe probe(ScanPosition from, List<VersionState> items) {
-        return new ZoneRpc.Probe(
+    private ZoneRpc.BucketPageRequest probe(ScanPosition from, List<ReplicatedVersionState> items) {
+        return new ZoneRpc.BucketPageRequest(
                 bucket,
                 from,
                 Bytes.EMPTY,
-                items.stream().map(VersionState::shared).toList());
+                items.stream().map(ReplicatedVersionState::shared).toList());
     }
 
     /** Fetches one page of the bucket from the peer zone, and finds the version states that this zone lacks. */
-    CompletableFuture<Step> lackingHere(ScanPosition from) {
+    CompletableFuture<PageResult> lackingHere(ScanPosition from) {
         return link.call(ZoneRpc.ITEMS, probe(from, List.of())).thenCompose(page -> {
-            List<VersionState> items = wanted(
-                    page.items().stream().map(VersionState.CODEC::fromBytes).toList());
-            return judge(replica, probe(from, items)).thenApply(verdict -> {
-                List<VersionState> lacking =
+            List<ReplicatedVersionState> items = wanted(page.items().stream()
+                    .map(ReplicatedVersionState.CODEC::fromBytes)
+                    .toList());
+            return answerCompare(replica, probe(from, items)).thenApply(verdict -> {
+                List<ReplicatedVersionState> lacking =
                         verdict.lacking().stream().map(items::get).toList();
-                return new Step(versions(items), false, lacking, next(from, page.next()));
+                return new PageResult(versions(items), false, lacking, next(from, page.next()));
             });
         });
     }
@@ -97,38 +99,41 @@ record BucketComparison(BucketReplica replica, ZoneRpc.BucketName bucket, ZoneLi
      * Answers a peer zone's comparison request: whether the page's digest matches, and which of the listed version
      * states this zone lacks.
      */
-    static CompletableFuture<ZoneRpc.Verdict> judge(BucketReplica replica, ZoneRpc.Probe probe) {
+    static CompletableFuture<ZoneRpc.CompareResponse> answerCompare(
+            BucketReplica replica, ZoneRpc.BucketPageRequest probe) {
         return replica.items(probe.from()).thenCompose(page -> {
-            Set<Bytes> known = page.entries().stream().map(VersionState::shared).collect(Collectors.toSet());
+            Set<Bytes> known =
+                    page.entries().stream().map(ReplicatedVersionState::shared).collect(Collectors.toSet());
             SortedSet<Integer> lacking = new TreeSet<>();
             List<Integer> unknown = IntStream.range(0, probe.items().size())
                     .filter(i -> !known.contains(probe.items().get(i)))
                     .boxed()
                     .toList();
-            return Loop.each(unknown, PARALLEL, i -> {
-                        VersionState item =
-                                VersionState.CODEC.fromBytes(probe.items().get(i));
+            return AsyncLoop.each(unknown, PARALLEL, i -> {
+                        ReplicatedVersionState item = ReplicatedVersionState.CODEC.fromBytes(
+                                probe.items().get(i));
                         return replica.find(item.key(), item.id())
                                 .thenApply(local -> item.isNewsTo(local) && lacking.add(i));
                     })
-                    .thenApply(x -> new ZoneRpc.Verdict(digest(page).equals(probe.digest()), List.copyOf(lacking)));
+                    .thenApply(x ->
+                            new ZoneRpc.CompareResponse(digest(page).equals(probe.digest()), List.copyOf(lacking)));
         });
     }
 
-    private List<VersionState> wanted(List<VersionState> items) {
+    private List<ReplicatedVersionState> wanted(List<ReplicatedVersionState> items) {
         return items.stream()
                 .filter(item -> RealmView.includes(prefixes, item.key()))
                 .toList();
     }
 
-    private static long versions(List<VersionState> items) {
+    private static long versions(List<ReplicatedVersionState> items) {
         return items.stream().filter(item -> item.version() != null).count();
     }
 
-    private static List<List<VersionState>> batches(List<VersionState> items) {
-        List<List<VersionState>> batches = new ArrayList<>();
+    private static List<List<ReplicatedVersionState>> batches(List<ReplicatedVersionState> items) {
+        List<List<ReplicatedVersionState>> batches = new ArrayList<>();
         int bytes = MAX_BYTES;
-        for (VersionState item : items) {
+        for (ReplicatedVersionState item : items) {
             if (bytes >= MAX_BYTES) {
                 batches.add(new ArrayList<>());
                 bytes = 0;
@@ -139,7 +144,7 @@ record BucketComparison(BucketReplica replica, ZoneRpc.BucketName bucket, ZoneLi
         return batches;
     }
 
-    private static Bytes digest(BucketReplica.Page<VersionState> page) {
+    private static Bytes digest(BucketReplica.Page<ReplicatedVersionState> page) {
         return ChecksumAlgorithm.SHA256.of(new Encoder()
                 .list(page.entries(), (item, out) -> out.bytes(item.shared()))
                 .bool(page.next() != null)

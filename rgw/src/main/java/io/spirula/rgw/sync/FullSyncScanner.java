@@ -5,13 +5,13 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.DocumentStore;
+import io.spirula.rgw.gateway.MetadataDocumentStore;
 import io.spirula.rgw.replica.BucketReplica;
-import io.spirula.rgw.replica.VersionState;
+import io.spirula.rgw.replica.ReplicatedVersionState;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncPolicy;
 import io.spirula.rgw.zone.ZoneJson;
@@ -48,12 +48,12 @@ final class FullSyncScanner {
     private static final Duration LONGEST_INTERVAL = Duration.ofDays(1);
 
     /** The time for which the tombstone of a deleted version is kept after all zones have received it. */
-    private static final Duration REMOVAL_MEMORY = Duration.ofDays(30);
+    private static final Duration TOMBSTONE_RETENTION = Duration.ofDays(30);
 
     /** The pause after each page of a comparison that is not a full sync. */
     private static final Duration PACE = Duration.ofMillis(100);
 
-    private static final int PAGES_OF_A_TURN = 20;
+    private static final int PAGES_PER_ROUND = 20;
     private static final int PARALLEL = 32;
 
     /**
@@ -74,15 +74,15 @@ final class FullSyncScanner {
     private final Map<String, Progress> known = new HashMap<>();
 
     private boolean hasMore;
-    private long mended;
+    private long repaired;
 
     FullSyncScanner(RealmView zones, String zone) {
         this.zones = zones;
         this.zone = zone;
     }
 
-    long mended() {
-        return mended;
+    long repaired() {
+        return repaired;
     }
 
     boolean awaitsFullSync(Bucket bucket) {
@@ -101,7 +101,7 @@ final class FullSyncScanner {
                     Progress progress = known.get(bucket.id());
                     boolean isDue = progress == null || begin(bucket, progress).at != null;
                     return isDue && zones.link(zone).problem().isEmpty()
-                            ? turn(bucket).exceptionallyCompose(error -> endDeletion(bucket, error))
+                            ? comparePages(bucket).exceptionallyCompose(error -> endDeletion(bucket, error))
                             : CompletableFuture.allOf();
                 })
                 .thenApply(x -> {
@@ -115,7 +115,7 @@ final class FullSyncScanner {
      * with the error.
      */
     private CompletableFuture<Void> endDeletion(Bucket bucket, Throwable error) {
-        return Failures.cause(error) instanceof StoreException.Sealed
+        return FutureFailures.cause(error) instanceof StoreException.TableSealed
                 ? zones.buckets().removeSealed(bucket)
                 : failedFuture(error);
     }
@@ -145,7 +145,7 @@ final class FullSyncScanner {
     }
 
     private CompletableFuture<Long> completeMs(Bucket bucket, String ofZone) {
-        DocumentStore settings = zones.gateway().settings(bucket);
+        MetadataDocumentStore settings = zones.gateway().settings(bucket);
         return settings.find(KIND, ofZone)
                 .thenApply(FullSyncScanner::parse)
                 .thenApply(read -> read == null ? 0 : read.completeMs);
@@ -155,14 +155,14 @@ final class FullSyncScanner {
         return stored == null ? null : ZoneJson.read(Bytes.of(stored), Progress.class);
     }
 
-    private CompletableFuture<Void> turn(Bucket bucket) {
-        DocumentStore settings = zones.gateway().settings(bucket);
-        return Loop.follow(
+    private CompletableFuture<Void> comparePages(Bucket bucket) {
+        MetadataDocumentStore settings = zones.gateway().settings(bucket);
+        return AsyncLoop.follow(
                 0,
                 pages -> settings.find(KIND, zone).thenCompose(stored -> {
                     Progress progress = begin(bucket, parse(stored));
                     known.put(bucket.id(), progress);
-                    if (progress.at == null || pages == PAGES_OF_A_TURN) {
+                    if (progress.at == null || pages == PAGES_PER_ROUND) {
                         hasMore |= progress.at != null;
                         return completedFuture(Optional.empty());
                     }
@@ -175,7 +175,7 @@ final class FullSyncScanner {
                                     .thenCompose(held -> {
                                         known.put(bucket.id(), next);
                                         return next.at == null
-                                                ? forgetRemovals(bucket).thenApply(x -> Optional.empty())
+                                                ? trimTombstones(bucket).thenApply(x -> Optional.empty())
                                                 : zones.after(next.completeMs == 0 ? Duration.ZERO : PACE)
                                                         .thenApply(x -> Optional.of(pages + 1));
                                     }));
@@ -190,10 +190,10 @@ final class FullSyncScanner {
         BucketReplica replica = zones.replica(bucket);
         BucketComparison comparison = new BucketComparison(zones, bucket, zone, prefixes);
         boolean isFullSync = progress.completeMs == 0;
-        List<VersionState> unmarked = new ArrayList<>();
+        List<ReplicatedVersionState> unmarked = new ArrayList<>();
         return comparison
                 .lackingThere(from)
-                .thenCompose(step -> Loop.each(
+                .thenCompose(step -> AsyncLoop.each(
                                 step.lacking(),
                                 PARALLEL,
                                 item -> replica.isMarked(item, zone).thenApply(marked -> marked || unmarked.add(item)))
@@ -201,23 +201,23 @@ final class FullSyncScanner {
                         .thenCompose(
                                 x -> isFullSync ? completedFuture(unmarked) : comparison.lackingThere(from, unmarked))
                         .thenCompose(missed -> {
-                            boolean mends = !isFullSync && !missed.isEmpty();
-                            if (mends) {
-                                mended += missed.size();
+                            boolean repairs = !isFullSync && !missed.isEmpty();
+                            if (repairs) {
+                                repaired += missed.size();
                                 LOG.info(
                                         "zone {} lacks {} versions of bucket {} that are not in the log: they are sent now",
                                         zones.nameOf(zone),
                                         missed.size(),
                                         bucket.name());
                             }
-                            return Loop.each(missed, PARALLEL, item -> replica.mark(item, zone))
-                                    .thenApply(x -> advance(progress, step.next(), mends));
+                            return AsyncLoop.each(missed, PARALLEL, item -> replica.mark(item, zone))
+                                    .thenApply(x -> advance(progress, step.next(), repairs));
                         }));
     }
 
     /** @param next the next page; null at the end of the comparison */
-    private Progress advance(Progress progress, @Nullable ScanPosition next, boolean hasMended) {
-        long interval = hasMended ? SHORTEST_INTERVAL.toMillis() / 2 : progress.intervalMs;
+    private Progress advance(Progress progress, @Nullable ScanPosition next, boolean hasRepaired) {
+        long interval = hasRepaired ? SHORTEST_INTERVAL.toMillis() / 2 : progress.intervalMs;
         if (next != null) {
             return new Progress(progress.scope, next, progress.beganMs, progress.completeMs, interval);
         }
@@ -231,10 +231,10 @@ final class FullSyncScanner {
     }
 
     /** Removes old tombstones of deleted versions once all zones have been compared since the deletion. */
-    private CompletableFuture<Void> forgetRemovals(Bucket bucket) {
+    private CompletableFuture<Void> trimTombstones(Bucket bucket) {
         long nowMs = zones.nowMs();
-        return Loop.map(zones.neighbours(), peer -> completeMs(bucket, peer))
+        return AsyncLoop.map(zones.neighbours(), peer -> completeMs(bucket, peer))
                 .thenApply(times -> Instant.ofEpochMilli(times.stream().reduce(nowMs, Math::min)))
-                .thenCompose(compared -> zones.replica(bucket).forgetRemovals(compared.minus(REMOVAL_MEMORY)));
+                .thenCompose(compared -> zones.replica(bucket).trimTombstones(compared.minus(TOMBSTONE_RETENTION)));
     }
 }

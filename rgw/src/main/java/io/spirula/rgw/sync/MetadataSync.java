@@ -7,14 +7,14 @@ import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.replica.BucketReplica;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.stream.Step;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.LoopStep;
 import io.spirula.rgw.zone.ZoneJson;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ final class MetadataSync {
      * Returns whether a metadata cell is replicated to all zones. The pools of storage classes, for example, are local
      * to each zone.
      */
-    private static boolean isShared(Bytes row, Cell cell) {
+    private static boolean isShared(Bytes row, TableCell cell) {
         return cell.section() == TableSection.SETTING
                 ? row.startsWith(SETTINGS)
                         && !(row.equals(GLOBAL) && cell.column().startsWith(Bytes.of(StorageClassPlacement.SETTING)))
@@ -88,7 +88,7 @@ final class MetadataSync {
      * forwarding it to the master.
      */
     CompletableFuture<Boolean> commit(RowChange change) {
-        List<ZoneRpc.Value> values = shared(change.row(), change.values());
+        List<ZoneRpc.CellValue> values = shared(change.row(), change.values());
         if (values.isEmpty() || !zones.membership().isInRealm()) {
             return root.commit(change);
         }
@@ -99,44 +99,46 @@ final class MetadataSync {
                         : commitAtMaster(change, values));
     }
 
-    private CompletableFuture<Boolean> commitAtMaster(RowChange change, List<ZoneRpc.Value> values) {
-        List<ZoneRpc.Value> expected = shared(change.row(), change.expected());
-        List<Cell> cells = Stream.concat(expected.stream(), values.stream())
-                .map(ZoneRpc.Value::cell)
+    private CompletableFuture<Boolean> commitAtMaster(RowChange change, List<ZoneRpc.CellValue> values) {
+        List<ZoneRpc.CellValue> expected = shared(change.row(), change.expected());
+        List<TableCell> cells = Stream.concat(expected.stream(), values.stream())
+                .map(ZoneRpc.CellValue::cell)
                 .distinct()
                 .toList();
-        return forward(new ZoneRpc.Change(change.row(), expected, values, cells), MAX_ATTEMPTS)
+        return forward(new ZoneRpc.MetadataCommitRequest(change.row(), expected, values, cells), MAX_ATTEMPTS)
                 .exceptionally(error -> {
                     throw new SyncException(
                             "users and buckets are changed by the master zone: " + SyncException.reason(error));
                 });
     }
 
-    private static List<ZoneRpc.Value> shared(Bytes row, Map<Cell, Optional<Bytes>> cells) {
+    private static List<ZoneRpc.CellValue> shared(Bytes row, Map<TableCell, Optional<Bytes>> cells) {
         return cells.entrySet().stream()
                 .filter(entry -> isShared(row, entry.getKey()))
-                .map(entry -> new ZoneRpc.Value(entry.getKey(), entry.getValue().orElse(null)))
+                .map(entry ->
+                        new ZoneRpc.CellValue(entry.getKey(), entry.getValue().orElse(null)))
                 .toList();
     }
 
     /** Fetches a bucket's metadata from the master zone now, without waiting for the next metadata sync. */
     CompletableFuture<Boolean> refresh(ZoneRpc.BucketName bucket) {
-        Cell cell = BucketRegistry.cell(bucket.tenant(), bucket.name());
-        ZoneRpc.Change read = new ZoneRpc.Change(BucketRegistry.row(), List.of(), List.of(), List.of(cell));
+        TableCell cell = BucketRegistry.cell(bucket.tenant(), bucket.name());
+        ZoneRpc.MetadataCommitRequest read =
+                new ZoneRpc.MetadataCommitRequest(BucketRegistry.row(), List.of(), List.of(), List.of(cell));
         return zones.membership().isMaster() ? completedFuture(true) : forward(read, 1);
     }
 
-    private CompletableFuture<Boolean> forward(ZoneRpc.Change change, int attempts) {
+    private CompletableFuture<Boolean> forward(ZoneRpc.MetadataCommitRequest change, int attempts) {
         return uncached.read(change.row(), change.wanted())
                 .thenCompose(before -> zones.master()
                         .call(ZoneRpc.COMMIT, change)
                         .thenCompose(outcome -> {
                             RowChange copy = new RowChange(change.row());
-                            for (ZoneRpc.Value value : outcome.values()) {
+                            for (ZoneRpc.CellValue value : outcome.values()) {
                                 copy.replace(value.cell(), before.get(value.cell()), value.value());
                             }
-                            ZoneRpc.Change readAgain =
-                                    new ZoneRpc.Change(change.row(), List.of(), List.of(), change.wanted());
+                            ZoneRpc.MetadataCommitRequest readAgain = new ZoneRpc.MetadataCommitRequest(
+                                    change.row(), List.of(), List.of(), change.wanted());
                             return install(copy)
                                     .thenCompose(held -> held || attempts == 1
                                             ? completedFuture(true)
@@ -153,16 +155,16 @@ final class MetadataSync {
      * Commits, in the master zone, a metadata change that another zone has forwarded. Returns whether it was applied,
      * and the current values of the requested cells.
      */
-    CompletableFuture<ZoneRpc.Outcome> decide(ZoneRpc.Change asked) {
+    CompletableFuture<ZoneRpc.MetadataCommitResponse> commitForwarded(ZoneRpc.MetadataCommitRequest asked) {
         RowChange change = new RowChange(asked.row()).add(CHANGES, 1);
         asked.expected().forEach(value -> change.expect(value.cell(), value.value()));
         asked.values().forEach(value -> change.set(value.cell(), value.value()));
         return (asked.values().isEmpty() ? completedFuture(true) : install(change))
                 .thenCompose(held -> uncached.read(asked.row(), asked.wanted())
-                        .thenApply(cells -> new ZoneRpc.Outcome(
+                        .thenApply(cells -> new ZoneRpc.MetadataCommitResponse(
                                 held,
                                 asked.wanted().stream()
-                                        .map(cell -> new ZoneRpc.Value(cell, cells.get(cell)))
+                                        .map(cell -> new ZoneRpc.CellValue(cell, cells.get(cell)))
                                         .toList())));
     }
 
@@ -171,24 +173,25 @@ final class MetadataSync {
     }
 
     /** Returns a page of this zone's metadata. Omits the entries if the caller's digest matches. */
-    CompletableFuture<ZoneRpc.Entries> page(ZoneRpc.Range range) {
+    CompletableFuture<ZoneRpc.MetadataPageResponse> page(ZoneRpc.MetadataPageRequest range) {
         return page(range.from())
-                .thenApply(page ->
-                        digest(page).equals(range.digest()) ? new ZoneRpc.Entries(true, List.of(), null) : page);
+                .thenApply(page -> digest(page).equals(range.digest())
+                        ? new ZoneRpc.MetadataPageResponse(true, List.of(), null)
+                        : page);
     }
 
-    private CompletableFuture<ZoneRpc.Entries> page(ScanPosition from) {
+    private CompletableFuture<ZoneRpc.MetadataPageResponse> page(ScanPosition from) {
         return from.scan(uncached, PAGE)
                 .thenApply(page -> page.limitedTo(BucketReplica.PAGE_BYTES))
-                .thenApply(page -> new ZoneRpc.Entries(
+                .thenApply(page -> new ZoneRpc.MetadataPageResponse(
                         false,
                         page.entries().stream()
-                                .filter(e -> isShared(e.row(), new Cell(from.section(), e.column())))
+                                .filter(e -> isShared(e.row(), new TableCell(from.section(), e.column())))
                                 .toList(),
-                        from.behind(page)));
+                        from.after(page)));
     }
 
-    private static Bytes digest(ZoneRpc.Entries page) {
+    private static Bytes digest(ZoneRpc.MetadataPageResponse page) {
         return ChecksumAlgorithm.SHA256.of(ZoneJson.write(page));
     }
 
@@ -203,7 +206,7 @@ final class MetadataSync {
             if (generation.equals(copied) && start - trustedUntilNanos < 0) {
                 return completedFuture(true);
             }
-            return Loop.map(SECTIONS, this::copySection).thenApply(sections -> {
+            return AsyncLoop.map(SECTIONS, this::copySection).thenApply(sections -> {
                 boolean complete = !sections.contains(false);
                 copied = complete ? generation : "";
                 trustedUntilNanos = start + Math.max(LONGEST_TRUST.toNanos(), 20 * (zones.nanoTime() - start));
@@ -219,22 +222,23 @@ final class MetadataSync {
      * Syncs one section of the metadata from the master zone. Returns false if concurrent changes require another pass.
      */
     private CompletableFuture<Boolean> copySection(ScanPosition start) {
-        return Loop.iterate(new Cursor(start, true), this::copyPage);
+        return AsyncLoop.iterate(new Cursor(start, true), this::copyPage);
     }
 
-    private CompletableFuture<Step<Cursor, Boolean>> copyPage(Cursor at) {
+    private CompletableFuture<LoopStep<Cursor, Boolean>> copyPage(Cursor at) {
         ScanPosition from = at.from;
         return page(from).thenCompose(own -> {
-            ZoneRpc.Range range = new ZoneRpc.Range(from, digest(own));
+            ZoneRpc.MetadataPageRequest range = new ZoneRpc.MetadataPageRequest(from, digest(own));
             return zones.master().call(ZoneRpc.METADATA, range).thenCompose(answer -> {
-                ZoneRpc.Entries master = answer.same() ? own : answer;
+                ZoneRpc.MetadataPageResponse master = answer.same() ? own : answer;
                 ScanPosition end = first(own.next(), master.next());
                 List<RowChange> changes = differences(from.section(), own, master, end);
                 List<Boolean> held = new ArrayList<>();
-                return Loop.each(changes, PARALLEL, change -> install(change).thenAccept(held::add))
+                return AsyncLoop.each(
+                                changes, PARALLEL, change -> install(change).thenAccept(held::add))
                         .thenApply(x -> {
                             boolean complete = at.complete && !held.contains(false);
-                            return end == null ? Step.last(complete) : Step.next(new Cursor(end, complete));
+                            return end == null ? LoopStep.last(complete) : LoopStep.next(new Cursor(end, complete));
                         });
             });
         });
@@ -252,21 +256,24 @@ final class MetadataSync {
      * cell.
      */
     private static List<RowChange> differences(
-            TableSection section, ZoneRpc.Entries own, ZoneRpc.Entries master, @Nullable ScanPosition end) {
+            TableSection section,
+            ZoneRpc.MetadataPageResponse own,
+            ZoneRpc.MetadataPageResponse master,
+            @Nullable ScanPosition end) {
         Map<ScanPosition, Bytes> before = values(section, own, end);
         Map<ScanPosition, Bytes> after = values(section, master, end);
         return Stream.concat(after.keySet().stream(), before.keySet().stream())
                 .distinct()
                 .filter(at -> !Optional.ofNullable(before.get(at)).equals(Optional.ofNullable(after.get(at))))
                 .map(at -> {
-                    Cell cell = new Cell(section, at.column());
+                    TableCell cell = new TableCell(section, at.column());
                     return new RowChange(at.row()).replace(cell, before.get(at), after.get(at));
                 })
                 .toList();
     }
 
     private static Map<ScanPosition, Bytes> values(
-            TableSection section, ZoneRpc.Entries page, @Nullable ScanPosition end) {
+            TableSection section, ZoneRpc.MetadataPageResponse page, @Nullable ScanPosition end) {
         Map<ScanPosition, Bytes> values = new LinkedHashMap<>();
         page.entries().stream()
                 .filter(e -> end == null || end.isAfter(e))

@@ -11,15 +11,15 @@ import io.spirula.rgw.gateway.ReplicationHooks;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
-import io.spirula.rgw.replica.SyncLogMark;
+import io.spirula.rgw.replica.SyncLogEntry;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;
+import io.spirula.rgw.zone.ZoneConfigStore;
 import io.spirula.rgw.zone.ZoneJson;
-import io.spirula.rgw.zone.ZoneStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -56,9 +56,9 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
     private final RealmView zones;
     private final SyncLimits limits;
     private final MetadataSync metadata;
-    private final SyncService service;
+    private final SyncRpcServer service;
     private final SyncTasks tasks;
-    private final Map<String, PeerZone> peers = new TreeMap<>();
+    private final Map<String, PeerZoneReplicator> peers = new TreeMap<>();
     private String name = "";
     private boolean isWorker;
     private boolean isRescuing;
@@ -70,11 +70,11 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
     private volatile @Nullable SyncStatus status;
     private long statusSinceNanos;
 
-    private MultisiteAgent(ObjectGateway gateway, Reactor reactor, Transport transport, SyncLimits limits) {
+    private MultisiteAgent(ObjectGateway gateway, Reactor reactor, ZoneTransport transport, SyncLimits limits) {
         this.limits = limits;
         zones = new RealmView(gateway, reactor, transport, this::send);
         metadata = new MetadataSync(zones);
-        service = new SyncService(zones, metadata);
+        service = new SyncRpcServer(zones, metadata);
         tasks = new SyncTasks(reactor, gateway.background());
     }
 
@@ -85,7 +85,7 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
      * @param reactor the reactor on which the gateway's store completes its futures
      */
     public static CompletableFuture<MultisiteAgent> open(
-            ObjectGateway gateway, Reactor reactor, Transport transport, SyncLimits limits) {
+            ObjectGateway gateway, Reactor reactor, ZoneTransport transport, SyncLimits limits) {
         MultisiteAgent site = new MultisiteAgent(gateway, reactor, transport, limits);
         gateway.replicate(site);
         return site.zones.refresh().thenApply(x -> site);
@@ -110,7 +110,7 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
         return zones.gateway();
     }
 
-    public ZoneStore store() {
+    public ZoneConfigStore store() {
         return zones.store();
     }
 
@@ -134,7 +134,7 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
 
     /** Returns whether an HTTP request is a multisite RPC from another zone. */
     public static boolean serves(Request request) {
-        return request.path().equals(Transport.PATH)
+        return request.path().equals(ZoneTransport.PATH)
                 && request.headers().get("authorization", "").startsWith(RpcEnvelope.SCHEME);
     }
 
@@ -144,7 +144,7 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
     }
 
     @Override
-    public @Nullable Journal journal(Bucket bucket) {
+    public @Nullable SyncLogWriter journal(Bucket bucket) {
         return zones.neighbours().isEmpty() ? null : zones.replica(bucket);
     }
 
@@ -163,22 +163,26 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
 
     private CompletableFuture<Void> checkOtherZones(Bucket bucket) {
         long start = zones.nanoTime();
-        Period.Group home = membership().period().home(bucket.documents());
+        Period.ZoneGroup home = membership().period().home(bucket.documents());
         List<String> others =
                 zones.peers().stream().filter(zone -> home.zone(zone) != null).toList();
-        return others.isEmpty() ? CompletableFuture.allOf() : Loop.whileTrue(() -> isDraining(bucket, others, start));
+        return others.isEmpty()
+                ? CompletableFuture.allOf()
+                : AsyncLoop.whileTrue(() -> isDraining(bucket, others, start));
     }
 
     /** Fails if any zone has objects in the bucket. Returns true, after a pause, while changes are being replicated. */
     private CompletableFuture<Boolean> isDraining(Bucket bucket, List<String> others, long startNanos) {
-        return SyncService.contents(zones.replica(bucket)).thenCompose(own -> {
+        return SyncRpcServer.contents(zones.replica(bucket)).thenCompose(own -> {
             if (own.objects()) {
                 throw S3Error.BUCKET_NOT_EMPTY.ofBucket(bucket.name());
             }
-            return Loop.map(others, zone -> contents(bucket, zone)).thenCompose(answers -> {
-                boolean pending = own.pending() || answers.stream().anyMatch(ZoneRpc.Contents::pending);
-                int filled =
-                        answers.stream().map(ZoneRpc.Contents::objects).toList().indexOf(true);
+            return AsyncLoop.map(others, zone -> contents(bucket, zone)).thenCompose(answers -> {
+                boolean pending = own.pending() || answers.stream().anyMatch(ZoneRpc.BucketEmptinessResponse::pending);
+                int filled = answers.stream()
+                        .map(ZoneRpc.BucketEmptinessResponse::objects)
+                        .toList()
+                        .indexOf(true);
                 if (pending && zones.nanoTime() - startNanos < DRAINING.toNanos()) {
                     return zones.after(POLL.dividedBy(4));
                 }
@@ -193,7 +197,7 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
         });
     }
 
-    private CompletableFuture<ZoneRpc.Contents> contents(Bucket bucket, String zone) {
+    private CompletableFuture<ZoneRpc.BucketEmptinessResponse> contents(Bucket bucket, String zone) {
         return zones.link(zone)
                 .call(ZoneRpc.CONTENTS, ZoneRpc.BucketName.of(bucket))
                 .exceptionally(error -> {
@@ -205,7 +209,8 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
 
     @Override
     public CompletableFuture<Instant> arrivedUntil() {
-        return Loop.map(zones.neighbours(), zone -> store().find(ZoneStore.BACKLOG + zone, SyncBacklog.class))
+        return AsyncLoop.map(
+                        zones.neighbours(), zone -> store().find(ZoneConfigStore.BACKLOG + zone, SyncBacklog.class))
                 .thenApply(backlogs -> Instant.ofEpochMilli(backlogs.stream()
                         .mapToLong(backlog -> backlog == null ? 0 : backlog.arrivedUntilMs())
                         .reduce(Long.MAX_VALUE, Math::min)));
@@ -213,26 +218,26 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
 
     @Override
     public boolean isReadOnly() {
-        Period.Member own = membership().period().zone(membership().self().id());
+        Period.Zone own = membership().period().zone(membership().self().id());
         return own != null && own.readOnly();
     }
 
     @Override
-    public Location location(Bucket bucket) {
+    public BucketLocation location(Bucket bucket) {
         RealmMembership membership = membership();
-        Period.Group home = membership.period().home(bucket.documents());
-        Period.Group own = membership.group();
+        Period.ZoneGroup home = membership.period().home(bucket.documents());
+        Period.ZoneGroup own = membership.group();
         // A zone that has been removed from the period still serves the objects that it has.
         return own.id().isEmpty()
-                ? new Location(ObjectGateway.REGION, null)
-                : new Location(home.apiName(), home.id().equals(own.id()) ? null : home.endpoint());
+                ? new BucketLocation(ObjectGateway.REGION, null)
+                : new BucketLocation(home.apiName(), home.id().equals(own.id()) ? null : home.endpoint());
     }
 
     @Override
     public Bucket locate(Bucket draft, String region) {
-        List<Period.Group> groups = membership().period().groups();
-        Period.Group own = membership().group();
-        Optional<Period.Group> named = Stream.concat(Stream.of(own), groups.stream())
+        List<Period.ZoneGroup> groups = membership().period().groups();
+        Period.ZoneGroup own = membership().group();
+        Optional<Period.ZoneGroup> named = Stream.concat(Stream.of(own), groups.stream())
                 .filter(group -> group.apiName().equals(region))
                 .findFirst();
         if (named.isEmpty() && !region.isEmpty() && groups.size() > 1) {
@@ -243,8 +248,8 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
         return id.isEmpty() || id.equals(groups.getFirst().id()) ? draft : draft.withDocument(Period.BUCKET_GROUP, id);
     }
 
-    private void send(Bucket bucket, SyncLogMark mark) {
-        PeerZone peer = peers.get(mark.zone());
+    private void send(Bucket bucket, SyncLogEntry mark) {
+        PeerZoneReplicator peer = peers.get(mark.zone());
         if (peer != null) {
             peer.send(bucket, mark);
         }
@@ -258,13 +263,14 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
             }
         }
         zones.peers()
-                .forEach(zone -> peers.computeIfAbsent(zone, x -> new PeerZone(zones, zone, limits, () -> isWorker)));
+                .forEach(zone ->
+                        peers.computeIfAbsent(zone, x -> new PeerZoneReplicator(zones, zone, limits, () -> isWorker)));
         if (!membership.isInRealm()) {
             isWorker = false;
             status = null;
             return CompletableFuture.allOf();
         }
-        return zones.store().read(ZoneStore.STATUS).thenCompose(this::renew);
+        return zones.store().read(ZoneConfigStore.STATUS).thenCompose(this::renew);
     }
 
     private CompletableFuture<Void> renew(@Nullable Bytes stored) {
@@ -288,14 +294,14 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
         SyncStatus next = new SyncStatus(name + " " + zones.nanoTime(), zones.nowMs(), copiedMs, problems, all);
         // A zone whose disk is full cannot store this, and must still send its changes.
         return zones.store()
-                .replace(ZoneStore.STATUS, stored, next)
+                .replace(ZoneConfigStore.STATUS, stored, next)
                 .whenComplete((held, error) -> isWorker = error != null || held)
                 .thenAccept(held -> status = held ? next : read);
     }
 
     private CompletableFuture<Duration> count() {
         long start = zones.nanoTime();
-        return new BacklogCounter(zones, peers)
+        return new SyncBacklogCounter(zones, peers)
                 .run()
                 .thenApply(x -> Duration.ofNanos(Math.clamp(
                         REST * (zones.nanoTime() - start), SyncTasks.PAUSE.toNanos(), LONGEST_REST.toNanos())));
@@ -320,7 +326,7 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
                     }
                     return (term.equals(copiedTerm)
                                     ? completedFuture(true)
-                                    : zones.store().put(ZoneStore.COPIED, period))
+                                    : zones.store().put(ZoneConfigStore.COPIED, period))
                             .thenApply(x -> {
                                 metadataMs = startMs;
                                 copiedTerm = term;
@@ -333,6 +339,6 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
     @Override
     public void close() {
         tasks.close();
-        zones.reactor().execute(() -> peers.values().forEach(PeerZone::close));
+        zones.reactor().execute(() -> peers.values().forEach(PeerZoneReplicator::close));
     }
 }

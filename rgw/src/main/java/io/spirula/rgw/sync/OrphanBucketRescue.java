@@ -5,16 +5,16 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.replica.BucketReplica;
+import io.spirula.rgw.replica.ReplicatedVersionState;
 import io.spirula.rgw.replica.ReplicationTargets;
-import io.spirula.rgw.replica.SyncLogMark;
-import io.spirula.rgw.replica.VersionState;
+import io.spirula.rgw.replica.SyncLogEntry;
 import io.spirula.rgw.replica.VersionTransfer;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.FutureFailures;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +47,7 @@ record OrphanBucketRescue(RealmView zones) {
         }
 
         @Override
-        public void marked(Bucket bucket, SyncLogMark mark) {}
+        public void marked(Bucket bucket, SyncLogEntry mark) {}
     };
 
     /**
@@ -59,7 +59,7 @@ record OrphanBucketRescue(RealmView zones) {
         Set<String> ids = orphans.stream().map(Bucket::id).collect(Collectors.toSet());
         return zones.buckets()
                 .each(bucket -> completedFuture(ids.contains(bucket.id()) && renamed.add(bucket.id())))
-                .thenCompose(x -> Loop.each(
+                .thenCompose(x -> AsyncLoop.each(
                         orphans,
                         PARALLEL,
                         orphan ->
@@ -71,7 +71,7 @@ record OrphanBucketRescue(RealmView zones) {
                 .store()
                 .table(orphan.table())
                 .seal(TableSection.CURRENT)
-                .exceptionallyCompose(Failures.on(StoreException.Missing.class, () -> completedFuture(true)))
+                .exceptionallyCompose(FutureFailures.on(StoreException.Missing.class, () -> completedFuture(true)))
                 .thenCompose(empty -> empty
                         ? zones.buckets().release(orphan, true)
                         : successor(orphan, orphan.name(), 0)
@@ -110,13 +110,13 @@ record OrphanBucketRescue(RealmView zones) {
     private CompletableFuture<Void> move(Bucket orphan, Bucket successor) {
         BucketReplica from = new BucketReplica(zones.gateway(), orphan, NOBODY);
         BucketReplica to = zones.replica(successor);
-        return Loop.whileTrue(() -> from.items(ScanPosition.start(TableSection.CURRENT))
-                .thenCompose(page -> Loop.each(page.entries(), PARALLEL, item -> move(from, to, item))
+        return AsyncLoop.whileTrue(() -> from.items(ScanPosition.start(TableSection.CURRENT))
+                .thenCompose(page -> AsyncLoop.each(page.entries(), PARALLEL, item -> move(from, to, item))
                         .thenApply(x -> !page.entries().isEmpty())));
     }
 
-    private static CompletableFuture<Void> move(BucketReplica from, BucketReplica to, VersionState item) {
-        return Loop.follow(
+    private static CompletableFuture<Void> move(BucketReplica from, BucketReplica to, ReplicatedVersionState item) {
+        return AsyncLoop.follow(
                 0L,
                 next -> from.ship(item.key(), item.id(), next, BlobStore.PIECE_BYTES)
                         .thenCompose(shipment -> {

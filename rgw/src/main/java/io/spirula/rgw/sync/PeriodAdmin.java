@@ -4,10 +4,10 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
-import io.spirula.rgw.zone.ZoneStore;
+import io.spirula.rgw.zone.ZoneConfigStore;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -19,13 +19,13 @@ public final class PeriodAdmin {
     private static final String HAS_BUCKETS = "this cluster has buckets, and only one without buckets can join a realm";
 
     /** The time for which a promotion to master zone waits for replies from zones that may be down. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
 
     /** The timeout for copying the old master's metadata during a promotion to master zone. */
     private static final Duration LONGEST_COPY = Duration.ofMinutes(5);
 
     private final RealmView zones;
-    private final ZoneStore store;
+    private final ZoneConfigStore store;
 
     PeriodAdmin(RealmView zones) {
         this.zones = zones;
@@ -51,7 +51,7 @@ public final class PeriodAdmin {
                 .thenCompose(membership -> store.draft().thenCompose(draft -> {
                     Period current = membership.period();
                     if (!draft.hasVersionOf(current)) {
-                        return store.remove(ZoneStore.DRAFT).thenCompose(x -> failedFuture(outdated()));
+                        return store.remove(ZoneConfigStore.DRAFT).thenCompose(x -> failedFuture(outdated()));
                     }
                     String self = membership.self().id();
                     String master = draft.master();
@@ -66,12 +66,12 @@ public final class PeriodAdmin {
                         throw new SyncException("only zone " + draft.nameOf(master)
                                 + " can make itself the master: commit the period there");
                     }
-                    ZoneLink link = endpoints.isEmpty() ? zones.master() : linkTo(endpoints);
+                    ZoneRpcClient link = endpoints.isEmpty() ? zones.master() : linkTo(endpoints);
                     CompletableFuture<Period> committed = master.equals(self)
                             ? commitHere(membership, draft, force)
                             : link.call(ZoneRpc.PERIOD, draft).thenCompose(this::adopt);
                     return committed.thenCompose(
-                            period -> store.remove(ZoneStore.DRAFT).thenApply(x -> period));
+                            period -> store.remove(ZoneConfigStore.DRAFT).thenApply(x -> period));
                 }));
     }
 
@@ -83,14 +83,14 @@ public final class PeriodAdmin {
         Set<String> answered = new HashSet<>();
         return zones.refresh()
                 .thenCompose(membership -> {
-                    ZoneRpc.Hello hello = new ZoneRpc.Hello(membership.period(), null);
+                    ZoneRpc.HelloRequest hello = new ZoneRpc.HelloRequest(membership.period(), null);
                     CompletableFuture<Void> asked = CompletableFuture.allOf(zones.peers().stream()
                             .map(zone -> zones.link(zone)
                                     .call(ZoneRpc.HELLO, hello)
                                     .thenCompose(greeting -> zones.adopt(greeting.period()))
                                     .handle((x, error) -> error == null && answered.add(zone)))
                             .toArray(CompletableFuture<?>[]::new));
-                    return CompletableFuture.anyOf(asked, asked.isDone() ? asked : zones.after(PATIENCE));
+                    return CompletableFuture.anyOf(asked, asked.isDone() ? asked : zones.after(REPLY_TIMEOUT));
                 })
                 .thenCompose(x -> {
                     String master = zones.membership().period().master();
@@ -111,16 +111,17 @@ public final class PeriodAdmin {
         Reactor.Timer deadline =
                 zones.reactor().schedule(LONGEST_COPY, () -> copied.completeExceptionally(new SyncException(late)));
         Futures.forward(
-                Loop.whileTrue(() -> metadata.copy().thenApply(complete -> !complete && !copied.isDone())), copied);
+                AsyncLoop.whileTrue(() -> metadata.copy().thenApply(complete -> !complete && !copied.isDone())),
+                copied);
         return copied.whenComplete((x, error) -> deadline.cancel());
     }
 
-    private ZoneLink linkTo(List<String> endpoints) {
-        return new ZoneLink(zones, () -> new Period.Member("", String.join(",", endpoints), endpoints));
+    private ZoneRpcClient linkTo(List<String> endpoints) {
+        return new ZoneRpcClient(zones, () -> new Period.Zone("", String.join(",", endpoints), endpoints));
     }
 
     private static void requireZones(Period draft) {
-        for (Period.Group group : draft.groups()) {
+        for (Period.ZoneGroup group : draft.groups()) {
             if (group.zones().isEmpty()) {
                 throw new SyncException("zonegroup " + group.name() + " should have a master zone");
             }
@@ -128,7 +129,7 @@ public final class PeriodAdmin {
     }
 
     private CompletableFuture<Period> commitHere(RealmMembership membership, Period draft, boolean force) {
-        return store.find(ZoneStore.COPIED, String.class).thenCompose(copied -> {
+        return store.find(ZoneConfigStore.COPIED, String.class).thenCompose(copied -> {
             if (!membership.isMaster() && copied == null) {
                 // The others would lose their users, and the key without which their encrypted objects cannot be read.
                 throw new SyncException(
@@ -140,7 +141,7 @@ public final class PeriodAdmin {
             }
             // All zones must get the key for SSE-S3 before they use it, or a new master could make another one.
             return advance(draft)
-                    .thenCompose(period -> store.put(ZoneStore.COPIED, period.id())
+                    .thenCompose(period -> store.put(ZoneConfigStore.COPIED, period.id())
                             .thenCompose(x -> zones.gateway().masterKey())
                             .thenApply(x -> period));
         });
@@ -210,7 +211,7 @@ public final class PeriodAdmin {
      * @param key the system user's key that authenticates the call
      * @param force whether to accept a period that does not descend from this zone's
      */
-    public CompletableFuture<Period> pull(String endpoint, RealmMembership.Self key, boolean force) {
+    public CompletableFuture<Period> pull(String endpoint, RealmMembership.ZoneIdentity key, boolean force) {
         return pull(List.of(endpoint), "", key, force);
     }
 
@@ -219,12 +220,12 @@ public final class PeriodAdmin {
      * realm.
      */
     public CompletableFuture<Period> pull(
-            List<String> endpoints, String realm, RealmMembership.Self key, boolean force) {
+            List<String> endpoints, String realm, RealmMembership.ZoneIdentity key, boolean force) {
         return linkTo(endpoints)
-                .call(ZoneRpc.HELLO, new ZoneRpc.Hello(Period.DEFAULT, null), key)
+                .call(ZoneRpc.HELLO, new ZoneRpc.HelloRequest(Period.DEFAULT, null), key)
                 .thenCompose(greeting -> hasBuckets()
                         .thenCompose(has -> store.change(own -> choose(own, greeting.period(), realm, has, force))))
-                .thenCompose(period -> store.remove(ZoneStore.DRAFT)
+                .thenCompose(period -> store.remove(ZoneConfigStore.DRAFT)
                         .thenCompose(x -> zones.refresh())
                         .thenApply(x -> period));
     }

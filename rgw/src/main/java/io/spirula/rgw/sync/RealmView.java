@@ -9,13 +9,13 @@ import io.spirula.rgw.gateway.BucketRegistry;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.replica.BucketReplica;
 import io.spirula.rgw.replica.ReplicationTargets;
-import io.spirula.rgw.replica.SyncLogMark;
+import io.spirula.rgw.replica.SyncLogEntry;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.BackgroundTasks;
-import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncPolicy;
-import io.spirula.rgw.zone.ZoneStore;
+import io.spirula.rgw.zone.ZoneConfigStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,21 +27,22 @@ import java.util.function.BiConsumer;
 final class RealmView implements ReplicationTargets {
     private final ObjectGateway gateway;
     private final Reactor reactor;
-    private final Transport transport;
-    private final ZoneStore store;
-    private final BiConsumer<Bucket, SyncLogMark> marked;
-    private final Map<String, ZoneLink> links = new ConcurrentHashMap<>();
+    private final ZoneTransport transport;
+    private final ZoneConfigStore store;
+    private final BiConsumer<Bucket, SyncLogEntry> marked;
+    private final Map<String, ZoneRpcClient> links = new ConcurrentHashMap<>();
     private volatile RealmMembership membership = RealmMembership.NONE;
     private volatile List<String> peers = List.of();
     private volatile List<String> neighbours = List.of();
 
     /** @param marked is called with each new sync log entry once it is durable */
-    RealmView(ObjectGateway gateway, Reactor reactor, Transport transport, BiConsumer<Bucket, SyncLogMark> marked) {
+    RealmView(
+            ObjectGateway gateway, Reactor reactor, ZoneTransport transport, BiConsumer<Bucket, SyncLogEntry> marked) {
         this.gateway = gateway;
         this.reactor = reactor;
         this.transport = transport;
         this.marked = marked;
-        this.store = new ZoneStore(gateway.store().table(ObjectGateway.ROOT));
+        this.store = new ZoneConfigStore(gateway.store().table(ObjectGateway.ROOT));
     }
 
     ObjectGateway gateway() {
@@ -56,11 +57,11 @@ final class RealmView implements ReplicationTargets {
         return reactor;
     }
 
-    Transport transport() {
+    ZoneTransport transport() {
         return transport;
     }
 
-    ZoneStore store() {
+    ZoneConfigStore store() {
         return store;
     }
 
@@ -92,7 +93,7 @@ final class RealmView implements ReplicationTargets {
 
     /** Returns a future that completes after a time. */
     CompletableFuture<Boolean> after(Duration delay) {
-        return Loop.pause(reactor, delay);
+        return AsyncLoop.pause(reactor, delay);
     }
 
     BackgroundTasks background() {
@@ -103,8 +104,8 @@ final class RealmView implements ReplicationTargets {
     CompletableFuture<RealmMembership> refresh() {
         return store.membership().thenApply(read -> {
             membership = read;
-            peers = read.peers().stream().map(Period.Member::id).toList();
-            neighbours = read.neighbours().stream().map(Period.Member::id).toList();
+            peers = read.peers().stream().map(Period.Zone::id).toList();
+            neighbours = read.neighbours().stream().map(Period.Zone::id).toList();
             return read;
         });
     }
@@ -124,19 +125,19 @@ final class RealmView implements ReplicationTargets {
     private CompletableFuture<Boolean> hasRemoved(String zone) {
         return membership.period().zone(zone) != null
                 ? completedFuture(false)
-                : store.read(ZoneStore.REMOVED + zone).thenApply(name -> name != null);
+                : store.read(ZoneConfigStore.REMOVED + zone).thenApply(name -> name != null);
     }
 
-    ZoneLink link(String zone) {
+    ZoneRpcClient link(String zone) {
         return links.computeIfAbsent(
                 zone,
-                id -> new ZoneLink(this, () -> {
-                    Period.Member member = membership.period().zone(id);
-                    return member == null ? new Period.Member(id, id, List.of()) : member;
+                id -> new ZoneRpcClient(this, () -> {
+                    Period.Zone member = membership.period().zone(id);
+                    return member == null ? new Period.Zone(id, id, List.of()) : member;
                 }));
     }
 
-    ZoneLink master() {
+    ZoneRpcClient master() {
         return link(membership.period().master());
     }
 
@@ -176,7 +177,7 @@ final class RealmView implements ReplicationTargets {
     }
 
     @Override
-    public void marked(Bucket bucket, SyncLogMark mark) {
+    public void marked(Bucket bucket, SyncLogEntry mark) {
         marked.accept(bucket, mark);
     }
 

@@ -3,10 +3,10 @@ package io.spirula.rgw.sync;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.replica.SyncLogMark;
+import io.spirula.rgw.replica.SyncLogEntry;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -37,7 +37,7 @@ final class SyncLogReader {
     private final Map<String, ScanPosition> positions = new HashMap<>();
 
     /** The times since which sync logs have been skipped in backoff after failures, by bucket id. */
-    private final Map<String, Long> restingSinceNanos = new HashMap<>();
+    private final Map<String, Long> backoffSinceNanos = new HashMap<>();
 
     private final Deque<Bucket> round = new ArrayDeque<>();
 
@@ -55,20 +55,20 @@ final class SyncLogReader {
     CompletableFuture<Duration> feed(List<Bucket> behind) {
         if (round.isEmpty()) {
             positions.keySet().retainAll(behind.stream().map(Bucket::id).collect(Collectors.toSet()));
-            restingSinceNanos.keySet().retainAll(outbox.problems().keySet());
+            backoffSinceNanos.keySet().retainAll(outbox.problems().keySet());
             round.addAll(behind);
         }
-        return Loop.whileTrue(() ->
+        return AsyncLoop.whileTrue(() ->
                         round.isEmpty() || !outbox.wantsMore() ? completedFuture(false) : feed(round.removeFirst()))
                 .thenApply(x -> Duration.ofMillis(round.isEmpty() && positions.isEmpty() ? 1000 : 50));
     }
 
     private CompletableFuture<Boolean> feed(Bucket bucket) {
         ScanPosition from = positions.remove(bucket.id());
-        if (from == null && rests(bucket)) {
+        if (from == null && isInBackoff(bucket)) {
             return completedFuture(true);
         }
-        restingSinceNanos.remove(bucket.id());
+        backoffSinceNanos.remove(bucket.id());
         return outbox.read(bucket, from == null ? ScanPosition.start(TableSection.PENDING) : from)
                 .thenApply(page -> {
                     add(bucket, page.entries());
@@ -84,19 +84,19 @@ final class SyncLogReader {
      * Returns whether a bucket's sync log is in backoff after a failure. The backoff ends even if new changes keep
      * failing.
      */
-    private boolean rests(Bucket bucket) {
+    private boolean isInBackoff(Bucket bucket) {
         long now = zones.nanoTime();
-        SyncOutbox.Problem problem = outbox.problems().get(bucket.id());
+        SyncOutbox.BucketFailure problem = outbox.problems().get(bucket.id());
         return problem != null
                 && !problem.isDue(now)
-                && now - restingSinceNanos.computeIfAbsent(bucket.id(), id -> now) < SyncOutbox.RETRY.toNanos();
+                && now - backoffSinceNanos.computeIfAbsent(bucket.id(), id -> now) < SyncOutbox.RETRY.toNanos();
     }
 
     /** Passes sync log entries to the outbox, grouped by object version, so that each version is sent once. */
-    private void add(Bucket bucket, List<SyncLogMark> marks) {
+    private void add(Bucket bucket, List<SyncLogEntry> marks) {
         Instant now = zones.gateway().clock().now();
-        List<SyncLogMark> same = new ArrayList<>();
-        for (SyncLogMark mark : marks) {
+        List<SyncLogEntry> same = new ArrayList<>();
+        for (SyncLogEntry mark : marks) {
             if (!mark.zone().equals(zone)
                     || Duration.between(mark.since(), now).abs().compareTo(GRACE) < 0) {
                 continue;

@@ -5,11 +5,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.replica.BucketReplica;
-import io.spirula.rgw.replica.SyncLogMark;
-import io.spirula.rgw.replica.VersionState;
+import io.spirula.rgw.replica.ReplicatedVersionState;
+import io.spirula.rgw.replica.SyncLogEntry;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.ScanPosition;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ final class SyncOutbox {
      * The number of requests after which a large object goes to the back of the queue, so that other large objects make
      * progress.
      */
-    private static final int TURN = 16;
+    private static final int REQUESTS_PER_SLICE = 16;
 
     /**
      * The maximum data in a request for a large object. It exceeds one piece, so that the short last piece of a part
@@ -51,7 +51,7 @@ final class SyncOutbox {
     private static final int LARGE_BYTES = BlobStore.PIECE_BYTES * 3 / 2;
 
     /** The time for which changes are batched before a request is sent. */
-    private static final Duration GATHERING = Duration.ofMillis(100);
+    private static final Duration BATCH_DELAY = Duration.ofMillis(100);
 
     private static final Duration PAUSE = Duration.ofMillis(250);
 
@@ -74,9 +74,9 @@ final class SyncOutbox {
     private static final Duration SLOW = Duration.ofSeconds(10);
 
     /** An object version queued for sending to the peer zone, with its sync log entries. */
-    private static final class Entry {
+    private static final class QueuedVersion {
         final Bucket bucket;
-        final List<SyncLogMark> marks;
+        final List<SyncLogEntry> marks;
 
         /** The index of the next data piece that the peer zone has asked for. */
         long next;
@@ -84,7 +84,7 @@ final class SyncOutbox {
         /** The number of replies in which the peer zone has asked for more pieces of this version. */
         int rounds;
 
-        Entry(Bucket bucket, List<SyncLogMark> marks) {
+        QueuedVersion(Bucket bucket, List<SyncLogEntry> marks) {
             this.bucket = RealmView.brief(bucket);
             this.marks = marks;
         }
@@ -94,13 +94,13 @@ final class SyncOutbox {
          * which only asks where to resume.
          */
         int bytes() {
-            long size = marks.stream().mapToLong(SyncLogMark::size).max().orElse(0);
+            long size = marks.stream().mapToLong(SyncLogEntry::size).max().orElse(0);
             return rounds > 0 ? LARGE_BYTES : size == 0 || size > BATCH_BYTES ? 0 : (int) size + SLACK_BYTES;
         }
     }
 
     /** The latest replication failure in a bucket, with the times of the first and of the latest failure. */
-    record Problem(String text, long sinceNanos, long atNanos) {
+    record BucketFailure(String text, long sinceNanos, long atNanos) {
         /** A failure that has not recurred for this time is over, even if its bucket has new changes all the time. */
         private static final Duration LIFE = Duration.ofMinutes(1);
 
@@ -115,16 +115,16 @@ final class SyncOutbox {
     }
 
     private final RealmView zones;
-    private final ZoneLink link;
+    private final ZoneRpcClient link;
     private final SyncLimits limits;
-    private final Deque<Entry> small = new ArrayDeque<>();
-    private final Deque<Entry> large = new ArrayDeque<>();
+    private final Deque<QueuedVersion> small = new ArrayDeque<>();
+    private final Deque<QueuedVersion> large = new ArrayDeque<>();
 
     /** The nonces of the sync log entries that are queued or in flight. */
     private final Set<String> held = new HashSet<>();
 
     /** The latest replication failure of each bucket, by bucket id. */
-    private final Map<String, Problem> problems = new HashMap<>();
+    private final Map<String, BucketFailure> problems = new HashMap<>();
 
     /**
      * The nonces of the sync log entries that were removed during the current read of a log page; null if no read is in
@@ -148,7 +148,7 @@ final class SyncOutbox {
     private long pausedUntilNanos;
     private long freeAtNanos;
 
-    SyncOutbox(RealmView zones, ZoneLink link, SyncLimits limits) {
+    SyncOutbox(RealmView zones, ZoneRpcClient link, SyncLimits limits) {
         this.zones = zones;
         this.link = link;
         this.limits = limits;
@@ -161,12 +161,12 @@ final class SyncOutbox {
      * Queues the sync log entries of one object version for sending. Drops them if the outbox is full or paused; they
      * are read from the log again later.
      */
-    void add(Bucket bucket, List<SyncLogMark> marks) {
-        List<SyncLogMark> fresh =
+    void add(Bucket bucket, List<SyncLogEntry> marks) {
+        List<SyncLogEntry> fresh =
                 marks.stream().filter(mark -> !held.contains(mark.nonce())).toList();
         if (!fresh.isEmpty() && held.size() < MAX_MARKS && !isPaused()) {
             fresh.forEach(mark -> held.add(mark.nonce()));
-            small.add(new Entry(bucket, fresh));
+            small.add(new QueuedVersion(bucket, fresh));
             sendSoon();
         }
     }
@@ -175,7 +175,7 @@ final class SyncOutbox {
      * Reads a page of a bucket's sync log. Omits entries that are removed during the read, so that their data is not
      * sent again.
      */
-    CompletableFuture<BucketReplica.Page<SyncLogMark>> read(Bucket bucket, ScanPosition from) {
+    CompletableFuture<BucketReplica.Page<SyncLogEntry>> read(Bucket bucket, ScanPosition from) {
         Set<String> gone = new HashSet<>();
         removed = gone;
         return zones.replica(bucket)
@@ -201,7 +201,7 @@ final class SyncOutbox {
         return held.size() < MAX_MARKS / 3 && !isPaused();
     }
 
-    Map<String, Problem> problems() {
+    Map<String, BucketFailure> problems() {
         return problems;
     }
 
@@ -220,7 +220,7 @@ final class SyncOutbox {
     private void sendSoon() {
         if (!hasTimer && !closed && !(small.isEmpty() && large.isEmpty())) {
             hasTimer = true;
-            zones.reactor().schedule(GATHERING, () -> {
+            zones.reactor().schedule(BATCH_DELAY, () -> {
                 hasTimer = false;
                 send(true);
             });
@@ -246,7 +246,7 @@ final class SyncOutbox {
                 sendingLarge++;
                 send(List.of(large.removeFirst()), 1);
             } else if (hasSmall) {
-                List<Entry> batch = new ArrayList<>();
+                List<QueuedVersion> batch = new ArrayList<>();
                 for (int bytes = 0; bytes < BATCH_BYTES && batch.size() < BATCH_VERSIONS && !small.isEmpty(); ) {
                     batch.add(small.removeFirst());
                     bytes += batch.getLast().bytes();
@@ -260,19 +260,19 @@ final class SyncOutbox {
         sendSoon();
     }
 
-    private void send(List<Entry> batch, int largeOnes) {
+    private void send(List<QueuedVersion> batch, int largeOnes) {
         sending++;
         lastWasLarge = largeOnes > 0;
         int era = outages;
-        List<Entry> loaded = new ArrayList<>();
-        List<ZoneRpc.Parcel> parcels = new ArrayList<>();
+        List<QueuedVersion> loaded = new ArrayList<>();
+        List<ZoneRpc.OfferedVersion> parcels = new ArrayList<>();
         zones.background()
                 .start(
                         "send changes to another zone",
-                        () -> Loop.each(batch, batch.size(), entry -> load(entry, loaded, parcels))
+                        () -> AsyncLoop.each(batch, batch.size(), entry -> load(entry, loaded, parcels))
                                 .thenCompose(x -> zones.after(reserve(parcels)))
                                 .thenCompose(x -> parcels.isEmpty()
-                                        ? completedFuture(List.<ZoneRpc.Receipt>of())
+                                        ? completedFuture(List.<ZoneRpc.OfferResult>of())
                                         : offer(parcels))
                                 .whenComplete((receipts, error) -> {
                                     boolean counts = era == outages;
@@ -294,8 +294,9 @@ final class SyncOutbox {
                                 }));
     }
 
-    private CompletableFuture<Void> load(Entry entry, List<Entry> loaded, List<ZoneRpc.Parcel> parcels) {
-        SyncLogMark mark = entry.marks.getFirst();
+    private CompletableFuture<Void> load(
+            QueuedVersion entry, List<QueuedVersion> loaded, List<ZoneRpc.OfferedVersion> parcels) {
+        SyncLogEntry mark = entry.marks.getFirst();
         return zones.replica(entry.bucket)
                 .ship(mark.key(), mark.id(), entry.next, entry.bytes())
                 .thenAccept(shipment -> {
@@ -303,20 +304,20 @@ final class SyncOutbox {
                         finish(entry);
                     } else {
                         loaded.add(entry);
-                        parcels.add(new ZoneRpc.Parcel(ZoneRpc.BucketName.of(entry.bucket), shipment));
+                        parcels.add(new ZoneRpc.OfferedVersion(ZoneRpc.BucketName.of(entry.bucket), shipment));
                     }
                 })
                 .exceptionally(error -> fail(entry, "cannot read it here: " + SyncException.reason(error)));
     }
 
     /** Charges a batch against the bandwidth limit, and returns how long it must wait before it is sent. */
-    private Duration reserve(List<ZoneRpc.Parcel> parcels) {
+    private Duration reserve(List<ZoneRpc.OfferedVersion> parcels) {
         if (limits.bytesPerSecond() <= 0) {
             return Duration.ZERO;
         }
         long bytes = parcels.stream()
-                .map(ZoneRpc.Parcel::shipment)
-                .mapToLong(s -> VersionState.CODEC.toBytes(s.item()).size()
+                .map(ZoneRpc.OfferedVersion::shipment)
+                .mapToLong(s -> ReplicatedVersionState.CODEC.toBytes(s.item()).size()
                         + s.body().size()
                         + s.pieces().stream().mapToLong(Bytes::size).sum())
                 .sum();
@@ -325,7 +326,7 @@ final class SyncOutbox {
         return Duration.ofNanos(wait);
     }
 
-    private CompletableFuture<List<ZoneRpc.Receipt>> offer(List<ZoneRpc.Parcel> parcels) {
+    private CompletableFuture<List<ZoneRpc.OfferResult>> offer(List<ZoneRpc.OfferedVersion> parcels) {
         long start = zones.nanoTime();
         int era = link.outages();
         return link.call(ZoneRpc.OFFER, parcels).whenComplete((receipts, error) -> {
@@ -339,20 +340,20 @@ final class SyncOutbox {
         if (tookNanos > (window > USUAL_WINDOW ? 2 * QUICK.toNanos() : SLOW.toNanos())) {
             return -1;
         }
-        boolean hasRoom = window < USUAL_WINDOW
+        boolean mayGrow = window < USUAL_WINDOW
                 ? tookNanos < SLOW.toNanos() / 2
                 : tookNanos < QUICK.toNanos() && sending >= window;
-        return hasRoom ? 1 : 0;
+        return mayGrow ? 1 : 0;
     }
 
-    private void handle(Entry entry, ZoneRpc.Receipt receipt) {
+    private void handle(QueuedVersion entry, ZoneRpc.OfferResult receipt) {
         if (!receipt.problem().isEmpty()) {
             fail(entry, "the other zone cannot store it: " + receipt.problem());
         } else if (receipt.next() < 0) {
             finish(entry);
         } else {
             entry.next = receipt.next();
-            if (entry.rounds++ % TURN == 0) {
+            if (entry.rounds++ % REQUESTS_PER_SLICE == 0) {
                 large.addLast(entry);
             } else {
                 large.addFirst(entry);
@@ -360,34 +361,35 @@ final class SyncOutbox {
         }
     }
 
-    private void finish(Entry entry) {
+    private void finish(QueuedVersion entry) {
         zones.replica(entry.bucket)
                 .unmark(entry.marks)
                 .thenAccept(x -> {
                     if (removed != null) {
                         removed.addAll(
-                                entry.marks.stream().map(SyncLogMark::nonce).toList());
+                                entry.marks.stream().map(SyncLogEntry::nonce).toList());
                     }
                     release(entry);
                 })
                 .exceptionally(error -> fail(entry, "cannot remove it from the log: " + SyncException.reason(error)));
     }
 
-    private @Nullable Void fail(Entry entry, String reason) {
+    private @Nullable Void fail(QueuedVersion entry, String reason) {
         if (problems.size() >= MAX_MARKS) {
             problems.clear();
         }
         String text = SyncException.reason(
                         new SyncException(entry.marks.getFirst().key().utf8())) + ": " + reason;
         long now = zones.nanoTime();
-        Problem last = problems.get(entry.bucket.id());
+        BucketFailure last = problems.get(entry.bucket.id());
         problems.put(
-                entry.bucket.id(), new Problem(text, last == null || last.isOver(now) ? now : last.sinceNanos, now));
+                entry.bucket.id(),
+                new BucketFailure(text, last == null || last.isOver(now) ? now : last.sinceNanos, now));
         release(entry);
         return null;
     }
 
-    private void release(Entry entry) {
+    private void release(QueuedVersion entry) {
         entry.marks.forEach(mark -> held.remove(mark.nonce()));
     }
 }

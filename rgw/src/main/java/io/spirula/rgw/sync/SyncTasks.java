@@ -3,7 +3,7 @@ package io.spirula.rgw.sync;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.stream.BackgroundTasks;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,7 +34,7 @@ final class SyncTasks {
     void repeat(String name, Duration delay, Supplier<CompletableFuture<Duration>> task) {
         reactor.schedule(delay, () -> {
             if (!closed) {
-                CompletableFuture<Duration> run = Failures.attempt(task);
+                CompletableFuture<Duration> run = FutureFailures.attempt(task);
                 watch(name, run, () -> repeat(name, run.isCompletedExceptionally() ? PAUSE : run.join(), task));
             }
         });

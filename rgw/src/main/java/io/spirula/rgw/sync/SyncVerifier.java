@@ -4,12 +4,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.replica.SyncLogMark;
-import io.spirula.rgw.replica.VersionState;
+import io.spirula.rgw.replica.ReplicatedVersionState;
+import io.spirula.rgw.replica.SyncLogEntry;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.stream.Step;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.LoopStep;
 import io.spirula.rgw.zone.SyncBacklog;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,9 +40,9 @@ public final class SyncVerifier {
      * An object version state that one of two zones lacks: the local zone if {@code here} is set, and otherwise the
      * peer.
      */
-    public record Difference(VersionState item, boolean here) {}
+    public record Difference(ReplicatedVersionState item, boolean here) {}
 
-    private static final class Sum {
+    private static final class Totals {
         final List<Difference> listed = new ArrayList<>();
         long versions;
         long differences;
@@ -61,15 +61,15 @@ public final class SyncVerifier {
                 .distinct()
                 .toList();
         BucketComparison comparison = new BucketComparison(zones, bucket, zone, prefixes);
-        Sum sum = new Sum();
+        Totals sum = new Totals();
         return (prefixes.isEmpty() ? CompletableFuture.allOf() : walk(comparison::lackingThere, false, sum))
                 .thenCompose(x -> sum.same ? CompletableFuture.allOf() : walk(comparison::lackingHere, true, sum))
                 .thenApply(x -> new Report(prefixes, sum.versions, sum.differences, sum.listed));
     }
 
     private static CompletableFuture<Void> walk(
-            Function<ScanPosition, CompletableFuture<BucketComparison.Step>> compare, boolean here, Sum sum) {
-        return Loop.follow(
+            Function<ScanPosition, CompletableFuture<BucketComparison.PageResult>> compare, boolean here, Totals sum) {
+        return AsyncLoop.follow(
                 BucketComparison.START,
                 from -> compare.apply(from).thenApply(step -> {
                     sum.same &= step.same();
@@ -83,13 +83,13 @@ public final class SyncVerifier {
     }
 
     /** Returns up to {@code max} entries of a bucket's sync log whose object keys start with {@code prefix}. */
-    public CompletableFuture<List<SyncLogMark>> waiting(Bucket bucket, Bytes prefix, int max) {
-        List<SyncLogMark> found = new ArrayList<>();
+    public CompletableFuture<List<SyncLogEntry>> waiting(Bucket bucket, Bytes prefix, int max) {
+        List<SyncLogEntry> found = new ArrayList<>();
         ScanPosition start = new ScanPosition(TableSection.PENDING, prefix, Bytes.EMPTY);
-        return Loop.follow(
+        return AsyncLoop.follow(
                         start,
                         from -> zones.replica(bucket).marks(from).thenApply(page -> {
-                            List<SyncLogMark> wanted = page.entries().stream()
+                            List<SyncLogEntry> wanted = page.entries().stream()
                                     .filter(mark -> mark.key().startsWith(prefix))
                                     .limit(max - found.size())
                                     .toList();
@@ -113,17 +113,17 @@ public final class SyncVerifier {
         if (prefixes.isEmpty()) {
             return completedFuture(true);
         }
-        return Loop.iterate(
+        return AsyncLoop.iterate(
                 BucketComparison.START,
                 from -> comparison.lackingHere(from).thenCompose(page -> {
                     if (page.lacking().isEmpty()) {
                         ScanPosition next = page.next();
-                        return completedFuture(next == null ? Step.last(true) : Step.next(next));
+                        return completedFuture(next == null ? LoopStep.last(true) : LoopStep.next(next));
                     }
                     boolean isLate = zones.nanoTime() - start >= timeout.toNanos();
                     return isLate
-                            ? completedFuture(Step.last(false))
-                            : zones.after(pause).thenApply(x -> Step.next(from));
+                            ? completedFuture(LoopStep.last(false))
+                            : zones.after(pause).thenApply(x -> LoopStep.next(from));
                 }));
     }
 
@@ -131,20 +131,20 @@ public final class SyncVerifier {
      * Returns the changes listed in another zone's sync backlog, except those that have certainly been replicated to
      * this zone since.
      */
-    public CompletableFuture<List<SyncBacklog.Change>> missing(SyncBacklog backlog) {
-        List<SyncBacklog.Change> missing = new ArrayList<>();
-        return Loop.each(
+    public CompletableFuture<List<SyncBacklog.PendingChange>> missing(SyncBacklog backlog) {
+        List<SyncBacklog.PendingChange> missing = new ArrayList<>();
+        return AsyncLoop.each(
                         backlog.listed(),
                         change -> zones.buckets()
                                 .find(change.tenant(), change.bucket())
                                 .thenCompose(bucket -> bucket == null
-                                        ? CompletableFuture.<@Nullable VersionState>completedFuture(null)
+                                        ? CompletableFuture.<@Nullable ReplicatedVersionState>completedFuture(null)
                                         : zones.replica(bucket).find(Bytes.of(change.key()), change.versionId()))
                                 .thenApply(item -> hasArrived(change, item) || missing.add(change)))
                 .thenApply(x -> missing);
     }
 
-    private static boolean hasArrived(SyncBacklog.Change change, @Nullable VersionState item) {
+    private static boolean hasArrived(SyncBacklog.PendingChange change, @Nullable ReplicatedVersionState item) {
         if (item == null) {
             return false;
         }

@@ -6,11 +6,11 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.replica.BucketReplica;
-import io.spirula.rgw.replica.VersionState;
+import io.spirula.rgw.replica.ReplicatedVersionState;
 import io.spirula.rgw.replica.VersionTransfer;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.ZoneJson;
@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * One RPC between zones, with the codecs of its request and its response. This file defines the whole multisite
  * protocol.
  */
-record ZoneRpc<Q, A>(String name, Codec<Q> question, Codec<A> answer) {
+record ZoneRpc<Q, A>(String name, Codec<Q> request, Codec<A> response) {
     /** Exchanges the current periods of two zones. A zone outside the period may make this call, too. */
-    static final ZoneRpc<Hello, Greeting> HELLO =
-            new ZoneRpc<>("hello", Codec.of(Hello::encode, Hello::decode), ZoneJson.codec(Greeting.class));
+    static final ZoneRpc<HelloRequest, HelloResponse> HELLO = new ZoneRpc<>(
+            "hello", Codec.of(HelloRequest::encode, HelloRequest::decode), ZoneJson.codec(HelloResponse.class));
 
     /** Tests that the peer zone is reachable. The request and the response are empty. */
     static final ZoneRpc<String, String> PING = json("ping", String.class, String.class);
@@ -34,34 +34,39 @@ record ZoneRpc<Q, A>(String name, Codec<Q> question, Codec<A> answer) {
     static final ZoneRpc<Period, Period> PERIOD = json("period", Period.class, Period.class);
 
     /** Asks the master zone to commit a change of the metadata. */
-    static final ZoneRpc<Change, Outcome> COMMIT = json("commit", Change.class, Outcome.class);
+    static final ZoneRpc<MetadataCommitRequest, MetadataCommitResponse> COMMIT =
+            json("commit", MetadataCommitRequest.class, MetadataCommitResponse.class);
 
     /** Returns a number that changes with the master zone's metadata. The request is empty. */
     static final ZoneRpc<String, Long> GENERATION = json("generation", String.class, Long.class);
 
     /** Returns a page of the master zone's metadata, unless it has the given digest. */
-    static final ZoneRpc<Range, Entries> METADATA = json("metadata", Range.class, Entries.class);
+    static final ZoneRpc<MetadataPageRequest, MetadataPageResponse> METADATA =
+            json("metadata", MetadataPageRequest.class, MetadataPageResponse.class);
 
     /**
      * Sends object versions with their data to the peer zone. The encoding is binary, because this is most of the
      * traffic.
      */
-    static final ZoneRpc<List<Parcel>, List<Receipt>> OFFER = new ZoneRpc<>(
+    static final ZoneRpc<List<OfferedVersion>, List<OfferResult>> OFFER = new ZoneRpc<>(
             "offer",
-            Codec.of(Parcel::encodeAll, Parcel::decodeAll),
+            Codec.of(OfferedVersion::encodeAll, OfferedVersion::decodeAll),
             Codec.of(
                     (receipts, out) ->
                             out.list(receipts, (r, o) -> o.u64(r.next).string(r.problem)),
-                    in -> in.list(i -> new Receipt(i.u64(), i.string()))));
+                    in -> in.list(i -> new OfferResult(i.u64(), i.string()))));
 
     /** Compares a page of a bucket index with the peer zone's, and returns which version states the peer lacks. */
-    static final ZoneRpc<Probe, Verdict> COMPARE = json("compare", Probe.class, Verdict.class);
+    static final ZoneRpc<BucketPageRequest, CompareResponse> COMPARE =
+            json("compare", BucketPageRequest.class, CompareResponse.class);
 
     /** Returns the version states in one page of the peer zone's bucket index. */
-    static final ZoneRpc<Probe, Items> ITEMS = json("items", Probe.class, Items.class);
+    static final ZoneRpc<BucketPageRequest, BucketPageResponse> ITEMS =
+            json("items", BucketPageRequest.class, BucketPageResponse.class);
 
     /** Returns whether a bucket has objects or unsent changes in the peer zone. Either prevents its deletion. */
-    static final ZoneRpc<BucketName, Contents> CONTENTS = json("contents", BucketName.class, Contents.class);
+    static final ZoneRpc<BucketName, BucketEmptinessResponse> CONTENTS =
+            json("contents", BucketName.class, BucketEmptinessResponse.class);
 
     private static <Q, A> ZoneRpc<Q, A> json(String name, Class<Q> question, Class<A> answer) {
         return new ZoneRpc<>(name, ZoneJson.codec(question), ZoneJson.codec(answer));
@@ -72,37 +77,37 @@ record ZoneRpc<Q, A>(String name, Codec<Q> question, Codec<A> answer) {
      *
      * @param backlog the sender's changes that the receiver lacks; null if they have not been counted again
      */
-    record Hello(Period period, @Nullable SyncBacklog backlog) {
-        private static final Codec<List<SyncBacklog.Change>> LISTED = DeflatedList.list(
-                ZoneJson.codec(SyncBacklog.Change.class), change -> List.of(change.tenant(), change.bucket()));
+    record HelloRequest(Period period, @Nullable SyncBacklog backlog) {
+        private static final Codec<List<SyncBacklog.PendingChange>> LISTED = DeflatedListCodec.list(
+                ZoneJson.codec(SyncBacklog.PendingChange.class), change -> List.of(change.tenant(), change.bucket()));
 
         private void encode(Encoder out) {
-            out.bytes(ZoneJson.write(new Hello(period, backlog == null ? null : backlog.withList(List.of()))));
+            out.bytes(ZoneJson.write(new HelloRequest(period, backlog == null ? null : backlog.withList(List.of()))));
             out.put(LISTED, backlog == null ? List.of() : backlog.listed());
         }
 
-        private static Hello decode(Decoder in) {
-            Hello head = ZoneJson.read(in.bytes(), Hello.class);
-            List<SyncBacklog.Change> listed = in.get(LISTED);
-            return new Hello(head.period, head.backlog == null ? null : head.backlog.withList(listed));
+        private static HelloRequest decode(Decoder in) {
+            HelloRequest head = ZoneJson.read(in.bytes(), HelloRequest.class);
+            List<SyncBacklog.PendingChange> listed = in.get(LISTED);
+            return new HelloRequest(head.period, head.backlog == null ? null : head.backlog.withList(listed));
         }
     }
 
-    record Greeting(Period period, long nowMs) {}
+    record HelloResponse(Period period, long nowMs) {}
 
     /** A metadata cell with its value, which is null if the cell is empty. */
-    record Value(Cell cell, @Nullable Bytes value) {}
+    record CellValue(TableCell cell, @Nullable Bytes value) {}
 
     /**
      * A conditional metadata change that is forwarded to the master zone.
      *
      * @param wanted the cells whose current values the response must contain
      */
-    record Change(Bytes row, List<Value> expected, List<Value> values, List<Cell> wanted) {}
+    record MetadataCommitRequest(Bytes row, List<CellValue> expected, List<CellValue> values, List<TableCell> wanted) {}
 
-    record Outcome(boolean held, List<Value> values) {}
+    record MetadataCommitResponse(boolean held, List<CellValue> values) {}
 
-    record Range(ScanPosition from, Bytes digest) {}
+    record MetadataPageRequest(ScanPosition from, Bytes digest) {}
 
     /**
      * A page of the master zone's metadata; {@code same} is set, and the entries are omitted, if the caller's digest
@@ -110,7 +115,7 @@ record ZoneRpc<Q, A>(String name, Codec<Q> question, Codec<A> answer) {
      *
      * @param next the position of the next page; null at the section's end
      */
-    record Entries(
+    record MetadataPageResponse(
             boolean same,
             List<Table.Entry> entries,
             @Nullable ScanPosition next) {}
@@ -126,35 +131,35 @@ record ZoneRpc<Q, A>(String name, Codec<Q> question, Codec<A> answer) {
         }
     }
 
-    record Parcel(BucketName bucket, VersionTransfer shipment) {
+    record OfferedVersion(BucketName bucket, VersionTransfer shipment) {
         /**
          * Encodes the metadata of the offered versions, without their data. It is compressed, because with small
          * objects it would take a tenth of the bandwidth.
          */
-        private static final Codec<List<Parcel>> HEADS =
-                DeflatedList.list(Codec.of(Parcel::encodeHead, Parcel::decodeHead), Parcel::bucket);
+        private static final Codec<List<OfferedVersion>> HEADS = DeflatedListCodec.list(
+                Codec.of(OfferedVersion::encodeHead, OfferedVersion::decodeHead), OfferedVersion::bucket);
 
         private void encodeHead(Encoder out) {
             out.string(bucket.tenant).string(bucket.name).string(bucket.id);
-            out.put(VersionState.CODEC, shipment.item()).u64(shipment.first());
+            out.put(ReplicatedVersionState.CODEC, shipment.item()).u64(shipment.first());
         }
 
-        private static Parcel decodeHead(Decoder in) {
-            return new Parcel(
+        private static OfferedVersion decodeHead(Decoder in) {
+            return new OfferedVersion(
                     new BucketName(in.string(), in.string(), in.string()),
-                    new VersionTransfer(in.get(VersionState.CODEC), Bytes.EMPTY, in.u64(), List.of()));
+                    new VersionTransfer(in.get(ReplicatedVersionState.CODEC), Bytes.EMPTY, in.u64(), List.of()));
         }
 
-        private static void encodeAll(List<Parcel> parcels, Encoder out) {
+        private static void encodeAll(List<OfferedVersion> parcels, Encoder out) {
             out.put(HEADS, parcels);
             parcels.forEach(p -> out.bytes(p.shipment.body()).list(p.shipment.pieces(), (piece, o) -> o.bytes(piece)));
         }
 
-        private static List<Parcel> decodeAll(Decoder in) {
-            List<Parcel> parcels = new ArrayList<>();
-            for (Parcel head : in.get(HEADS)) {
+        private static List<OfferedVersion> decodeAll(Decoder in) {
+            List<OfferedVersion> parcels = new ArrayList<>();
+            for (OfferedVersion head : in.get(HEADS)) {
                 VersionTransfer empty = head.shipment;
-                parcels.add(new Parcel(
+                parcels.add(new OfferedVersion(
                         head.bucket,
                         new VersionTransfer(
                                 empty.item(), in.bytes().compact(), empty.first(), in.list(Decoder::bytes))));
@@ -169,28 +174,28 @@ record ZoneRpc<Q, A>(String name, Codec<Q> question, Codec<A> answer) {
      * @param next the index of the next data piece needed, or {@link BucketReplica#COMPLETE}
      * @param problem the reason why the version was not stored; empty if it was
      */
-    record Receipt(long next, String problem) {}
+    record OfferResult(long next, String problem) {}
 
     /**
      * A request to compare or list one page of a bucket index.
      *
      * @param items encoded version states that the receiver may lack; none in the first call for a page
      */
-    record Probe(BucketName bucket, ScanPosition from, Bytes digest, List<Bytes> items) {}
+    record BucketPageRequest(BucketName bucket, ScanPosition from, Bytes digest, List<Bytes> items) {}
 
     /**
      * The response of {@link #COMPARE}.
      *
      * @param lacking the indexes of the request's version states that the receiver lacks
      */
-    record Verdict(boolean same, List<Integer> lacking) {}
+    record CompareResponse(boolean same, List<Integer> lacking) {}
 
-    record Items(List<Bytes> items, @Nullable ScanPosition next) {}
+    record BucketPageResponse(List<Bytes> items, @Nullable ScanPosition next) {}
 
     /**
      * The response of {@link #CONTENTS}: whether the bucket has objects, and whether its sync log has entries.
      *
      * @param pending whether the bucket's log has entries
      */
-    record Contents(boolean objects, boolean pending) {}
+    record BucketEmptinessResponse(boolean objects, boolean pending) {}
 }

@@ -4,12 +4,12 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.env.Clock;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,7 +75,7 @@ public final class UsageLog {
         Map<String, Map<Bytes, SortedMap<String, UsageCounts>>> all = waiting;
         waiting = new HashMap<>();
         size = 0;
-        return Loop.each(
+        return AsyncLoop.each(
                         List.copyOf(all.keySet()),
                         user -> write(user, all.getOrDefault(user, Map.of())).thenAccept(x -> all.remove(user)))
                 .whenComplete((x, error) -> all.forEach((user, cells) -> cells.forEach((column, categories) ->
@@ -84,11 +84,11 @@ public final class UsageLog {
 
     private CompletableFuture<Void> write(String user, Map<Bytes, SortedMap<String, UsageCounts>> counted) {
         Bytes row = Bytes.of(ROW + user);
-        List<Cell> cells = new ArrayList<>();
-        counted.keySet().forEach(column -> cells.add(new Cell(TableSection.LOG, column)));
-        return Loop.whileTrue(() -> table.read(row, cells).thenCompose(found -> {
+        List<TableCell> cells = new ArrayList<>();
+        counted.keySet().forEach(column -> cells.add(new TableCell(TableSection.LOG, column)));
+        return AsyncLoop.whileTrue(() -> table.read(row, cells).thenCompose(found -> {
             RowChange change = new RowChange(row);
-            for (Cell cell : cells) {
+            for (TableCell cell : cells) {
                 Bytes stored = found.get(cell);
                 SortedMap<String, UsageCounts> sum = stored == null ? new TreeMap<>() : decode(stored);
                 counted.getOrDefault(cell.column(), new TreeMap<>())
@@ -111,8 +111,8 @@ public final class UsageLog {
     public CompletableFuture<Void> trim(UsageFilter filter) {
         return visit(
                 filter,
-                (place, entry) ->
-                        table.commit(new RowChange(place.row()).remove(new Cell(TableSection.LOG, place.column()))));
+                (place, entry) -> table.commit(
+                        new RowChange(place.row()).remove(new TableCell(TableSection.LOG, place.column()))));
     }
 
     private CompletableFuture<Void> visit(
@@ -124,7 +124,7 @@ public final class UsageLog {
         };
         Predicate<Table.Entry> hasPrefix = place -> place.row().startsWith(prefix);
         return new ScanPosition(TableSection.LOG, prefix, Bytes.EMPTY)
-                .eachPageWhile(table, PAGE, hasPrefix, places -> Loop.each(places, ifSelected));
+                .eachPageWhile(table, PAGE, hasPrefix, places -> AsyncLoop.each(places, ifSelected));
     }
 
     private static UsageEntry entry(Table.Entry place) {

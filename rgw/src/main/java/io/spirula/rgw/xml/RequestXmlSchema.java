@@ -60,19 +60,19 @@ public final class RequestXmlSchema {
                     Redirect(HostName HttpRedirectCode Protocol ReplaceKeyPrefixWith ReplaceKeyWith))))
             """;
 
-    private record Shape(boolean repeats, Map<String, Shape> children) {}
+    private record ElementRule(boolean repeats, Map<String, ElementRule> children) {}
 
-    private static final Map<String, Shape> ROOTS =
+    private static final Map<String, ElementRule> ROOTS =
             shapes(Pattern.compile("([*]?)(\\w+)([(]?)|[)]").matcher(ELEMENTS));
 
     private RequestXmlSchema() {}
 
-    private static Map<String, Shape> shapes(Matcher words) {
-        Map<String, Shape> shapes = new HashMap<>();
+    private static Map<String, ElementRule> shapes(Matcher words) {
+        Map<String, ElementRule> shapes = new HashMap<>();
         while (words.find() && !words.group().equals(")")) {
             String name = words.group(2);
             boolean repeats = !words.group(1).isEmpty();
-            shapes.put(name, new Shape(repeats, words.group(3).isEmpty() ? Map.of() : shapes(words)));
+            shapes.put(name, new ElementRule(repeats, words.group(3).isEmpty() ? Map.of() : shapes(words)));
         }
         return shapes;
     }
@@ -89,10 +89,10 @@ public final class RequestXmlSchema {
         return element;
     }
 
-    private static void check(XmlElement parent, Shape shape) {
+    private static void check(XmlElement parent, ElementRule shape) {
         Set<String> seen = new HashSet<>();
         for (XmlElement child : parent.children()) {
-            Shape known = shape.children.get(child.name());
+            ElementRule known = shape.children.get(child.name());
             if (known == null) {
                 throw S3Error.NOT_IMPLEMENTED.exception(
                         "The gateway does not support " + child.name() + " in " + parent.name() + ".");

@@ -51,7 +51,8 @@ public record XmlElement(String name, Map<String, String> attributes, List<XmlEl
      */
     public static XmlElement parse(Bytes document, String root) {
         try {
-            XMLStreamReader reader = new LimitedReader(FACTORY.createXMLStreamReader(XmlCharsetDecoder.of(document)));
+            XMLStreamReader reader =
+                    new NodeLimitingReader(FACTORY.createXMLStreamReader(XmlCharsetDecoder.of(document)));
             while (reader.next() != XMLStreamConstants.START_ELEMENT) {
                 if (reader.getEventType() == XMLStreamConstants.DTD) {
                     throw malformed("A document type declaration is not allowed.");
@@ -74,10 +75,10 @@ public record XmlElement(String name, Map<String, String> attributes, List<XmlEl
      * An XML reader that fails with MalformedXML after too many elements and attributes, to bound the memory for
      * parsing.
      */
-    private static final class LimitedReader extends StreamReaderDelegate {
+    private static final class NodeLimitingReader extends StreamReaderDelegate {
         private int nodes;
 
-        LimitedReader(XMLStreamReader reader) {
+        NodeLimitingReader(XMLStreamReader reader) {
             super(reader);
         }
 

@@ -1,7 +1,7 @@
 package io.spirula.rgw.xml;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.Numbers;
+import io.spirula.common.format.NumberFormats;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -65,7 +65,7 @@ public final class XmlFormatter implements Formatter {
 
     @Override
     public Formatter put(String name, double value) {
-        return put(name, Numbers.exact(value));
+        return put(name, NumberFormats.exact(value));
     }
 
     @Override

@@ -21,7 +21,7 @@ public record Period(
         String id,
         long epoch,
         List<String> ancestors,
-        List<Group> groups,
+        List<ZoneGroup> groups,
         String masterGroupId) {
     /** The name and the id of the zone and the zone group of a cluster without a realm, as in Ceph. */
     public static final String DEFAULT_NAME = "default";
@@ -34,7 +34,7 @@ public record Period(
 
     /** The configuration of a cluster without a realm. */
     public static final Period DEFAULT = first("", "", "")
-            .with(Group.named(DEFAULT_NAME, DEFAULT_NAME).with(new Member(DEFAULT_NAME, DEFAULT_NAME, List.of())));
+            .with(ZoneGroup.named(DEFAULT_NAME, DEFAULT_NAME).with(new Zone(DEFAULT_NAME, DEFAULT_NAME, List.of())));
 
     /**
      * A zone group.
@@ -42,25 +42,25 @@ public record Period(
      * @param apiName the name of its region for clients
      * @param master the id of its master zone; empty if it has no zone
      */
-    public record Group(
+    public record ZoneGroup(
             String id,
             String name,
             String apiName,
             List<String> endpoints,
             String master,
-            List<Member> zones,
+            List<Zone> zones,
             SyncPolicy policy) {
         /** Stands for a zone group that does not exist. */
-        public static final Group NONE = named("", "");
+        public static final ZoneGroup NONE = named("", "");
 
         /** Returns a zone group without zones. */
-        public static Group named(String id, String name) {
-            return new Group(id, name, name, List.of(), "", List.of(), SyncPolicy.NONE);
+        public static ZoneGroup named(String id, String name) {
+            return new ZoneGroup(id, name, name, List.of(), "", List.of(), SyncPolicy.NONE);
         }
 
         /** Returns the zone with an id or a name, or null if there is none. */
-        public @Nullable Member zone(String idOrName) {
-            for (Member zone : zones) {
+        public @Nullable Zone zone(String idOrName) {
+            for (Zone zone : zones) {
                 if (zone.id.equals(idOrName) || zone.name.equals(idOrName)) {
                     return zone;
                 }
@@ -68,34 +68,34 @@ public record Period(
             return null;
         }
 
-        public Group withMaster(String zone) {
-            return new Group(id, name, apiName, endpoints, zone, zones, policy);
+        public ZoneGroup withMaster(String zone) {
+            return new ZoneGroup(id, name, apiName, endpoints, zone, zones, policy);
         }
 
-        public Group withPolicy(SyncPolicy other) {
-            return new Group(id, name, apiName, endpoints, master, zones, other);
+        public ZoneGroup withPolicy(SyncPolicy other) {
+            return new ZoneGroup(id, name, apiName, endpoints, master, zones, other);
         }
 
         /**
          * Returns this zone group with a zone added, or replacing the zone with its id. The first zone added becomes
          * the master.
          */
-        public Group with(Member zone) {
-            List<Member> all = new ArrayList<>(without(zone.id).zones);
+        public ZoneGroup with(Zone zone) {
+            List<Zone> all = new ArrayList<>(without(zone.id).zones);
             all.add(zone);
-            Member before = zone(zone.id);
+            Zone before = zone(zone.id);
             if (before != null) {
                 all.replaceAll(other -> other.withSourceRenamed(before, zone));
             }
-            all.sort(Comparator.comparing(Member::name));
-            return new Group(id, name, apiName, endpoints, master.isEmpty() ? zone.id : master, all, policy);
+            all.sort(Comparator.comparing(Zone::name));
+            return new ZoneGroup(id, name, apiName, endpoints, master.isEmpty() ? zone.id : master, all, policy);
         }
 
         /** Returns this zone group without a zone. If that was the master, the next one takes its place. */
-        public Group without(String zone) {
-            List<Member> rest = zones.stream().filter(z -> !z.id.equals(zone)).toList();
+        public ZoneGroup without(String zone) {
+            List<Zone> rest = zones.stream().filter(z -> !z.id.equals(zone)).toList();
             String next = rest.isEmpty() ? "" : rest.getFirst().id;
-            return new Group(id, name, apiName, endpoints, master.equals(zone) ? next : master, rest, policy);
+            return new ZoneGroup(id, name, apiName, endpoints, master.equals(zone) ? next : master, rest, policy);
         }
 
         /**
@@ -103,7 +103,7 @@ public record Period(
          * none.
          */
         public String endpoint() {
-            Member first = zone(master);
+            Zone first = zone(master);
             List<String> urls = endpoints.isEmpty() && first != null ? first.endpoints : endpoints;
             return urls.isEmpty() ? "" : urls.getFirst();
         }
@@ -116,27 +116,27 @@ public record Period(
      * @param readOnly whether it rejects clients' writes
      * @param syncFrom the names of the zones from which it gets objects, unless {@code syncFromAll} is set
      */
-    public record Member(
+    public record Zone(
             String id,
             String name,
             List<String> endpoints,
             boolean readOnly,
             boolean syncFromAll,
             List<String> syncFrom) {
-        public Member(String id, String name, List<String> endpoints) {
+        public Zone(String id, String name, List<String> endpoints) {
             this(id, name, endpoints, false, true, List.of());
         }
 
         /** Returns whether this zone is configured to sync from {@code source}. The sync policy must allow it, too. */
-        public boolean syncsFrom(Member source) {
+        public boolean syncsFrom(Zone source) {
             return syncFromAll || syncFrom.contains(source.name);
         }
 
-        private Member withSourceRenamed(Member before, Member after) {
+        private Zone withSourceRenamed(Zone before, Zone after) {
             List<String> sources = syncFrom.stream()
                     .map(source -> source.equals(before.name) ? after.name : source)
                     .toList();
-            return new Member(id, name, endpoints, readOnly, syncFromAll, sources);
+            return new Zone(id, name, endpoints, readOnly, syncFromAll, sources);
         }
     }
 
@@ -145,17 +145,17 @@ public record Period(
         return new Period(realmId, realmName, id, 1, List.of(), List.of(), "");
     }
 
-    /** Returns the zone group with an id or a name, or {@link Group#NONE}. */
-    public Group group(String idOrName) {
-        for (Group group : groups) {
+    /** Returns the zone group with an id or a name, or {@link ZoneGroup#NONE}. */
+    public ZoneGroup group(String idOrName) {
+        for (ZoneGroup group : groups) {
             if (group.id.equals(idOrName) || group.name.equals(idOrName)) {
                 return group;
             }
         }
-        return Group.NONE;
+        return ZoneGroup.NONE;
     }
 
-    public Group masterGroup() {
+    public ZoneGroup masterGroup() {
         return group(masterGroupId);
     }
 
@@ -167,37 +167,37 @@ public record Period(
         return masterGroup().master;
     }
 
-    /** Returns the zone group of a zone, or {@link Group#NONE}. */
-    public Group groupOf(String zone) {
-        for (Group group : groups) {
+    /** Returns the zone group of a zone, or {@link ZoneGroup#NONE}. */
+    public ZoneGroup groupOf(String zone) {
+        for (ZoneGroup group : groups) {
             if (group.zone(zone) != null) {
                 return group;
             }
         }
-        return Group.NONE;
+        return ZoneGroup.NONE;
     }
 
     /**
      * Returns the zone group that holds a bucket's objects. The oldest zone group inherits the buckets of removed ones.
      */
-    public Group home(Map<String, String> bucketDocuments) {
-        Group named = group(bucketDocuments.getOrDefault(BUCKET_GROUP, ""));
+    public ZoneGroup home(Map<String, String> bucketDocuments) {
+        ZoneGroup named = group(bucketDocuments.getOrDefault(BUCKET_GROUP, ""));
         return named.id.isEmpty() && !groups.isEmpty() ? groups.getFirst() : named;
     }
 
     /** Returns the zones of all zone groups. */
-    public List<Member> zones() {
+    public List<Zone> zones() {
         return groups.stream().flatMap(group -> group.zones.stream()).toList();
     }
 
     /** Returns the zone with an id or a name, or null if there is none. */
-    public @Nullable Member zone(String idOrName) {
+    public @Nullable Zone zone(String idOrName) {
         return groupOf(idOrName).zone(idOrName);
     }
 
     /** Returns the name of a zone, or its id if it is not in this period. */
     public String nameOf(String zoneId) {
-        Member zone = zone(zoneId);
+        Zone zone = zone(zoneId);
         return zone == null ? zoneId : zone.name;
     }
 
@@ -207,9 +207,9 @@ public record Period(
      * @param bucket the bucket's name, with its tenant and a slash before it if it has one
      */
     public List<SyncPolicy.Pipe> pipes(String bucket, Map<String, String> documents, String from, String to) {
-        Group home = home(documents);
-        Member source = home.zone(from);
-        Member target = home.zone(to);
+        ZoneGroup home = home(documents);
+        Zone source = home.zone(from);
+        Zone target = home.zone(to);
         boolean flows = source != null
                 && target != null
                 && target.syncsFrom(source)
@@ -234,8 +234,8 @@ public record Period(
      * Returns this period with a zone group added, or replacing the one with its id. The first one added becomes the
      * master zone group.
      */
-    public Period with(Group other) {
-        List<Group> all = new ArrayList<>(groups);
+    public Period with(ZoneGroup other) {
+        List<ZoneGroup> all = new ArrayList<>(groups);
         all.replaceAll(group -> group.id.equals(other.id) ? other : group);
         if (!all.contains(other)) {
             all.add(other);
@@ -243,13 +243,13 @@ public record Period(
         return new Period(realmId, realmName, id, epoch, ancestors, all, groups.isEmpty() ? other.id : masterGroupId);
     }
 
-    public Period without(Group gone) {
-        List<Group> rest =
+    public Period without(ZoneGroup gone) {
+        List<ZoneGroup> rest =
                 groups.stream().filter(group -> !group.id.equals(gone.id)).toList();
         return new Period(realmId, realmName, id, epoch, ancestors, rest, masterGroupId);
     }
 
-    public Period withMasterGroup(Group group) {
+    public Period withMasterGroup(ZoneGroup group) {
         return new Period(realmId, realmName, id, epoch, ancestors, groups, group.id);
     }
 

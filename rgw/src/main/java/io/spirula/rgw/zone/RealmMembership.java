@@ -7,17 +7,17 @@ import java.util.List;
  *
  * @param period {@link Period#DEFAULT} if there is no realm
  */
-public record RealmMembership(Period period, Self self) {
-    public static final RealmMembership NONE = new RealmMembership(Period.DEFAULT, Self.DEFAULT);
+public record RealmMembership(Period period, ZoneIdentity self) {
+    public static final RealmMembership NONE = new RealmMembership(Period.DEFAULT, ZoneIdentity.DEFAULT);
 
     /** The id of this zone, and the key of a system user with which it calls other zones. */
-    public record Self(String id, String accessKey, String secretKey) {
-        public static final Self DEFAULT = new Self("default", "", "");
+    public record ZoneIdentity(String id, String accessKey, String secretKey) {
+        public static final ZoneIdentity DEFAULT = new ZoneIdentity("default", "", "");
     }
 
     /** Returns whether this zone belongs to a realm, or did until it was removed from the period. */
     public boolean isInRealm() {
-        return !period.realmId().isEmpty() && !period.master().isEmpty() && !self.id.equals(Self.DEFAULT.id);
+        return !period.realmId().isEmpty() && !period.master().isEmpty() && !self.id.equals(ZoneIdentity.DEFAULT.id);
     }
 
     /** Returns whether this zone commits metadata itself: it is the master zone, or is in no realm. */
@@ -30,18 +30,18 @@ public record RealmMembership(Period period, Self self) {
         return period.id() + " " + self.id;
     }
 
-    /** Returns the zone group of this zone, or {@link Period.Group#NONE} if it is not in the period. */
-    public Period.Group group() {
+    /** Returns the zone group of this zone, or {@link Period.ZoneGroup#NONE} if it is not in the period. */
+    public Period.ZoneGroup group() {
         return period.groupOf(self.id);
     }
 
     /** Returns the other zones of this zone's zone group. */
-    public List<Period.Member> neighbours() {
+    public List<Period.Zone> neighbours() {
         return peers().stream().filter(group().zones()::contains).toList();
     }
 
     /** Returns the other zones of the realm. */
-    public List<Period.Member> peers() {
+    public List<Period.Zone> peers() {
         return !isInRealm() || period.zone(self.id) == null
                 ? List.of()
                 : period.zones().stream()

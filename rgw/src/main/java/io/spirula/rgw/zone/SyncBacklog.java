@@ -19,8 +19,8 @@ public record SyncBacklog(
         long bytes,
         long oldestMs,
         long uncompared,
-        List<OfBucket> buckets,
-        List<Change> listed) {
+        List<BucketBacklog> buckets,
+        List<PendingChange> listed) {
     public static final SyncBacklog UNKNOWN = new SyncBacklog(0, 0, 0, 0, 0, List.of(), List.of());
 
     /**
@@ -28,14 +28,14 @@ public record SyncBacklog(
      *
      * @param problem the last reason why one of its changes could not be sent; empty if there is none
      */
-    public record OfBucket(String bucket, long changes, long oldestMs, String problem) {}
+    public record BucketBacklog(String bucket, long changes, long oldestMs, String problem) {}
 
     /**
      * A change of one object version that has not been replicated yet.
      *
      * @param change written, edited or removed
      */
-    public record Change(
+    public record PendingChange(
             String tenant, String bucket, String key, String versionId, String order, String change, long sinceMs) {}
 
     /** Returns the age that the oldest change had when it was counted, in seconds. */
@@ -51,7 +51,7 @@ public record SyncBacklog(
         return uncompared > 0 || behindSeconds() > 60 ? 0 : oldestMs;
     }
 
-    public SyncBacklog withList(List<Change> other) {
+    public SyncBacklog withList(List<PendingChange> other) {
         return new SyncBacklog(countedMs, changes, bytes, oldestMs, uncompared, buckets, other);
     }
 }

@@ -21,7 +21,7 @@ import java.io.IOException;
 /** Converts records to the JSON in which zones store and exchange them, and back. Bytes are written in base64. */
 public final class ZoneJson {
     /** Holds the Jackson mapper, so that a gateway without a realm never loads Jackson. */
-    private static final class Lazy {
+    private static final class MapperHolder {
         static final ObjectMapper MAPPER = Jackson.mapper()
                 .copyWith(new JsonFactory())
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES) // A newer gateway may have written them.
@@ -46,7 +46,7 @@ public final class ZoneJson {
 
     public static Bytes write(Object record) {
         try {
-            return Bytes.wrap(Lazy.MAPPER.writeValueAsBytes(record));
+            return Bytes.wrap(MapperHolder.MAPPER.writeValueAsBytes(record));
         } catch (IOException e) {
             throw new IllegalArgumentException(e);
         }
@@ -59,7 +59,7 @@ public final class ZoneJson {
      */
     public static <T> T read(Bytes document, Class<T> type) {
         try {
-            return Lazy.MAPPER.readValue(document.toArray(), type);
+            return MapperHolder.MAPPER.readValue(document.toArray(), type);
         } catch (IOException e) {
             throw new MalformedInput("a document of the type " + type.getSimpleName() + " is damaged", e);
         }

@@ -13,7 +13,7 @@ import io.spirula.rgw.iam.IdentityPolicies;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
-import io.spirula.rgw.zone.ZoneStore;
+import io.spirula.rgw.zone.ZoneConfigStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -27,14 +27,16 @@ class GatewayBackupTest {
         return GatewayBackup.CODEC.fromBytes(GatewayBackup.CODEC.toBytes(backup));
     }
 
-    private static ZoneStore zone(S3Fixture of) {
-        return new ZoneStore(of.store.table(ObjectGateway.ROOT));
+    private static ZoneConfigStore zone(S3Fixture of) {
+        return new ZoneConfigStore(of.store.table(ObjectGateway.ROOT));
     }
 
     private static void join(S3Fixture gateway, String zone) {
-        zone(gateway).put(ZoneStore.PERIOD, Period.first("r", "earth", "p")).join();
         zone(gateway)
-                .put(ZoneStore.SELF, new RealmMembership.Self(zone, "key", "secret"))
+                .put(ZoneConfigStore.PERIOD, Period.first("r", "earth", "p"))
+                .join();
+        zone(gateway)
+                .put(ZoneConfigStore.SELF, new RealmMembership.ZoneIdentity(zone, "key", "secret"))
                 .join();
     }
 
@@ -133,7 +135,7 @@ class GatewayBackupTest {
         s3.send("PUT", "/bucket");
         s3.sendAs("alice", "PUT", "/bucket/key", "data");
         join(s3, "west");
-        zone(s3).put(ZoneStore.COPIED, "p").join();
+        zone(s3).put(ZoneConfigStore.COPIED, "p").join();
         GatewayBackup backup = take();
         s3.store.dropTable(ObjectGateway.ROOT).join();
         ObjectGateway restarted = ObjectGateway.open(
@@ -143,7 +145,7 @@ class GatewayBackupTest {
         assertThat(backup.restore(restarted).join().toString()).contains("1 buckets");
 
         assertThat(s3.send("GET", "/bucket/key").body()).isEqualTo("data");
-        assertThat(zone(s3).find(ZoneStore.COPIED, String.class).join())
+        assertThat(zone(s3).find(ZoneConfigStore.COPIED, String.class).join())
                 .isNotNull()
                 .isNotEqualTo("p");
     }

@@ -6,7 +6,7 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +63,7 @@ final class Requests {
         try {
             return future.get();
         } catch (ExecutionException e) {
-            if (Failures.cause(e) instanceof RuntimeException cause) {
+            if (FutureFailures.cause(e) instanceof RuntimeException cause) {
                 throw cause;
             }
             throw new AssertionError(e);

@@ -38,7 +38,7 @@ class EventSenderTest {
         "127.0.0.0/8, 10.1.2.3, false"
     })
     void localAddressesMustBeAllowed(String option, String text, boolean allowed) throws IOException {
-        AllowedEndpoints networks = AllowedEndpoints.parse(option, "");
+        AllowedNotificationEndpoints networks = AllowedNotificationEndpoints.parse(option, "");
         InetAddress address = InetAddress.ofLiteral(text);
         if (allowed) {
             networks.check(address);
@@ -54,7 +54,7 @@ class EventSenderTest {
         byte[] mapped = Bytes.ofHex("00".repeat(10) + "ffff" + ipv4).toArray();
         InetAddress resolved = Inet6Address.getByAddress("example.test", mapped, -1);
 
-        assertThatThrownBy(() -> AllowedEndpoints.parse(option, "").check(resolved))
+        assertThatThrownBy(() -> AllowedNotificationEndpoints.parse(option, "").check(resolved))
                 .hasMessageContaining("rgw_notification_allowed_networks");
     }
 
@@ -72,7 +72,7 @@ class EventSenderTest {
     })
     void eachKafkaBrokerMustBeAllowedWithItsPortAndProtocol(
             String option, String broker, String tls, String further, String refused) throws IOException {
-        AllowedEndpoints allowed = AllowedEndpoints.parse("", option);
+        AllowedNotificationEndpoints allowed = AllowedNotificationEndpoints.parse("", option);
         KafkaEndpoint endpoint = requireNonNull(KafkaEndpoint.of(
                 Map.of(Topic.ENDPOINT, "kafka://" + broker, "use-ssl", tls, "kafka-brokers", further)));
         if (refused.isEmpty()) {
@@ -85,7 +85,7 @@ class EventSenderTest {
 
     @Test
     void aMalformedKafkaBrokerStopsTheStart() {
-        assertThatThrownBy(() -> AllowedEndpoints.parse("", "kafka://one"))
+        assertThatThrownBy(() -> AllowedNotificationEndpoints.parse("", "kafka://one"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("'kafka://one' is not HOST:PORT");
     }
@@ -110,7 +110,7 @@ class EventSenderTest {
                                 request.headers().get("authorization", "").equals("Basic dTpNQVJLRVI=")
                                         ? 500
                                         : 401)))) {
-            AllowedEndpoints allowed = AllowedEndpoints.parse(option, "");
+            AllowedNotificationEndpoints allowed = AllowedNotificationEndpoints.parse(option, "");
             Duration timeout = Duration.ofMinutes(1);
             EventSender sender = new EventSender(
                     new WebhookClient(reactor, timeout, allowed::check), new KafkaSender(reactor, timeout), allowed);

@@ -49,7 +49,7 @@ class GatewaySettingsTest {
     })
     void backgroundTasksCanBeSwitchedOff(String option, String off, String on) {
         try (NettyReactor reactor = NettyReactor.start("test");
-                Gateway gateway = Gateway.open(reactor, new MemoryStore(), settings(option + " = false"))
+                GatewayServer gateway = GatewayServer.open(reactor, new MemoryStore(), settings(option + " = false"))
                         .join()) {
             assertThat(gateway.tasks()).contains(on).doesNotContain(off);
         }
@@ -81,7 +81,8 @@ class GatewaySettingsTest {
 
     @Test
     void settingsOfTlsThatHaveNoEffectAreRefused() {
-        assertThat(Endpoint.parse("beast port=80 tcp_nodelay=1")).hasSize(1);
-        assertThatThrownBy(() -> Endpoint.parse("port=80 ssl_ciphers=HIGH")).hasMessageContaining("ssl_ciphers");
+        assertThat(FrontendEndpoint.parse("beast port=80 tcp_nodelay=1")).hasSize(1);
+        assertThatThrownBy(() -> FrontendEndpoint.parse("port=80 ssl_ciphers=HIGH"))
+                .hasMessageContaining("ssl_ciphers");
     }
 }

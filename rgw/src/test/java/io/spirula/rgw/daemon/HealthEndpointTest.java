@@ -24,16 +24,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Sends the probes of load balancers as haproxy does: over HTTP/1.0, and without a header Host. */
 class HealthEndpointTest {
     private final NettyReactor reactor = NettyReactor.start("test");
-    private Gateway gateway;
+    private GatewayServer gateway;
     private Path disablingFile;
     private int port;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws IOException {
-        disablingFile = folder.resolve("drain");
+    void start(@TempDir Path directory) throws IOException {
+        disablingFile = directory.resolve("drain");
         String conf = "[global]\nrgw_dns_s3website_name = web\nrgw_healthcheck_disabling_path = " + disablingFile;
         Config config = Config.of(EntityName.client("a"), CephConf.parse(conf + "\n", "test.conf"));
-        gateway = Gateway.open(reactor, new MemoryStore(), GatewaySettings.of(config, true))
+        gateway = GatewayServer.open(reactor, new MemoryStore(), GatewaySettings.of(config, true))
                 .join();
         port = gateway.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null);
     }

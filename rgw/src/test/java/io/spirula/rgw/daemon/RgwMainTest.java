@@ -141,7 +141,7 @@ class RgwMainTest {
     }
 
     @Test
-    void aFolderIsServedWithAndWithoutTlsAndKeepsItsObjectsAndKeys() throws Exception {
+    void aDirectoryIsServedWithAndWithoutTlsAndKeepsItsObjectsAndKeys() throws Exception {
         byte[] none = {};
         byte[] data = new byte[9_000_001];
         new Random(1).nextBytes(data);

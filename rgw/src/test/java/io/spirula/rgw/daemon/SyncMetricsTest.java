@@ -4,18 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
-import io.spirula.common.metrics.text.MetricsText;
+import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
-import io.spirula.rgw.sync.Transport;
+import io.spirula.rgw.sync.ZoneTransport;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;
-import io.spirula.rgw.zone.ZoneStore;
+import io.spirula.rgw.zone.ZoneConfigStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -63,7 +63,7 @@ class SyncMetricsTest {
     }
 
     private final Frozen reactor = new Frozen();
-    private final Transport silent = (endpoint, authorization, body, timeout) -> new CompletableFuture<>();
+    private final ZoneTransport silent = (endpoint, authorization, body, timeout) -> new CompletableFuture<>();
     private final MultisiteAgent site = ObjectGateway.open(
                     new MemoryStore(), reactor, new Random(1), Duration.ZERO, EncryptionSettings.DEFAULT)
             .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, silent, SyncLimits.DEFAULT))
@@ -71,33 +71,33 @@ class SyncMetricsTest {
 
     private String page() {
         site.start();
-        return SyncMetrics.add(new MetricsText(), site, "1").toString();
+        return SyncMetrics.add(new PrometheusTextWriter(), site, "1").toString();
     }
 
     @Test
     void aGatewayWithoutARealmHasNoneAndStoresNoStatus() {
         assertThat(page()).isEmpty();
-        assertThat(site.store().read(ZoneStore.STATUS).join()).isNull();
+        assertThat(site.store().read(ZoneConfigStore.STATUS).join()).isNull();
     }
 
     @Test
     void aGatewayShowsTheStatusThatAnotherOneHasWritten() {
-        Period.Group group = Period.Group.named("g", "world")
-                .with(new Period.Member("e", "east", List.of()))
-                .with(new Period.Member("w", "west", List.of()))
+        Period.ZoneGroup group = Period.ZoneGroup.named("g", "world")
+                .with(new Period.Zone("e", "east", List.of()))
+                .with(new Period.Zone("w", "west", List.of()))
                 .withMaster("e");
         SyncBacklog backlog = new SyncBacklog(97_000, 412, 5000, 4_000, 0, List.of(), List.of());
         SyncStatus.Peer east = new SyncStatus.Peer("e", "no answer", "", "", 0, 0, backlog);
         SyncStatus.Peer uncounted = new SyncStatus.Peer("north", "", "", "", 0, 0, SyncBacklog.UNKNOWN);
         site.store()
-                .put(ZoneStore.PERIOD, Period.first("r", "earth", "p").with(group))
+                .put(ZoneConfigStore.PERIOD, Period.first("r", "earth", "p").with(group))
                 .join();
         site.store()
-                .put(ZoneStore.SELF, new RealmMembership.Self("w", "key", "secret"))
+                .put(ZoneConfigStore.SELF, new RealmMembership.ZoneIdentity("w", "key", "secret"))
                 .join();
         site.store()
                 .put(
-                        ZoneStore.STATUS,
+                        ZoneConfigStore.STATUS,
                         new SyncStatus("other", 99_000, 5_000, new TreeMap<>(), List.of(east, uncounted)))
                 .join();
         assertThat(page())

@@ -51,13 +51,13 @@ class CollectedUploadTest {
 
     @Test
     void anObjectIsRefusedAndLeavesNothing() {
-        ObjectDraft draft = new ObjectDraft("alice", "STANDARD", 2 * PIECE, Bytes.EMPTY, Map.of(), Map::of);
+        NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 2 * PIECE, Bytes.EMPTY, Map.of(), Map::of);
         assertFailsAndLeavesNothing(objects.put(KEY, draft, body, version -> {}));
     }
 
     @Test
     void aPartIsRefusedAndLeavesNothing() {
-        ObjectDraft draft = new ObjectDraft("alice", "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
+        NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
         MultipartUploads uploads = objects.uploads();
         MultipartUpload upload = uploads.start(KEY, draft, "alice").join();
         assertFailsAndLeavesNothing(uploads.putPart(KEY, upload, 1, 2 * PIECE, body, null, md5 -> Map.of()));
@@ -65,7 +65,7 @@ class CollectedUploadTest {
 
     @Test
     void anUploadThatNeverEndsLeavesNothingAfterTheNextCollection() {
-        ObjectDraft draft = new ObjectDraft("alice", "STANDARD", 3 * PIECE, Bytes.EMPTY, Map.of(), Map::of);
+        NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 3 * PIECE, Bytes.EMPTY, Map.of(), Map::of);
         int[] calls = {0};
         assertThat(objects.put(
                         KEY, draft, () -> ++calls[0] > 2 ? new CompletableFuture<>() : body.next(), version -> {}))

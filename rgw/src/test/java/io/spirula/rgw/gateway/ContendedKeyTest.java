@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.s3.S3Fixture;
-import io.spirula.rgw.store.RowQueues;
+import io.spirula.rgw.store.RowUpdateQueues;
 import io.spirula.rgw.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ class ContendedKeyTest {
 
     @Test
     void changesThatWaitFailWithTheStoreAndNotWithARefusal() {
-        RowQueues queues = new RowQueues().ofTable("table");
+        RowUpdateQueues queues = new RowUpdateQueues().ofTable("table");
         Bytes row = Bytes.of("row");
         CompletableFuture<Boolean> refused = new CompletableFuture<>();
         CompletableFuture<Boolean> late = new CompletableFuture<>();

@@ -49,7 +49,7 @@ class GarbageCollectorTest {
     }
 
     @Test
-    void allRemovedBucketsAreCollectedAtOnce() {
+    void allRemovedBucketsAreCollectedInOnePass() {
         s3.send("PUT", "/bucket");
         BucketRegistry buckets = s3.gateway.buckets();
         Bucket draft = buckets.find("", "bucket").join();

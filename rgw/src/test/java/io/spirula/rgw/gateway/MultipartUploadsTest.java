@@ -28,12 +28,12 @@ class MultipartUploadsTest {
         s3.send("PUT", "/bucket");
         bucket = s3.gateway.buckets().find("", "bucket").join();
         uploads = s3.gateway.objects(bucket).uploads();
-        ObjectDraft draft = new ObjectDraft("alice", "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
+        NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
         upload = uploads.start(KEY, draft, "alice").join();
         putPart(1, "data");
     }
 
-    private Part putPart(int number, String data) {
+    private UploadedPart putPart(int number, String data) {
         return uploads.putPart(KEY, upload, number, data.length(), ByteSource.of(Bytes.of(data)), null, md5 -> Map.of())
                 .join();
     }
@@ -44,7 +44,7 @@ class MultipartUploadsTest {
         return uploads.complete(
                         KEY,
                         upload,
-                        parts -> new MultipartUploads.Assembly(List.of(parts.get(1)), "etag", Map.of()),
+                        parts -> new MultipartUploads.CompletedObject(List.of(parts.get(1)), "etag", Map.of()),
                         version -> {
                             Runnable next = once[0];
                             once[0] = () -> {};
@@ -81,7 +81,7 @@ class MultipartUploadsTest {
 
     @Test
     void aLatePartIsCollectedIfTheGatewayFailsToRemoveIt() {
-        Part[] late = new Part[1];
+        UploadedPart[] late = new UploadedPart[1];
         s3.gateway.garbageCollector().collect(false).join(); // It leaves the parts of running uploads alone.
         complete(() -> {
             late[0] = putPart(2, "late");

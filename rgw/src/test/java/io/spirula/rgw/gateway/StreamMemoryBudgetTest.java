@@ -13,9 +13,9 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.SlowStore;
 import io.spirula.rgw.store.StorageClassPlacement;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.BackgroundTasks;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.stream.UserThrottle;
 import io.spirula.rgw.stream.WorkerPool;
 import java.time.Instant;
@@ -39,7 +39,7 @@ class StreamMemoryBudgetTest {
     @Test
     void manyUploadsGetSmallPiecesAndNeverMoreThanTheLimit() {
         StreamMemoryBudget memory = new StreamMemoryBudget(64 << 20);
-        List<StreamMemoryBudget.Share> shares = new ArrayList<>();
+        List<StreamMemoryBudget.Reservation> shares = new ArrayList<>();
         assertThatThrownBy(() -> {
                     while (true) {
                         shares.add(memory.upload(PIECE, UNKNOWN));
@@ -51,13 +51,13 @@ class StreamMemoryBudgetTest {
         assertThat(shares.getFirst().pieceBytes()).isEqualTo(PIECE);
         assertThat(shares.getLast().pieceBytes()).isEqualTo(PIECE / 64);
         assertThat(shares.stream()
-                        .mapToLong(StreamMemoryBudget.Share::pieceBytes)
+                        .mapToLong(StreamMemoryBudget.Reservation::pieceBytes)
                         .sum())
                 .isBetween(63L << 20, 64L << 20);
         assertThat(shares).hasSizeGreaterThan(400);
 
-        shares.forEach(StreamMemoryBudget.Share::release);
-        shares.forEach(StreamMemoryBudget.Share::release);
+        shares.forEach(StreamMemoryBudget.Reservation::release);
+        shares.forEach(StreamMemoryBudget.Reservation::release);
         assertThat(memory.upload(PIECE, UNKNOWN).pieceBytes()).isEqualTo(PIECE);
     }
 
@@ -87,7 +87,7 @@ class StreamMemoryBudgetTest {
                 driver, StorageClassPlacement.NONE, memory, WorkerPool.NONE, new BackgroundTasks(new FixedClock()));
         Bytes data = random(300_000);
 
-        StreamMemoryBudget.Share others = memory.upload(PIECE, 3 << 20); // leaves a quarter
+        StreamMemoryBudget.Reservation others = memory.upload(PIECE, 3 << 20); // leaves a quarter
         BlobRef blob = writer(store, data, null)
                 .write(40_000, 0, CompletableFuture::completedFuture)
                 .join()
@@ -105,7 +105,7 @@ class StreamMemoryBudgetTest {
         assertThat(memory.upload(PIECE, 10).pieceBytes()).isEqualTo(PIECE);
     }
 
-    private static BlobWriter writer(ObjectDataStore store, Bytes data, @Nullable StreamEncryptor sealer) {
+    private static BlobWriter writer(ObjectDataStore store, Bytes data, @Nullable StreamEncryptor encryptor) {
         store.driver().createTable("bucket").join();
         return new BlobWriter(
                 store,
@@ -114,12 +114,12 @@ class StreamMemoryBudgetTest {
                 Bytes.of("key"),
                 "STANDARD",
                 ByteSource.of(data),
-                sealer);
+                encryptor);
     }
 
     private static CompletableFuture<BlobRef> write(
-            ObjectDataStore store, Bytes data, @Nullable StreamEncryptor sealer) {
-        return writer(store, data, sealer)
+            ObjectDataStore store, Bytes data, @Nullable StreamEncryptor encryptor) {
+        return writer(store, data, encryptor)
                 .write(data.size(), 0, written -> CompletableFuture.completedFuture(requireNonNull(written.blob())));
     }
 
@@ -131,7 +131,7 @@ class StreamMemoryBudgetTest {
 
     private static Bytes all(ByteSource source) {
         List<Bytes> pieces = new ArrayList<>();
-        Loop.whileTrue(() -> source.next().thenApply(piece -> pieces.add(piece) && !piece.isEmpty()))
+        AsyncLoop.whileTrue(() -> source.next().thenApply(piece -> pieces.add(piece) && !piece.isEmpty()))
                 .join();
         return Bytes.concat(pieces);
     }
@@ -148,9 +148,9 @@ class StreamMemoryBudgetTest {
         DataKey key = new DataKey(random(DataKey.BYTES));
         Bytes data = random(100_000);
         BlobRef blob = write(store, data, new StreamEncryptor(key.cipher(""))).join();
-        Part part = new Part(1, blob, data.size(), "", "", Instant.EPOCH, Map.of());
+        UploadedPart part = new UploadedPart(1, blob, data.size(), "", "", Instant.EPOCH, Map.of());
 
-        ByteSource parts = new DecryptedParts(store, Collections.nCopies(5, part), key, 0, 5L * data.size());
+        ByteSource parts = new MultipartDecryptingSource(store, Collections.nCopies(5, part), key, 0, 5L * data.size());
         assertThat(all(parts).size()).isEqualTo(5 * data.size());
         parts.close();
 
@@ -168,7 +168,7 @@ class StreamMemoryBudgetTest {
         RunningChecksum expected = ChecksumAlgorithm.MD5.start();
         expected.update(data);
 
-        CompletableFuture<BlobWriter.Written> written =
+        CompletableFuture<BlobWriter.WriteResult> written =
                 writer(store, data, null).write(data.size(), 0, CompletableFuture::completedFuture);
         for (int piece = 0; piece < 6; piece++) {
             assertThat(written).isNotDone();

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Loop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -113,7 +113,7 @@ class HttpFrontendTest {
         ByteBuffer buffer =
                 ByteBuffer.allocateDirect(text.size()).put(text.toArray()).flip();
         CountDownLatch givenBack = new CountDownLatch(1);
-        Bytes lent = LentBuffer.wrap(buffer, text.sums(), givenBack::countDown);
+        Bytes lent = PooledBuffer.wrap(buffer, text.sums(), givenBack::countDown);
         listenWith(
                 HttpFrontend.Limits.DEFAULT,
                 request -> CompletableFuture.completedFuture(
@@ -186,7 +186,7 @@ class HttpFrontendTest {
     void aClientThatWaitsForTheGatewayKeepsItsConnection() throws IOException {
         listenWith(HASTY, request -> {
             CompletableFuture<Response> late = new CompletableFuture<>();
-            reactor.schedule(HASTY.patience().multipliedBy(2), () -> late.complete(Response.of(200)));
+            reactor.schedule(HASTY.idleTimeout().multipliedBy(2), () -> late.complete(Response.of(200)));
             return late;
         });
 
@@ -222,7 +222,8 @@ class HttpFrontendTest {
         List<Bytes> pieces = new CopyOnWriteArrayList<>();
         listenWith(
                 HttpFrontend.Limits.DEFAULT,
-                request -> Loop.whileTrue(() -> request.body().next().thenApply(p -> pieces.add(p) && !p.isEmpty()))
+                request -> AsyncLoop.whileTrue(
+                                () -> request.body().next().thenApply(p -> pieces.add(p) && !p.isEmpty()))
                         .thenApply(x -> Response.of(200)));
 
         assertThat(answer("PUT / HTTP/1.1\r\nconnection: close\r\ntransfer-encoding: chunked\r\n\r\n"

@@ -57,8 +57,8 @@ public record TestCertificate(Path keyStore, Path pem) {
                 + "-----\n";
     }
 
-    public Certificate forServer() throws IOException {
-        return Certificate.read(pem.toFile(), pem.toFile());
+    public TlsCertificate forServer() throws IOException {
+        return TlsCertificate.read(pem.toFile(), pem.toFile());
     }
 
     /** Returns the TLS of a client that trusts only this certificate. */

@@ -33,7 +33,7 @@ class WebhookClientTest {
         reactor.close();
     }
 
-    private HttpFrontend listen(@Nullable Certificate certificate) throws IOException {
+    private HttpFrontend listen(@Nullable TlsCertificate certificate) throws IOException {
         InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);
         return HttpFrontend.listen(reactor, address, certificate, HttpFrontend.Limits.DEFAULT, this::serve);
     }

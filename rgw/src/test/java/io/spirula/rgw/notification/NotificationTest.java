@@ -10,7 +10,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.EventCause;
-import io.spirula.rgw.gateway.ObjectDraft;
+import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.s3.S3Fixture;
@@ -282,7 +282,7 @@ class NotificationTest {
         }));
         BucketObjects objects = s3.gateway.objects(
                 s3.gateway.buckets().find("", "bkt").join(), new EventCause("", "", "", "ObjectCreated:Put", ""), null);
-        ObjectDraft draft = new ObjectDraft("alice", "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
+        NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
         for (int i = 0; i < 200; i++) {
             objects.put(Bytes.of("key" + i), draft, ByteSource.EMPTY, version -> {})
                     .join();
@@ -326,8 +326,8 @@ class NotificationTest {
                 s3.gateway.buckets().find("", bucket).join(),
                 new EventCause("", "", "", "ObjectCreated:Put", ""),
                 null);
-        ObjectDraft draft =
-                new ObjectDraft("alice", "STANDARD", 0, Bytes.EMPTY, Map.of("x-amz-meta-m", "x".repeat(8000)), Map::of);
+        NewObjectMetadata draft = new NewObjectMetadata(
+                "alice", "STANDARD", 0, Bytes.EMPTY, Map.of("x-amz-meta-m", "x".repeat(8000)), Map::of);
         for (int i = 0; i < count; i++) {
             objects.put(Bytes.of("key" + i), draft, ByteSource.EMPTY, version -> {})
                     .join();

@@ -17,7 +17,7 @@ class PolicyDocumentTest {
     private static final Identity.User ANN = new Identity.User("", "ann", null);
     private static final Identity.User TENANT_ANN = new Identity.User("t", "ann", null);
     private static final Identity.User MEMBER =
-            new Identity.User("", "5f1c", new Identity.Member("RGW1", "/staff/", "Bea", false));
+            new Identity.User("", "5f1c", new Identity.AccountMembership("RGW1", "/staff/", "Bea", false));
     private static final Identity.RoleSession SESSION =
             new Identity.RoleSession("", "RGW1", "/ops/", "backup", "monday");
 

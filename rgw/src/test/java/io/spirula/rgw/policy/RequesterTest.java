@@ -34,7 +34,7 @@ class RequesterTest {
             new Identity.RoleSession("", "RGW1", "/", "backup", "monday"));
 
     private static Identity member(String account, boolean root) {
-        return new Identity.User("", account + root, new Identity.Member(account, "/", "x", root));
+        return new Identity.User("", account + root, new Identity.AccountMembership(account, "/", "x", root));
     }
 
     /** Returns a requester whose policy has this effect on all actions, or none. */

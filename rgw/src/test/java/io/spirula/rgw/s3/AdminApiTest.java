@@ -9,7 +9,7 @@ import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;
-import io.spirula.rgw.zone.ZoneStore;
+import io.spirula.rgw.zone.ZoneConfigStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -286,13 +286,13 @@ class AdminApiTest {
 
     @Test
     void theZoneShowsItsStatusAndNotItsSecret() {
-        ZoneStore store = new ZoneStore(s3.gateway.root());
+        ZoneConfigStore store = new ZoneConfigStore(s3.gateway.root());
         SyncBacklog backlog = new SyncBacklog(
-                9_000, 2, 50, 4_000, 0, List.of(new SyncBacklog.OfBucket("photos", 2, 4_000, "")), List.of());
-        store.put(ZoneStore.SELF, new RealmMembership.Self("west", "SYNCKEY", "SYNCSECRET"))
+                9_000, 2, 50, 4_000, 0, List.of(new SyncBacklog.BucketBacklog("photos", 2, 4_000, "")), List.of());
+        store.put(ZoneConfigStore.SELF, new RealmMembership.ZoneIdentity("west", "SYNCKEY", "SYNCSECRET"))
                 .join();
         store.put(
-                        ZoneStore.STATUS,
+                        ZoneConfigStore.STATUS,
                         new SyncStatus(
                                 "worker",
                                 9_000,

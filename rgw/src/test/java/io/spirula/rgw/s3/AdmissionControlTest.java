@@ -11,9 +11,9 @@ import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.RequestTarget;
 import io.spirula.rgw.store.VirtualReactor;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.FutureFailures;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
@@ -82,7 +82,7 @@ class AdmissionControlTest {
         int[] started = {0};
         var answer = send(
                 "alice",
-                ticket -> Loop.each(
+                ticket -> AsyncLoop.each(
                                 Collections.nCopies(10, 4 << 20),
                                 10,
                                 bytes -> ticket.share().lane().call(bytes, () -> {
@@ -129,7 +129,7 @@ class AdmissionControlTest {
     }
 
     @Test
-    void anonymousListsLeaveRoomForDownloads() {
+    void anonymousListsLeaveMemoryForDownloads() {
         for (int i = 0; i < 100; i++) {
             var _ = get("address " + i, null, "", new CompletableFuture<>()); // It waits or is refused.
         }
@@ -170,7 +170,7 @@ class AdmissionControlTest {
         var sender = new AuthenticatedRequest("alice", "alice", null, AuthType.HEADER_V4, request, 0, new Headers());
         RequestTarget target = new RequestTarget("", "b", Bytes.EMPTY, null);
 
-        assertThat(Stream.generate(() -> Failures.attempt(
+        assertThat(Stream.generate(() -> FutureFailures.attempt(
                                 () -> admission.run("alice", user, sender, target, x -> new CompletableFuture<>())))
                         .limit(1000))
                 .filteredOn(answer -> !answer.isDone())

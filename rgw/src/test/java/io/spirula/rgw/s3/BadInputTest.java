@@ -101,8 +101,8 @@ class BadInputTest {
     }
 
     @Test
-    void externalEntitiesAreNotRead(@TempDir Path folder) throws IOException {
-        Path file = Files.writeString(folder.resolve("secret"), "a");
+    void externalEntitiesAreNotRead(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("secret"), "a");
         String document = "<!DOCTYPE Delete [<!ENTITY key SYSTEM \"" + file.toUri() + "\">]>"
                 + DELETE_A.replace(">a<", ">&key;<");
 

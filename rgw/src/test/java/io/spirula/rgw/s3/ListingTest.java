@@ -95,7 +95,7 @@ class ListingTest {
     }
 
     @Test
-    void uploadsAreListedByFolders() {
+    void uploadsAreListedByCommonPrefixes() {
         for (String key : List.of("a/x", "a/x", "a/y/z", "b", "b", "c/x")) {
             Answer started = s3.send("POST", "/bucket/" + key + "?uploads");
             assertThat(started.status()).isEqualTo(200);

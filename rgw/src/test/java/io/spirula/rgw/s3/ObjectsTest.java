@@ -3,7 +3,7 @@ package io.spirula.rgw.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.GarbageCollector.Collected;
+import io.spirula.rgw.gateway.GarbageCollector.Result;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.store.TableSection;
@@ -180,7 +180,7 @@ class ObjectsTest {
         assertThat(put("lock", "y".repeat(100_000), "if-none-match", "*").status())
                 .isEqualTo(412);
 
-        assertThat(s3.gateway.garbageCollector().collect(false).join()).isEqualTo(new Collected(0, 0));
+        assertThat(s3.gateway.garbageCollector().collect(false).join()).isEqualTo(new Result(0, 0));
         assertThat(s3.send("GET", "/bucket/lock").body()).isEqualTo(data);
     }
 
@@ -372,7 +372,7 @@ class ObjectsTest {
     }
 
     @Test
-    void aDeletionHeedsIfNoneMatch() {
+    void aDeletionHonorsIfNoneMatch() {
         put("a", "hello");
         assertThat(s3.send("DELETE", "/bucket/a", "if-none-match", "*").status())
                 .isEqualTo(412);

@@ -5,7 +5,7 @@ import io.spirula.common.env.Clock;
 import io.spirula.common.metrics.PerfCounters;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.metrics.text.Labels;
-import io.spirula.common.metrics.text.MetricsText;
+import io.spirula.common.metrics.text.PrometheusTextWriter;
 import io.spirula.rgw.admin.UserAdmin.UserDefaults;
 import io.spirula.rgw.auth.Authenticator;
 import io.spirula.rgw.crypt.ConfiguredKmsKeys;
@@ -109,7 +109,7 @@ public final class S3Fixture {
         slow = new SlowStore(store);
         gateway = ObjectGateway.open(slow, clock, new Random(seed), Duration.ZERO, ENCRYPTION)
                 .join();
-        gateway.remember();
+        gateway.enableCache();
         service = new S3Service(
                 gateway,
                 reactor,
@@ -204,7 +204,7 @@ public final class S3Fixture {
     public String metrics() {
         PerfRegistry counters = new PerfRegistry();
         counters.add(service.counters());
-        return new MetricsText()
+        return new PrometheusTextWriter()
                 .counters(counters.read(PerfCounters.SHOWN), Labels.NONE)
                 .toString();
     }

@@ -12,7 +12,7 @@ import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
-import io.spirula.rgw.zone.ZoneStore;
+import io.spirula.rgw.zone.ZoneConfigStore;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -24,12 +24,12 @@ class ZoneRulesTest {
 
     private void join(boolean readOnly) {
         Period period = Period.first("r", "earth", "p")
-                .with(Period.Group.named("1", "us")
-                        .with(new Period.Member("e", "east", List.of(), readOnly, true, List.of())))
-                .with(Period.Group.named("2", "eu").with(new Period.Member("p", "paris", List.of("http://paris"))));
-        ZoneStore store = new ZoneStore(s3.store.table("root"));
-        store.put(ZoneStore.PERIOD, period).join();
-        store.put(ZoneStore.SELF, new RealmMembership.Self("e", "key", "secret"))
+                .with(Period.ZoneGroup.named("1", "us")
+                        .with(new Period.Zone("e", "east", List.of(), readOnly, true, List.of())))
+                .with(Period.ZoneGroup.named("2", "eu").with(new Period.Zone("p", "paris", List.of("http://paris"))));
+        ZoneConfigStore store = new ZoneConfigStore(s3.store.table("root"));
+        store.put(ZoneConfigStore.PERIOD, period).join();
+        store.put(ZoneConfigStore.SELF, new RealmMembership.ZoneIdentity("e", "key", "secret"))
                 .join();
         MultisiteAgent.open(
                         s3.gateway,
@@ -92,8 +92,9 @@ class ZoneRulesTest {
 
     @Test
     void aRealmOfABuildWithoutZoneGroupsIsRefusedInOneLine() {
-        ZoneStore store = new ZoneStore(s3.store.table("root"));
-        store.put(ZoneStore.PERIOD, Map.of("realmId", "r", "group", Map.of())).join();
+        ZoneConfigStore store = new ZoneConfigStore(s3.store.table("root"));
+        store.put(ZoneConfigStore.PERIOD, Map.of("realmId", "r", "group", Map.of()))
+                .join();
 
         assertThatThrownBy(() -> store.membership().join()).hasMessageContaining("a build without zone groups");
     }

@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 
 class CachedTableTest {
     private static final Bytes ROW = Bytes.of("buckets");
-    private static final Cell PHOTOS = new Cell(TableSection.BUCKET, Bytes.of("photos"));
+    private static final TableCell PHOTOS = new TableCell(TableSection.BUCKET, Bytes.of("photos"));
     private static final Bytes OLD = Bytes.of("private");
     private static final Bytes NEW = Bytes.of("public");
 
     private final MemoryStore store = new MemoryStore();
-    private final LocalNotifier notices = new LocalNotifier();
+    private final LocalCacheInvalidationChannel notices = new LocalCacheInvalidationChannel();
     private long seconds;
     private boolean isCurrent = true;
     private int reads;
@@ -33,13 +33,13 @@ class CachedTableTest {
     @BeforeEach
     void prepare() {
         store.createTable("root").join();
-        table.remember();
-        ofOtherGateway.remember();
+        table.enableCache();
+        ofOtherGateway.enableCache();
         table.commit(new RowChange(ROW).expect(PHOTOS, null).put(PHOTOS, OLD)).join();
     }
 
     private CachedTable table() {
-        GatewayNotifier unreliable = new GatewayNotifier() {
+        CacheInvalidationChannel unreliable = new CacheInvalidationChannel() {
             @Override
             public Subscription subscribe(Consumer<Bytes> receiver) {
                 notices.subscribe(receiver);
@@ -73,9 +73,9 @@ class CachedTableTest {
         }
 
         @Override
-        public CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells) {
+        public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
             reads++;
-            Map<Cell, Bytes> found = table.read(row, cells).join();
+            Map<TableCell, Bytes> found = table.read(row, cells).join();
             return delay.thenApply(x -> found);
         }
 
@@ -128,7 +128,7 @@ class CachedTableTest {
     @Test
     void doesNotRememberWhatWasReadDuringAChange() {
         delay = new CompletableFuture<>();
-        CompletableFuture<Map<Cell, Bytes>> reading = table.read(ROW, List.of(PHOTOS));
+        CompletableFuture<Map<TableCell, Bytes>> reading = table.read(ROW, List.of(PHOTOS));
         ofOtherGateway.commit(new RowChange(ROW).put(PHOTOS, NEW)).join();
         delay.complete(true);
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.rgw.store.Table.Entry;
 import io.spirula.rgw.store.Table.Page;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the gateway's expectations of a storage driver. A test class for a driver extends this one. */
 public abstract class GatewayStoreContract {
-    private static final Cell CURRENT = new Cell(TableSection.CURRENT);
-    private static final Cell BODY = new Cell(TableSection.BODY);
+    private static final TableCell CURRENT = new TableCell(TableSection.CURRENT);
+    private static final TableCell BODY = new TableCell(TableSection.BODY);
 
     private GatewayStore store;
     private Table table;
@@ -61,7 +61,7 @@ public abstract class GatewayStoreContract {
         try {
             return await(future);
         } catch (ExecutionException e) {
-            if (Failures.cause(e) instanceof Exception cause) {
+            if (FutureFailures.cause(e) instanceof Exception cause) {
                 throw cause;
             }
             throw e;
@@ -105,11 +105,11 @@ public abstract class GatewayStoreContract {
         put(Bytes.of(row), CURRENT, Bytes.of(value));
     }
 
-    private void put(Bytes row, Cell cell, Bytes value) throws Exception {
+    private void put(Bytes row, TableCell cell, Bytes value) throws Exception {
         assertThat(get(table.commit(new RowChange(row).put(cell, value)))).isTrue();
     }
 
-    private @Nullable Bytes value(String row, Cell cell) throws Exception {
+    private @Nullable Bytes value(String row, TableCell cell) throws Exception {
         return get(table.read(Bytes.of(row), List.of(cell))).get(cell);
     }
 
@@ -137,14 +137,14 @@ public abstract class GatewayStoreContract {
 
     @Test
     void aRowsCellsAreReadTogetherAndMissingOnesAreLeftOut() throws Exception {
-        Cell version = new Cell(TableSection.VERSION, Bytes.of("7"));
+        TableCell version = new TableCell(TableSection.VERSION, Bytes.of("7"));
         RowChange change = new RowChange(Bytes.of("photo"))
                 .put(CURRENT, Bytes.of("now"))
                 .put(version, Bytes.of("before"))
                 .put(BODY, Bytes.EMPTY);
         assertThat(get(table.commit(change))).isTrue();
 
-        Cell absent = new Cell(TableSection.VERSION, Bytes.of("8"));
+        TableCell absent = new TableCell(TableSection.VERSION, Bytes.of("8"));
         assertThat(get(table.read(Bytes.of("photo"), List.of(CURRENT, absent, version, BODY))))
                 .isEqualTo(Map.of(CURRENT, Bytes.of("now"), version, Bytes.of("before"), BODY, Bytes.EMPTY));
         assertThat(get(table.read(Bytes.of("phot"), List.of(CURRENT)))).isEmpty();
@@ -159,7 +159,7 @@ public abstract class GatewayStoreContract {
         assertThat(get(table.commit(new RowChange(Bytes.of("a"))
                         .put(CURRENT, Bytes.of("2"))
                         .remove(BODY)
-                        .remove(new Cell(TableSection.UPLOAD)))))
+                        .remove(new TableCell(TableSection.UPLOAD)))))
                 .isTrue();
 
         assertThat(value("a", CURRENT)).isEqualTo(Bytes.of("2"));
@@ -181,12 +181,12 @@ public abstract class GatewayStoreContract {
         Collections.shuffle(shuffled, new Random(1));
         for (String place : shuffled) {
             String[] parts = place.split("/", -1);
-            put(hex(parts[0]), new Cell(TableSection.VERSION, hex(parts[1])), Bytes.of(place));
+            put(hex(parts[0]), new TableCell(TableSection.VERSION, hex(parts[1])), Bytes.of(place));
         }
         // Neighbours of the section must not appear in it.
         for (TableSection section : List.of(TableSection.UPLOAD, TableSection.CURRENT, TableSection.BODY)) {
-            put(Bytes.EMPTY, new Cell(section), Bytes.of("another section"));
-            put(hex("ffff"), new Cell(section, hex("ffff")), Bytes.of("another section"));
+            put(Bytes.EMPTY, new TableCell(section), Bytes.of("another section"));
+            put(hex("ffff"), new TableCell(section, hex("ffff")), Bytes.of("another section"));
         }
 
         for (int max : new int[] {1000, 1, 7}) {
@@ -209,7 +209,7 @@ public abstract class GatewayStoreContract {
     void aScanBeginsAtAPlaceThatNeedNotExist() throws Exception {
         for (String row : List.of("b", "d", "f")) {
             for (String column : List.of("2", "4")) {
-                put(Bytes.of(row), new Cell(TableSection.PART, Bytes.of(column)), Bytes.of("part"));
+                put(Bytes.of(row), new TableCell(TableSection.PART, Bytes.of(column)), Bytes.of("part"));
             }
         }
 
@@ -337,7 +337,7 @@ public abstract class GatewayStoreContract {
             CompletableFuture<Boolean> change =
                     table.commit(new RowChange(row).put(CURRENT, value).put(BODY, value));
             do {
-                Map<Cell, Bytes> read = get(table.read(row, List.of(CURRENT, BODY)));
+                Map<TableCell, Bytes> read = get(table.read(row, List.of(CURRENT, BODY)));
                 assertThat(read.get(CURRENT)).isEqualTo(read.get(BODY));
             } while (!change.isDone());
             assertThat(get(change)).isTrue();
@@ -436,7 +436,7 @@ public abstract class GatewayStoreContract {
     @Test
     void lentDataCanBeWrittenAgain() throws Exception {
         Bytes data = random(100_000, 1);
-        Bytes lent = LentBuffer.wrap(
+        Bytes lent = PooledBuffer.wrap(
                 ByteBuffer.allocateDirect(data.size()).put(data.toArray()).flip(), null, () -> {});
         get(blobs.write("blob", 0, lent));
         get(blobs.write("blob", 1, lent));
@@ -528,7 +528,7 @@ public abstract class GatewayStoreContract {
                 .isTrue();
 
         assertThat(get(table.seal(TableSection.CURRENT))).isTrue();
-        assertThatThrownBy(() -> put("late", "value")).isInstanceOf(StoreException.Sealed.class);
+        assertThatThrownBy(() -> put("late", "value")).isInstanceOf(StoreException.TableSealed.class);
         assertThat(value("kept", BODY)).isEqualTo(Bytes.of("body"));
         assertThat(get(table.commit(new RowChange(Bytes.of("kept")).remove(BODY).add("objects", -1))))
                 .isTrue();
@@ -547,7 +547,7 @@ public abstract class GatewayStoreContract {
         CompletableFuture<Boolean> seal = table.seal(TableSection.CURRENT);
         boolean isSealed = get(seal);
         if (isSealed) {
-            assertThatThrownBy(() -> get(change)).isInstanceOf(StoreException.Sealed.class);
+            assertThatThrownBy(() -> get(change)).isInstanceOf(StoreException.TableSealed.class);
         } else {
             assertThat(get(change)).isTrue();
         }
@@ -557,8 +557,8 @@ public abstract class GatewayStoreContract {
     @Test
     void aScanCanEndWithARow() throws Exception {
         for (String row : List.of("61", "62", "6200", "63")) {
-            put(hex(row), new Cell(TableSection.VERSION, hex("01")), Bytes.EMPTY);
-            put(hex(row), new Cell(TableSection.VERSION, hex("02")), Bytes.EMPTY);
+            put(hex(row), new TableCell(TableSection.VERSION, hex("01")), Bytes.EMPTY);
+            put(hex(row), new TableCell(TableSection.VERSION, hex("02")), Bytes.EMPTY);
         }
         Page page = get(table.scanUpTo(TableSection.VERSION, hex("61"), hex("02"), hex("62"), 10));
         assertThat(places(page.entries())).containsExactly("61/02", "62/01", "62/02");

@@ -102,7 +102,7 @@ public final class SlowStore implements GatewayStore {
         Table table = store.table(name);
         return new Table() {
             @Override
-            public CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells) {
+            public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
                 return call(holdsReads.test(row), () -> table.read(row, cells));
             }
 
@@ -158,7 +158,7 @@ public final class SlowStore implements GatewayStore {
     }
 
     @Override
-    public GatewayNotifier notices() {
+    public CacheInvalidationChannel notices() {
         return store.notices();
     }
 

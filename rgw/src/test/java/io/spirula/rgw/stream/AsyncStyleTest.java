@@ -99,13 +99,13 @@ class AsyncStyleTest {
                         "BackgroundTasks",
                         // These complete a future that a caller waits for.
                         "ResponseKeepAlive",
-                        "Loop",
-                        "RowQueues",
+                        "AsyncLoop",
+                        "RowUpdateQueues",
                         "ShardWriter",
                         "FairScheduler",
                         // These release memory or a timer when a request's future has ended.
                         "AdmissionControl",
-                        "DiskDeadlines",
+                        "DiskIoTimeouts",
                         "BlobReader",
                         "BlobWriter",
                         // These keep a failure for the status of the sync, and it is counted from there.

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.replica.BucketReplica;
-import io.spirula.rgw.replica.SyncLogMark;
+import io.spirula.rgw.replica.SyncLogEntry;
 import io.spirula.rgw.replica.VersionTransfer;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.store.BlobStore;
@@ -32,7 +32,7 @@ class SyncOutboxTest {
 
     /** Many marks of small objects share a request, and a large object may have replaced them all since. */
     @Test
-    void onlyAShipmentWithRoomForPiecesHasTheListOfParts() {
+    void onlyATransferLargeEnoughForPiecesHasTheListOfParts() {
         S3Fixture s3 = new S3Fixture();
         s3.send("PUT", "/bucket");
         String upload = "/bucket/key?uploadId="
@@ -62,8 +62,8 @@ class SyncOutboxTest {
         String rules = "x".repeat(100);
         outbox.add(
                 s3.gateway.buckets().find("", "bucket").join().withDocument("lifecycle", rules),
-                List.of(new SyncLogMark(
-                        Bytes.of("key"), "other", "null", "nonce", s3.now, SyncLogMark.Change.WRITTEN, "", 0)));
+                List.of(new SyncLogEntry(
+                        Bytes.of("key"), "other", "null", "nonce", s3.now, SyncLogEntry.ChangeKind.WRITTEN, "", 0)));
         return new WeakReference<>(rules);
     }
 }

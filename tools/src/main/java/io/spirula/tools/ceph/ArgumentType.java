@@ -62,7 +62,7 @@ enum ArgumentType {
     }
 
     /** Parses a word and returns a String, Long, Double or Boolean. */
-    Object value(String word, Argument argument, boolean partial) throws ArgumentError {
+    Object value(String word, ArgumentDescriptor argument, boolean partial) throws ArgumentError {
         return switch (this) {
             case PREFIX -> prefix(word, argument.literal(), partial);
             case INT -> integer(word, argument.range());
@@ -83,7 +83,7 @@ enum ArgumentType {
     }
 
     /** Returns the type of an argument as usage messages show it. */
-    String describe(Argument argument) {
+    String describe(ArgumentDescriptor argument) {
         return switch (this) {
             case PREFIX -> argument.literal();
             case INT -> "<int" + describeRange(argument.range()) + ">";

@@ -8,12 +8,12 @@ import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.RadosInternals;
-import io.spirula.mgr.client.Requests;
+import io.spirula.mgr.client.RadosCalls;
 import io.spirula.tools.CommandFailed;
-import io.spirula.tools.Tool;
-import io.spirula.tools.cli.Completion;
-import io.spirula.tools.cli.OptionalCluster;
-import io.spirula.tools.cli.Version;
+import io.spirula.tools.ToolSupport;
+import io.spirula.tools.cli.BestEffortClusterClient;
+import io.spirula.tools.cli.ProgramVersion;
+import io.spirula.tools.cli.ShellCompletion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -58,7 +58,7 @@ public final class CephCommand {
     }
 
     public static void main(String[] args) {
-        Tool.exit(out -> run(args, System.getenv(), System.in, out, System.err));
+        ToolSupport.exit(out -> run(args, System.getenv(), System.in, out, System.err));
     }
 
     /**
@@ -74,7 +74,8 @@ public final class CephCommand {
                 return 1;
             }
         }
-        if (Completion.answer(List.of(args), out, request -> new CephCompletion(request, environment).candidates())) {
+        if (ShellCompletion.answer(
+                List.of(args), out, request -> new CephCompletion(request, environment).candidates())) {
             return 0;
         }
         try {
@@ -95,22 +96,22 @@ public final class CephCommand {
 
     private int run() throws IOException {
         if (options.version) {
-            out.println(Version.cephLine());
+            out.println(ProgramVersion.cephLine());
             return 0;
         }
         if (options.adminDaemon != null) {
-            return daemon(AdminClient.of(options.adminDaemon, options.config), options.words);
+            return daemon(AdminSocketClient.of(options.adminDaemon, options.config), options.words);
         }
         List<String> words = options.words;
         if (options.help && (words.size() < 2 || !words.getFirst().equals("tell"))) {
-            CommandHelp.print(words, new OptionalCluster(() -> options.config, HELP_TIMEOUT), out);
+            CommandHelp.print(words, new BestEffortClusterClient(() -> options.config, HELP_TIMEOUT), out);
             return 0;
         }
         if (!words.isEmpty() && words.get(0).equals("daemon")) {
             if (words.size() < 3) {
                 throw new CommandFailed(Errno.EINVAL, "daemon requires at least 3 arguments");
             }
-            return daemon(AdminClient.of(words.get(1), options.config), words.subList(2, words.size()));
+            return daemon(AdminSocketClient.of(words.get(1), options.config), words.subList(2, words.size()));
         }
         if (words.size() >= 2 && words.get(0).equals("daemonperf")) {
             return daemonPerf(words.subList(1, words.size()));
@@ -125,10 +126,10 @@ public final class CephCommand {
             }
         }
         try (Rados rados = connect()) {
-            if (RbdHolders.isCommand(words) && !options.help) {
-                return RbdHolders.run(rados, words, "json".equals(options.format), out, err);
+            if (RbdLockCommands.isCommand(words) && !options.help) {
+                return RbdLockCommands.run(rados, words, "json".equals(options.format), out, err);
             }
-            CommandLink link = new CommandLink(rados, options.config);
+            CommandRouter link = new CommandRouter(rados, options.config);
             if (options.watch != null && !options.help) {
                 return watch(rados, link, options.watch);
             }
@@ -173,13 +174,13 @@ public final class CephCommand {
     }
 
     /** Runs a command at the admin socket of a daemon on this host. */
-    private int daemon(AdminClient daemon, List<String> words) throws IOException {
+    private int daemon(AdminSocketClient daemon, List<String> words) throws IOException {
         try {
             List<CommandSignature> commands = CommandDescriptions.parse(daemon.ask(DESCRIBE));
             if (words.isEmpty()) {
                 return CephHelp.extended(commands, words, out);
             }
-            CommandSearch.@Nullable Found found = new CommandSearch(commands, err).find(words);
+            CommandSearch.@Nullable MatchedCommand found = new CommandSearch(commands, err).find(words);
             if (found == null) {
                 throw new CommandFailed(Errno.EINVAL, "admin_socket: invalid command");
             }
@@ -212,12 +213,12 @@ public final class CephCommand {
         if (interval < 1) {
             throw new CommandFailed(Errno.EINVAL, "daemonperf: interval should be a positive number");
         }
-        new DaemonPerf(AdminClient.of(words.get(0), options.config), out).run(interval, count);
+        new DaemonPerf(AdminSocketClient.of(words.get(0), options.config), out).run(interval, count);
         return 0;
     }
 
     /** Prints the cluster's status, and then new entries of the cluster log until the process is stopped. */
-    private int watch(Rados rados, CommandLink link, String level) throws IOException {
+    private int watch(Rados rados, CommandRouter link, String level) throws IOException {
         print(link.send(CommandTarget.MONITORS, STATUS, Bytes.EMPTY), "", false);
         out.println();
         BlockingQueue<LogEntry> lines = new ArrayBlockingQueue<>(LOG_LINES);
@@ -243,7 +244,7 @@ public final class CephCommand {
         return 0;
     }
 
-    private int run(CommandLink link, CommandTarget target, List<String> words, boolean several) throws IOException {
+    private int run(CommandRouter link, CommandTarget target, List<String> words, boolean several) throws IOException {
         if (words.equals(List.of("status")) && target.equals(CommandTarget.MONITORS) && !options.completion) {
             // Every monitor has this command, and reading the descriptions would take a quarter of its time.
             return print(send(link, target, STATUS), "", false);
@@ -254,14 +255,14 @@ public final class CephCommand {
             return 0;
         }
         if (words.isEmpty()) {
-            return Interpreter.run(line -> answer(execute(link, CommandTarget.MONITORS, commands, line)), in, out);
+            return InteractiveShell.run(line -> answer(execute(link, CommandTarget.MONITORS, commands, line)), in, out);
         }
         CommandResult result = execute(link, target, commands, words);
         return print(result, several ? target + ": " : "", several);
     }
 
-    static List<CommandSignature> descriptions(CommandLink link, CommandTarget target) throws IOException {
-        CommandResult answer = Requests.orNull(() -> link.send(target, DESCRIBE, Bytes.EMPTY));
+    static List<CommandSignature> descriptions(CommandRouter link, CommandTarget target) throws IOException {
+        CommandResult answer = RadosCalls.orNull(() -> link.send(target, DESCRIBE, Bytes.EMPTY));
         if (answer == null || answer.code() < 0) {
             int errno = answer == null ? Errno.ENOENT : -answer.code();
             throw new CommandFailed(
@@ -271,9 +272,9 @@ public final class CephCommand {
     }
 
     private CommandResult execute(
-            CommandLink link, CommandTarget target, List<CommandSignature> commands, List<String> words)
+            CommandRouter link, CommandTarget target, List<CommandSignature> commands, List<String> words)
             throws IOException {
-        CommandSearch.@Nullable Found found = new CommandSearch(commands, err).find(words);
+        CommandSearch.@Nullable MatchedCommand found = new CommandSearch(commands, err).find(words);
         if (found == null) {
             return new CommandResult(-Errno.EINVAL, "invalid command", Bytes.EMPTY);
         }
@@ -282,7 +283,8 @@ public final class CephCommand {
         return send(link, managers ? CommandTarget.MANAGER : target, found.arguments());
     }
 
-    private CommandResult send(CommandLink link, CommandTarget target, Map<String, Object> command) throws IOException {
+    private CommandResult send(CommandRouter link, CommandTarget target, Map<String, Object> command)
+            throws IOException {
         Map<String, Object> arguments = new LinkedHashMap<>(command);
         if (options.format != null) {
             arguments.put("format", options.format);

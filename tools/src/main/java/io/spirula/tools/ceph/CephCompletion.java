@@ -2,14 +2,14 @@ package io.spirula.tools.ceph;
 
 import io.spirula.common.config.ConfigException;
 import io.spirula.tools.CommandFailed;
-import io.spirula.tools.cli.Completion;
+import io.spirula.tools.cli.ShellCompletion;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Completes a command line of {@code ceph}. Asks the cluster only for pools and for the commands of {@code tell}. */
-record CephCompletion(Completion request, Map<String, String> environment) {
+record CephCompletion(ShellCompletion request, Map<String, String> environment) {
     Stream<String> candidates() {
         if (List.of("-f", "--format").contains(request.previous())) {
             return CephOptions.FORMATS.stream();
@@ -25,7 +25,7 @@ record CephCompletion(Completion request, Map<String, String> environment) {
         }
         List<CommandSignature> told = request.cluster(environment)
                 .ask((rados, config) -> {
-                    CommandLink link = new CommandLink(rados, config);
+                    CommandRouter link = new CommandRouter(rados, config);
                     return CephCommand.descriptions(
                             link, link.expand(CommandTarget.of(words)).getFirst());
                 })
@@ -39,10 +39,10 @@ record CephCompletion(Completion request, Map<String, String> environment) {
             Stream<String> own = possible.filter(c -> String.join(" ", words).startsWith(c.name()))
                     .flatMap(c -> c.arguments().stream())
                     .filter(argument -> !argument.required())
-                    .map(Argument::option);
-            return Stream.concat(own, Completion.optionsIn(CephHelp.OPTIONS));
+                    .map(ArgumentDescriptor::option);
+            return Stream.concat(own, ShellCompletion.optionsIn(CephHelp.OPTIONS));
         }
-        List<Argument> next = possible.flatMap(c ->
+        List<ArgumentDescriptor> next = possible.flatMap(c ->
                         request.previous().startsWith("--") && words.contains(request.previous())
                                 ? c.arguments().stream()
                                         .filter(argument -> argument.option().equals(request.previous()))
@@ -55,7 +55,7 @@ record CephCompletion(Completion request, Map<String, String> environment) {
                 isPool ? request.pools(environment) : Stream.empty());
     }
 
-    private static boolean agrees(List<Argument> arguments, List<String> words) {
+    private static boolean agrees(List<ArgumentDescriptor> arguments, List<String> words) {
         return IntStream.range(0, Math.min(arguments.size(), words.size()))
                 .allMatch(i -> !arguments.get(i).isPrefix()
                         || arguments.get(i).literal().equals(words.get(i)));

@@ -171,7 +171,7 @@ final class CephHelp {
             if (place == command.arguments().size()) {
                 return -1;
             }
-            Argument argument = command.arguments().get(place);
+            ArgumentDescriptor argument = command.arguments().get(place);
             if (argument.required() && !argument.completions(word).contains(word)) {
                 return -1;
             }

@@ -4,7 +4,7 @@ import io.spirula.common.config.CommonOptions;
 import io.spirula.common.config.Config;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.CommandLine;
-import io.spirula.tools.Tool;
+import io.spirula.tools.ToolSupport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,7 @@ final class CephOptions {
         // The remaining options are for the daemon that the command addresses.
         int injected = arguments.indexOf("injectargs");
         int own = injected < 0 ? arguments.size() : injected;
-        CommonOptions common = Tool.clientOptions(arguments.subList(0, own), environment);
+        CommonOptions common = ToolSupport.clientOptions(arguments.subList(0, own), environment);
         config = common.config();
         List<String> rest = new ArrayList<>(common.rest());
         rest.addAll(arguments.subList(own, arguments.size()));

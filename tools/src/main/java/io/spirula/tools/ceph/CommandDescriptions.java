@@ -34,7 +34,7 @@ final class CommandDescriptions {
     }
 
     private static CommandSignature signature(JsonParser in) throws IOException {
-        List<Argument> arguments = List.of();
+        List<ArgumentDescriptor> arguments = List.of();
         Map<String, String> fields = new HashMap<>();
         while (in.nextToken() == JsonToken.FIELD_NAME) {
             String field = in.currentName();
@@ -52,11 +52,11 @@ final class CommandDescriptions {
                 Integer.parseInt(fields.getOrDefault("flags", "0")));
     }
 
-    private static List<Argument> arguments(JsonParser in) throws IOException {
-        List<Argument> arguments = new ArrayList<>();
+    private static List<ArgumentDescriptor> arguments(JsonParser in) throws IOException {
+        List<ArgumentDescriptor> arguments = new ArrayList<>();
         for (JsonToken token = in.nextToken(); token != JsonToken.END_ARRAY; token = in.nextToken()) {
             if (token == JsonToken.VALUE_STRING) {
-                arguments.add(Argument.prefix(in.getText()));
+                arguments.add(ArgumentDescriptor.prefix(in.getText()));
                 continue;
             }
             expect(token, JsonToken.START_OBJECT);
@@ -72,11 +72,11 @@ final class CommandDescriptions {
         return arguments;
     }
 
-    private static Argument argument(Map<String, String> fields) throws IOException {
+    private static ArgumentDescriptor argument(Map<String, String> fields) throws IOException {
         String n = fields.getOrDefault("n", "1");
         boolean many = n.equalsIgnoreCase("n");
         try {
-            return new Argument(
+            return new ArgumentDescriptor(
                     ArgumentType.of(fields.getOrDefault("type", "")),
                     fields.getOrDefault("name", ""),
                     fields.getOrDefault("prefix", ""),

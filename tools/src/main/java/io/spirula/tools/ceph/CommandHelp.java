@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.spirula.common.types.Errno;
 import io.spirula.tools.CommandFailed;
-import io.spirula.tools.cli.OptionalCluster;
+import io.spirula.tools.cli.BestEffortClusterClient;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,14 +33,14 @@ final class CommandHelp {
     private CommandHelp() {}
 
     /** Prints the help for some words. Lists come from the cluster if it answers, because it may have more commands. */
-    static void print(List<String> words, OptionalCluster cluster, PrintStream out) {
+    static void print(List<String> words, BestEffortClusterClient cluster, PrintStream out) {
         if (words.isEmpty()) {
             CephHelp.basic(out);
         } else if (describe(BuiltInCommands.ALL, words, out)) {
             return;
         }
         List<CommandSignature> commands = cluster.ask((rados, config) ->
-                        CephCommand.descriptions(new CommandLink(rados, config), CommandTarget.MONITORS))
+                        CephCommand.descriptions(new CommandRouter(rados, config), CommandTarget.MONITORS))
                 .orElseGet(() -> BuiltInCommands.ALL);
         Optional<String> suggestion = CommandSearch.suggestion(commands, words);
         if (suggestion.isPresent()) {
@@ -77,8 +77,8 @@ final class CommandHelp {
 
     private static String text(CommandSignature command) {
         String usage = command.arguments().stream()
-                .filter(Argument::required)
-                .map(Argument::usage)
+                .filter(ArgumentDescriptor::required)
+                .map(ArgumentDescriptor::usage)
                 .collect(joining(" "));
         String options = command.arguments().stream()
                 .filter(argument -> !argument.required())
@@ -97,7 +97,7 @@ final class CommandHelp {
             return List.of((command.name() + " " + EXAMPLES.get(command.name())).split(" "));
         }
         List<String> words = new ArrayList<>();
-        for (Argument argument : command.arguments()) {
+        for (ArgumentDescriptor argument : command.arguments()) {
             if (argument.required()) {
                 words.addAll(Collections.nCopies(argument.count(), sample(argument)));
             }
@@ -105,7 +105,7 @@ final class CommandHelp {
         return words;
     }
 
-    private static String sample(Argument argument) {
+    private static String sample(ArgumentDescriptor argument) {
         return switch (argument.type()) {
             case PREFIX -> argument.literal();
             case CHOICES -> argument.choices().getFirst();

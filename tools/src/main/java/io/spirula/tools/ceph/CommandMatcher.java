@@ -45,7 +45,7 @@ final class CommandMatcher {
     static int matchCount(CommandSignature signature, List<String> words, boolean partial) {
         int count = 0;
         int at = 0;
-        for (Argument argument : signature.arguments()) {
+        for (ArgumentDescriptor argument : signature.arguments()) {
             for (int seen = 0; seen < argument.count() || argument.many(); seen++) {
                 if (at == words.size()) {
                     return count;
@@ -66,7 +66,7 @@ final class CommandMatcher {
     }
 
     private Map<String, Object> match() throws ArgumentError {
-        for (Argument argument : signature.arguments()) {
+        for (ArgumentDescriptor argument : signature.arguments()) {
             fill(argument);
         }
         if (matched < signature.requiredCount()) {
@@ -85,7 +85,7 @@ final class CommandMatcher {
         return quote + word.replace("\\", "\\\\").replace("" + quote, "\\" + quote) + quote;
     }
 
-    private void fill(Argument argument) throws ArgumentError {
+    private void fill(ArgumentDescriptor argument) throws ArgumentError {
         int seen = 0;
         while (argument.many() || seen < argument.count()) {
             String word = words.peek();
@@ -116,7 +116,7 @@ final class CommandMatcher {
         }
     }
 
-    private static ArgumentError absent(Argument argument, int seen) {
+    private static ArgumentError absent(ArgumentDescriptor argument, int seen) {
         if (!argument.many() && argument.count() == 1) {
             return new ArgumentError(Kind.MISSING, "missing required parameter " + argument.describe());
         }
@@ -128,7 +128,7 @@ final class CommandMatcher {
     private boolean takeNamed(String word) throws ArgumentError {
         Matcher equals = NAMED_EQUALS.matcher(word);
         if (equals.matches()) {
-            Argument named = byName(equals.group(1));
+            ArgumentDescriptor named = byName(equals.group(1));
             if (named == null) {
                 return false;
             }
@@ -137,7 +137,7 @@ final class CommandMatcher {
             return true;
         }
         Matcher bare = NAMED.matcher(word);
-        Argument named = bare.matches() ? byName(bare.group(1)) : null;
+        ArgumentDescriptor named = bare.matches() ? byName(bare.group(1)) : null;
         if (named == null || named.type() != ArgumentType.BOOL && words.size() < 2) {
             return false;
         }
@@ -146,9 +146,9 @@ final class CommandMatcher {
         return true;
     }
 
-    private @Nullable Argument byName(String spelled) {
+    private @Nullable ArgumentDescriptor byName(String spelled) {
         String name = spelled.replace('-', '_');
-        for (Argument argument : signature.arguments()) {
+        for (ArgumentDescriptor argument : signature.arguments()) {
             if (!argument.isPrefix() && argument.name().equals(name)) {
                 return argument;
             }
@@ -156,7 +156,7 @@ final class CommandMatcher {
         return null;
     }
 
-    private void storeNamed(Argument argument, String value) throws ArgumentError {
+    private void storeNamed(ArgumentDescriptor argument, String value) throws ArgumentError {
         store(argument, valuesOf(value, argument, true, false));
         matched++;
     }
@@ -165,14 +165,14 @@ final class CommandMatcher {
      * Refuses words that begin with dashes, because a mistyped option must not become the value of a positional
      * argument.
      */
-    private void refuseStrayOption(String word, Argument argument) throws ArgumentError {
+    private void refuseStrayOption(String word, ArgumentDescriptor argument) throws ArgumentError {
         boolean value = argument.type() == ArgumentType.CHOICES || CONFIRMATIONS.contains(word) || injectArgs;
         if (word.startsWith("--") && !value) {
             throw new ArgumentError(Kind.INVALID, "Unexpected argument '" + word + "'");
         }
     }
 
-    private static List<Object> valuesOf(String word, Argument argument, boolean named, boolean partial)
+    private static List<Object> valuesOf(String word, ArgumentDescriptor argument, boolean named, boolean partial)
             throws ArgumentError {
         List<Object> found = new ArrayList<>();
         boolean commas = argument.many() && (named || argument.type() != ArgumentType.STRING);
@@ -182,7 +182,7 @@ final class CommandMatcher {
         return found;
     }
 
-    private void store(Argument argument, List<Object> found) {
+    private void store(ArgumentDescriptor argument, List<Object> found) {
         if (argument.many()) {
             @SuppressWarnings("unchecked")
             List<Object> list = (List<Object>) values.computeIfAbsent(argument.name(), n -> new ArrayList<>());

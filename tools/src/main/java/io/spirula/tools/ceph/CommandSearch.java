@@ -1,7 +1,7 @@
 package io.spirula.tools.ceph;
 
 import io.spirula.tools.ceph.ArgumentError.Kind;
-import io.spirula.tools.cli.Spelling;
+import io.spirula.tools.cli.SpellingSuggestions;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,17 +15,17 @@ record CommandSearch(List<CommandSignature> commands, PrintStream err) {
     private static final int MOST_SUGGESTIONS = 10;
 
     /** The command that was found, with its arguments. */
-    record Found(CommandSignature signature, Map<String, Object> arguments) {}
+    record MatchedCommand(CommandSignature signature, Map<String, Object> arguments) {}
 
     /** Returns the command, or prints an error and returns null. */
     @Nullable
-    Found find(List<String> words) {
+    MatchedCommand find(List<String> words) {
         List<CommandSignature> best = closest(words);
         List<CommandSignature> byLength = new ArrayList<>(best);
         byLength.sort(Comparator.comparingLong(CommandSignature::requiredCount));
         for (CommandSignature command : byLength) {
             try {
-                return new Found(command, CommandMatcher.match(command, words));
+                return new MatchedCommand(command, CommandMatcher.match(command, words));
             } catch (ArgumentError e) {
                 boolean decided = e.kind() == Kind.INVALID || e.kind() == Kind.MISSING && best.size() == 1;
                 if (decided) {
@@ -51,7 +51,7 @@ record CommandSearch(List<CommandSignature> commands, PrintStream err) {
                 .filter(c -> !c.has(CommandSignature.OBSOLETE))
                 .map(CommandSignature::name)
                 .toList();
-        return Spelling.suggestion(words, names).map(question -> "no valid command found; " + question);
+        return SpellingSuggestions.suggestion(words, names).map(question -> "no valid command found; " + question);
     }
 
     /**

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** The description of a command by the cluster. */
-record CommandSignature(List<Argument> arguments, String help, String permission, int flags) {
+record CommandSignature(List<ArgumentDescriptor> arguments, String help, String permission, int flags) {
     static final int OBSOLETE = 2;
     static final int DEPRECATED = 4;
     static final int MGR = 8;
@@ -17,17 +17,17 @@ record CommandSignature(List<Argument> arguments, String help, String permission
     /** Returns the words before the first argument, such as {@code osd pool create}. */
     String name() {
         return arguments.stream()
-                .takeWhile(Argument::isPrefix)
-                .map(Argument::literal)
+                .takeWhile(ArgumentDescriptor::isPrefix)
+                .map(ArgumentDescriptor::literal)
                 .collect(Collectors.joining(" "));
     }
 
     String usage() {
-        return arguments.stream().map(Argument::usage).collect(Collectors.joining(" "));
+        return arguments.stream().map(ArgumentDescriptor::usage).collect(Collectors.joining(" "));
     }
 
     long requiredCount() {
-        return arguments.stream().filter(Argument::required).count();
+        return arguments.stream().filter(ArgumentDescriptor::required).count();
     }
 
     /** Returns whether the help and the suggestions show the command. */

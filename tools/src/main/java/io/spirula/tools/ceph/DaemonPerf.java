@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
  * Implements {@code ceph daemonperf}: prints the changes of a daemon's performance counters, one line per interval.
  * Shows the counters with a short heading. Source: pybind/ceph_daemon.py, DaemonWatcher.
  */
-record DaemonPerf(AdminClient daemon, PrintStream out) {
+record DaemonPerf(AdminSocketClient daemon, PrintStream out) {
     private static final int WIDTH = 5;
     private static final int SHOWN = 8;
     private static final int COUNTER = 8;

@@ -103,7 +103,7 @@ public final class HelpTable {
 
     /** Returns the question "did you mean ...?", or empty if the words are no misspelled subcommand. */
     public Optional<String> suggestion(List<String> words) {
-        return Spelling.suggestion(
+        return SpellingSuggestions.suggestion(
                 words, subcommands.stream().map(Subcommand::name).toList());
     }
 
@@ -138,19 +138,19 @@ public final class HelpTable {
     }
 
     /** Returns the shell completion candidates for the word at the cursor. */
-    Stream<String> complete(Completion request, Map<String, String> environment) {
+    Stream<String> complete(ShellCompletion request, Map<String, String> environment) {
         return expected(request).distinct().flatMap(word -> {
             if (word.startsWith("-")) {
-                return request.isOption() ? Completion.optionsIn(word) : Stream.empty();
+                return request.isOption() ? ShellCompletion.optionsIn(word) : Stream.empty();
             }
             return word.endsWith("POOL") && !request.isOption()
                     ? request.pools(environment)
-                    : Completion.choicesIn(word);
+                    : ShellCompletion.choicesIn(word);
         });
     }
 
     /** Returns the names, placeholders and options that the syntax allows at the cursor. */
-    private Stream<String> expected(Completion request) {
+    private Stream<String> expected(ShellCompletion request) {
         String value = option(request.previous()).map(Option::value).orElse("");
         if (!value.isEmpty()) {
             return Stream.of(value);
@@ -167,7 +167,7 @@ public final class HelpTable {
     private List<String> positionals(List<String> args) {
         List<String> words = new ArrayList<>();
         for (Iterator<String> rest = args.iterator(); rest.hasNext(); ) {
-            List<String> parts = Completion.splitValues(List.of(rest.next()));
+            List<String> parts = ShellCompletion.splitValues(List.of(rest.next()));
             String word = parts.getFirst();
             if (!word.matches("-.+") || subcommands.stream().anyMatch(c -> c.syntax.contains(word))) {
                 words.addAll(parts);

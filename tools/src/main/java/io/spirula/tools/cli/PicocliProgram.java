@@ -35,7 +35,7 @@ public final class PicocliProgram {
                 .setErr(new PrintWriter(err, true, err.charset()))
                 .setParameterExceptionHandler((e, _) -> refuse(e))
                 .setExecutionExceptionHandler(failures);
-        if (Completion.answer(args, out, request -> complete(parser, request))) {
+        if (ShellCompletion.answer(args, out, request -> complete(parser, request))) {
             return 0;
         }
         if (args.isEmpty()) {
@@ -72,16 +72,16 @@ public final class PicocliProgram {
                         .versionHelp(true)
                         .description("Print the version.")
                         .build())
-                .versionProvider(() -> new String[] {Version.line()});
+                .versionProvider(() -> new String[] {ProgramVersion.line()});
     }
 
-    private static Stream<String> complete(CommandLine parser, Completion request) {
+    private static Stream<String> complete(CommandLine parser, ShellCompletion request) {
         String first = request.before().isEmpty() ? "" : request.before().getFirst();
         CommandSpec command =
                 parser.getSubcommands().getOrDefault(first, parser).getCommandSpec();
         OptionSpec option = command.optionsMap().get(request.previous());
         if (option != null && option.arity().min() > 0) {
-            return Completion.choicesIn(option.paramLabel());
+            return ShellCompletion.choicesIn(option.paramLabel());
         }
         return request.isOption()
                 ? command.options().stream().filter(o -> !o.hidden()).map(OptionSpec::longestName)
@@ -97,12 +97,14 @@ public final class PicocliProgram {
             List<String> words = unmatched.getUnmatched();
             if (unmatched.isUnknownOption()) {
                 problem = "no option " + words.getFirst();
-                suggestion = Spelling.suggestion(words, command.optionsMap().keySet());
+                suggestion = SpellingSuggestions.suggestion(
+                        words, command.optionsMap().keySet());
             } else if (command.subcommands().isEmpty()) {
                 problem = "unexpected argument " + words.getFirst();
             } else {
                 problem = "no command " + words.getFirst();
-                suggestion = Spelling.suggestion(words, command.subcommands().keySet());
+                suggestion = SpellingSuggestions.suggestion(
+                        words, command.subcommands().keySet());
             }
         }
         String advice = suggestion.orElse("see '" + command.qualifiedName() + " --help'");

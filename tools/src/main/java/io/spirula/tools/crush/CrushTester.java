@@ -3,11 +3,11 @@ package io.spirula.tools.crush;
 import io.spirula.crush.Bucket;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.CrushMapper;
+import io.spirula.crush.CrushWorkspace;
 import io.spirula.crush.Rule;
 import io.spirula.crush.RuleStep;
-import io.spirula.crush.Workspace;
 import io.spirula.crush.hash.CrushHash;
-import io.spirula.crush.text.CppFloat;
+import io.spirula.crush.text.CppFloatFormat;
 import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -27,11 +27,11 @@ import java.util.stream.Collectors;
 /** Tests a map: computes many mappings and prints each of them or statistics. Ceph: src/crush/CrushTester.cc. */
 final class CrushTester {
     private final CrushMap map;
-    private final TestOptions options;
+    private final CrushTesterOptions options;
     private final PrintStream out;
     private final PrintStream err;
     private final CrushMapper mapper;
-    private final Workspace workspace;
+    private final CrushWorkspace workspace;
     private final int minX;
     private final int maxX;
     private final int minRule;
@@ -40,7 +40,7 @@ final class CrushTester {
     private int[] result = new int[16];
     private final RandomPlacement random;
 
-    CrushTester(CrushMap map, TestOptions options, PrintStream out, PrintStream err) {
+    CrushTester(CrushMap map, CrushTesterOptions options, PrintStream out, PrintStream err) {
         this.map = map;
         this.options = options;
         this.out = out;
@@ -130,9 +130,10 @@ final class CrushTester {
         int objects = maxX - minX + 1;
         float[] expected = expected(totalWeight, Math.min(size, mostAffected(map, rule)) * objects);
         StringBuilder lines = new StringBuilder();
-        try (CsvFiles csv = options.csvPrefix == null
+        try (CrushTesterCsvWriter csv = options.csvPrefix == null
                 ? null
-                : new CsvFiles(options.csvPrefix + ruleName(number), options, minX, objects, stored.length)) {
+                : new CrushTesterCsvWriter(
+                        options.csvPrefix + ruleName(number), options, minX, objects, stored.length)) {
             for (int x = minX; x <= maxX; x++) {
                 int length = mapOne(number, size, x, stored, sizes, lines);
                 if (csv != null) {
@@ -155,7 +156,7 @@ final class CrushTester {
             for (int device = 0; device < stored.length; device++) {
                 if (options.utilization ? expected[device] > 0 && stored[device] > 0 : options.utilizationAll) {
                     lines.append("  device " + device + ":\t\t stored : " + stored[device] + "\t expected : "
-                            + CppFloat.text(expected[device]) + "\n");
+                            + CppFloatFormat.text(expected[device]) + "\n");
                 }
             }
         }
@@ -206,7 +207,7 @@ final class CrushTester {
         return length;
     }
 
-    private int run(CrushMapper mapper, Workspace workspace, int rule, int x, int size) {
+    private int run(CrushMapper mapper, CrushWorkspace workspace, int rule, int x, int size) {
         if (result.length < size) {
             result = new int[size];
         }
@@ -253,7 +254,7 @@ final class CrushTester {
 
     boolean compare(CrushMap other) {
         CrushMapper otherMapper = new CrushMapper(other);
-        Workspace otherWorkspace = otherMapper.newWorkspace();
+        CrushWorkspace otherWorkspace = otherMapper.newWorkspace();
         List<Integer> changedRules = new ArrayList<>();
         forEachRule((number, rule, minSize, maxSize) -> {
             int different = 0;
@@ -272,7 +273,7 @@ final class CrushTester {
             }
             int all = (maxSize - minSize + 1) * (maxX - minX + 1);
             out.println("rule " + number + " had " + different + "/" + all + " mismatched mappings ("
-                    + CppFloat.text((double) different / all) + ")");
+                    + CppFloatFormat.text((double) different / all) + ")");
         });
         if (changedRules.isEmpty()) {
             out.println("maps appear equivalent");

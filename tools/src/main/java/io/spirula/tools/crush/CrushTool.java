@@ -1,25 +1,25 @@
 package io.spirula.tools.crush;
 
 import io.spirula.common.json.JsonFormatter;
-import io.spirula.common.maps.CrushTable;
-import io.spirula.common.maps.FormatterSink;
+import io.spirula.common.maps.CrushDumpSink;
+import io.spirula.common.maps.CrushTreeTable;
+import io.spirula.crush.AbstractCrushMap;
 import io.spirula.crush.ChooseArgs;
 import io.spirula.crush.CrushCompiler;
-import io.spirula.crush.CrushContent;
 import io.spirula.crush.CrushDecompiler;
 import io.spirula.crush.CrushDump;
 import io.spirula.crush.CrushEditException;
 import io.spirula.crush.CrushEditException.Errno;
 import io.spirula.crush.CrushEditor;
 import io.spirula.crush.CrushMap;
+import io.spirula.crush.CrushReclassifier;
 import io.spirula.crush.MalformedCrushMap;
-import io.spirula.crush.Reclassification;
 import io.spirula.crush.Rule;
 import io.spirula.crush.text.CrushCompileException;
 import io.spirula.tools.CommandFailed;
-import io.spirula.tools.Tool;
-import io.spirula.tools.cli.Help;
-import io.spirula.tools.cli.Resources;
+import io.spirula.tools.ToolSupport;
+import io.spirula.tools.cli.ClasspathResources;
+import io.spirula.tools.cli.HelpHandler;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,13 +39,13 @@ import java.util.stream.Stream;
 public final class CrushTool {
     private static final String ME = "crushtool";
 
-    private final Options options;
+    private final CrushToolOptions options;
     private final InputStream in;
     private final PrintStream out;
     private final PrintStream err;
     private CrushMap map = CrushMap.empty();
 
-    private CrushTool(Options options, InputStream in, PrintStream out, PrintStream err) {
+    private CrushTool(CrushToolOptions options, InputStream in, PrintStream out, PrintStream err) {
         this.options = options;
         this.in = in;
         this.out = out;
@@ -62,7 +62,8 @@ public final class CrushTool {
 
     /** Runs the command and returns the same exit code as upstream Ceph's crushtool. */
     public static int run(String[] args, InputStream in, PrintStream out, PrintStream err) {
-        if (Help.answerFromUsage(() -> Resources.text(CrushTool.class, "usage.txt"), List.of(args), out)) {
+        if (HelpHandler.answerFromUsage(
+                () -> ClasspathResources.text(CrushTool.class, "usage.txt"), List.of(args), out)) {
             return 0;
         }
         if (args.length == 0) {
@@ -70,16 +71,16 @@ public final class CrushTool {
             return 1;
         }
         try {
-            if (Tool.wantsHelp(
+            if (ToolSupport.wantsHelp(
                     Stream.of(args).takeWhile(word -> !word.equals("--")).toList())) {
-                out.print(Resources.text(CrushTool.class, "usage.txt"));
+                out.print(ClasspathResources.text(CrushTool.class, "usage.txt"));
                 return 0;
             }
             if (java.util.Arrays.asList(args).contains("--help-output")) {
-                out.print(Resources.text(CrushTool.class, "help-output.txt"));
+                out.print(ClasspathResources.text(CrushTool.class, "help-output.txt"));
                 return 0;
             }
-            return new CrushTool(new Options(new Arguments(args), out), in, out, err).run();
+            return new CrushTool(new CrushToolOptions(new CrushArgumentParser(args), out), in, out, err).run();
         } catch (CommandFailed failure) {
             return failure.report(err);
         } catch (IOException e) {
@@ -134,7 +135,7 @@ public final class CrushTool {
             compile();
         }
         if (options.build) {
-            map = new MapBuilder(options, new CrushEditor(CrushMap.empty()), err).build();
+            map = new LayeredMapBuilder(options, new CrushEditor(CrushMap.empty()), err).build();
         }
     }
 
@@ -178,7 +179,7 @@ public final class CrushTool {
             }
         });
         try {
-            new MapChanges(options, editor, out, err).items();
+            new HierarchyEdits(options, editor, out, err).items();
             rules(editor);
             if (options.reweight) {
                 editor.reweight();
@@ -208,7 +209,7 @@ public final class CrushTool {
 
     private void reclassify(CrushEditor editor) {
         try {
-            Reclassification reclassification = new Reclassification(editor, out::println);
+            CrushReclassifier reclassification = new CrushReclassifier(editor, out::println);
             options.reclassifyRoots.forEach(reclassification::root);
             reclassification.buckets(options.reclassifyBuckets);
         } catch (CrushEditException e) {
@@ -250,20 +251,21 @@ public final class CrushTool {
     private void display() throws IOException {
         if (options.location >= 0) {
             TreeMap<String, String> location = new TreeMap<>();
-            for (CrushContent.Location step : map.fullLocation(options.location)) {
+            for (AbstractCrushMap.Location step : map.fullLocation(options.location)) {
                 location.putIfAbsent(step.type(), step.name());
             }
             location.forEach((type, name) -> out.println(type + "\t" + name));
         }
         if (options.tree) {
-            out.print(CrushTable.of(map, true, pool -> pool == ChooseArgs.DEFAULT ? "(compat)" : Long.toString(pool)));
+            out.print(CrushTreeTable.of(
+                    map, true, pool -> pool == ChooseArgs.DEFAULT ? "(compat)" : Long.toString(pool)));
         }
         if (options.bucketTree) {
             bucketTree();
         }
         if (options.dump) {
             JsonFormatter json = options.format.equals("json") ? JsonFormatter.compact() : JsonFormatter.pretty();
-            json.object("crush_map", new CrushDump(map, new FormatterSink(json))::all);
+            json.object("crush_map", new CrushDump(map, new CrushDumpSink(json))::all);
             out.print(json + "\n");
         }
         if (options.decompile) {

@@ -1,7 +1,7 @@
 package io.spirula.tools.crush;
 
+import io.spirula.crush.AbstractCrushMap;
 import io.spirula.crush.Bucket;
-import io.spirula.crush.CrushContent;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.Rule;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ final class RandomPlacement {
         Set<String> seen = new HashSet<>();
         for (int device : trial) {
             Map<String, String> location = new HashMap<>();
-            for (CrushContent.Location step : map.fullLocation(device)) {
+            for (AbstractCrushMap.Location step : map.fullLocation(device)) {
                 location.put(step.type(), step.name());
             }
             for (String type : types) {

@@ -1,7 +1,7 @@
 package io.spirula.tools.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.spirula.common.config.OptionCheck;
+import io.spirula.common.config.OptionSupportCheck;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
@@ -76,11 +76,12 @@ record Overview(Site site, PrintStream out) {
     void centralOptions() {
         for (JsonNode entry : site.cluster().run("config dump")) {
             String name = entry.path("name").asText();
-            String refusal = OptionCheck.refusal(name, entry.path("value").asText());
-            if (refusal != null || OptionCheck.isIdle(name)) {
+            String refusal =
+                    OptionSupportCheck.refusal(name, entry.path("value").asText());
+            if (refusal != null || OptionSupportCheck.hasNoEffect(name)) {
                 out.println(
                         "warning: ceph config, section " + entry.path("section").asText() + ": "
-                                + (refusal == null ? OptionCheck.remark(name) : refusal));
+                                + (refusal == null ? OptionSupportCheck.remark(name) : refusal));
             }
         }
     }

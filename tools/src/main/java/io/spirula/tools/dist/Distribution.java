@@ -1,6 +1,6 @@
 package io.spirula.tools.dist;
 
-import io.spirula.tools.vstart.Folders;
+import io.spirula.tools.vstart.Directories;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -63,7 +63,7 @@ public final class Distribution {
     public static void main(String[] args) throws Exception {
         Distribution distribution = new Distribution(Path.of(args[0]).toAbsolutePath());
         Files.deleteIfExists(distribution.lib.resolve("jdk"));
-        Folders.delete(distribution.home);
+        Directories.delete(distribution.home);
         String[] classPath = args[3].split(File.pathSeparator);
         classPath[0] = args[2]; // Maven lists this module's classes first.
         distribution.jars(classPath);

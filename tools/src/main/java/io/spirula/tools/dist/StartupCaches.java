@@ -1,6 +1,6 @@
 package io.spirula.tools.dist;
 
-import io.spirula.tools.vstart.Folders;
+import io.spirula.tools.vstart.Directories;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -55,7 +55,7 @@ final class StartupCaches {
             if (!serveS3(List.of("--standalone", work.resolve("s3").toString()), STANDALONE_OBJECTS, work)) {
                 failed.add("radosgw --standalone");
             }
-            Folders.delete(work.resolve("s3"));
+            Directories.delete(work.resolve("s3"));
             if (!failed.isEmpty()) {
                 System.out.println("start-up caches: these training runs failed, their commands start slower: " + failed
                         + "; see " + work.resolve("training.log"));

@@ -2,12 +2,12 @@ package io.spirula.tools.erasure;
 
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.types.Errno;
-import io.spirula.erasure.CheckedProfile;
 import io.spirula.erasure.ErasureCode;
 import io.spirula.erasure.InvalidProfileException;
+import io.spirula.erasure.ValidatedProfile;
 import io.spirula.tools.CommandFailed;
-import io.spirula.tools.Tool;
-import io.spirula.tools.cli.Help;
+import io.spirula.tools.ToolSupport;
+import io.spirula.tools.cli.HelpHandler;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * Ends with exit code 1 after every error.
  */
 public final class ErasureCodeTool {
-    private static final Help HELP = new Help("ceph-erasure-code-tool", ErasureCodeTool.class);
+    private static final HelpHandler HELP = new HelpHandler("ceph-erasure-code-tool", ErasureCodeTool.class);
     private static final List<String> PARAMETERS = List.of("chunk_count", "data_chunk_count", "coding_chunk_count");
     private static final List<String> PLUGINS = List.of("jerasure", "isa", "lrc", "shec", "clay");
     private static final String USAGE = """
@@ -52,7 +52,7 @@ public final class ErasureCodeTool {
     private ErasureCodeTool() {}
 
     public static void main(String[] args) {
-        Tool.exit(out -> run(List.of(args), System.getenv(), out, System.err));
+        ToolSupport.exit(out -> run(List.of(args), System.getenv(), out, System.err));
     }
 
     /** Runs the command and returns its exit code. */
@@ -61,8 +61,8 @@ public final class ErasureCodeTool {
             return 0;
         }
         try {
-            List<String> words = Tool.clientOptions(args, environment).rest();
-            if (words.isEmpty() || Tool.wantsHelp(words.subList(0, 1))) {
+            List<String> words = ToolSupport.clientOptions(args, environment).rest();
+            if (words.isEmpty() || ToolSupport.wantsHelp(words.subList(0, 1))) {
                 out.print(USAGE);
                 return 0;
             }
@@ -124,7 +124,7 @@ public final class ErasureCodeTool {
             throw misuse("invalid profile: plugin not specified");
         }
         try {
-            return CheckedProfile.of(profile).code();
+            return ValidatedProfile.of(profile).code();
         } catch (InvalidProfileException e) {
             String plugin = profile.getOrDefault("plugin", "");
             String loaded = PLUGINS.contains(plugin) ? "load: " + plugin + " " : "";
@@ -149,13 +149,13 @@ public final class ErasureCodeTool {
         }
     }
 
-    private static Stripes stripes(ErasureCode code, String stripeUnit) {
+    private static StripeCodec stripes(ErasureCode code, String stripeUnit) {
         int unit = positive(stripeUnit, "invalid stripe unit");
         int padded = code.chunkSize(unit * code.dataChunks());
         if (padded != unit) {
             throw misuse("invalid stripe unit: " + unit + " would be padded to " + padded);
         }
-        return new Stripes(code, unit);
+        return new StripeCodec(code, unit);
     }
 
     private static int positive(String text, String complaint) {
@@ -180,7 +180,7 @@ public final class ErasureCodeTool {
         return Stream.of(text.split(",", -1)).map(ErasureCodeTool::number).toList();
     }
 
-    private static void encode(Stripes stripes, List<Integer> wanted, String file) throws IOException {
+    private static void encode(StripeCodec stripes, List<Integer> wanted, String file) throws IOException {
         byte[][] chunks = stripes.encode(read(file));
         for (int chunk : wanted) {
             if (chunk >= 0 && chunk < chunks.length && chunks[chunk].length > 0) {
@@ -189,7 +189,7 @@ public final class ErasureCodeTool {
         }
     }
 
-    private static void decode(Stripes stripes, List<Integer> available, String file) throws IOException {
+    private static void decode(StripeCodec stripes, List<Integer> available, String file) throws IOException {
         Map<Integer, byte[]> chunks = new TreeMap<>();
         for (int chunk : available) {
             chunks.put(chunk, read(file + "." + chunk));

@@ -4,7 +4,7 @@ import io.spirula.common.admin.DaemonLog;
 import io.spirula.common.config.CommonOptions;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
-import io.spirula.common.config.OptionCheck;
+import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.types.EntityType;
 import java.util.List;
 import java.util.function.ToIntBiFunction;
@@ -22,7 +22,7 @@ final class DaemonLaunch {
     }
 
     private static int run(List<String> arguments, EntityType type, ToIntBiFunction<List<String>, DaemonLog> daemon) {
-        int answered = new InformationOptions(type, System.out, System.err).answer(arguments, System.getenv());
+        int answered = new HelpAndVersionOptions(type, System.out, System.err).answer(arguments, System.getenv());
         if (answered >= 0) {
             return answered;
         }
@@ -33,7 +33,7 @@ final class DaemonLaunch {
             return daemon.applyAsInt(arguments, DaemonLog.NONE); // The daemon reports the same error.
         }
         try {
-            if (ProcessOwner.change(config)) {
+            if (PrivilegeDrop.change(config)) {
                 // The daemon reads its configuration again, and must not miss a file that only root can see.
                 String file = config.file().source();
                 if (!read(arguments, type).file().source().equals(file)) {
@@ -42,7 +42,7 @@ final class DaemonLaunch {
             }
             boolean mkfs = arguments.contains("--mkfs");
             DaemonLog log = DaemonLogging.start(config, mkfs);
-            OptionCheck.atStart(type, config.localValues());
+            OptionSupportCheck.atStart(type, config.localValues());
             try (PidFile _ = mkfs ? null : PidFile.write(config)) {
                 return daemon.applyAsInt(arguments, log);
             }
@@ -53,7 +53,7 @@ final class DaemonLaunch {
     }
 
     private static Config read(List<String> arguments, EntityType type) {
-        return CommonOptions.parse(arguments, type, CommonOptions.Kind.DAEMON, System.getenv())
+        return CommonOptions.parse(arguments, type, CommonOptions.ProgramKind.DAEMON, System.getenv())
                 .config();
     }
 }

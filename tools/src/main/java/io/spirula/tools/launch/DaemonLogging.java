@@ -49,7 +49,7 @@ public final class DaemonLogging extends ContextAwareBase implements Configurato
         // Kafka's client logs its whole configuration and each attempt to connect. The gateway reports the outcome.
         root.getLoggerContext().getLogger("org.apache.kafka").setLevel(Level.ERROR);
         Logger log = root.getLoggerContext().getLogger(Config.class);
-        config.complaints().forEach(log::warn);
+        config.warnings().forEach(log::warn);
         return new LogbackLog(root.getLoggerContext(), targets);
     }
 

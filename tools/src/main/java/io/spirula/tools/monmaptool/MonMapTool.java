@@ -4,8 +4,8 @@ import static io.spirula.common.config.GlobalConf.FSID;
 
 import io.spirula.common.config.CommonOptions;
 import io.spirula.common.config.ConfigException;
-import io.spirula.common.config.MonHosts;
-import io.spirula.common.config.SystemNames;
+import io.spirula.common.config.MonHostParser;
+import io.spirula.common.config.SystemNameService;
 import io.spirula.common.daemon.DaemonOptions;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
@@ -14,8 +14,8 @@ import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Uuid;
 import io.spirula.tools.CommandFailed;
-import io.spirula.tools.Tool;
-import io.spirula.tools.cli.Help;
+import io.spirula.tools.ToolSupport;
+import io.spirula.tools.cli.HelpHandler;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class MonMapTool {
     private static final String ME = "monmaptool: ";
     private static final int FAILED = 255;
-    private static final Duration LOOKUP_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(30);
     private static final String USAGE = """
         usage: monmaptool [--print] [--create [--clobber] [--fsid uuid]]
                 [--add name 1.2.3.4:567] [--addv name [v2:1.2.3.4:567,v1:1.2.3.4:568]] [--rm name]
@@ -62,7 +62,8 @@ public final class MonMapTool {
     }
 
     public static void main(String[] args) {
-        Tool.exit(out -> run(List.of(args), System.getenv(), Instant.now(), new SecureRandom(), out, System.err));
+        ToolSupport.exit(
+                out -> run(List.of(args), System.getenv(), Instant.now(), new SecureRandom(), out, System.err));
     }
 
     /** Runs the command and returns its exit code. */
@@ -73,18 +74,18 @@ public final class MonMapTool {
             RandomGenerator random,
             PrintStream out,
             PrintStream err) {
-        if (Help.answerFromUsage(() -> USAGE, args, out)) {
+        if (HelpHandler.answerFromUsage(() -> USAGE, args, out)) {
             return 0;
         }
         if (args.isEmpty()) {
             err.println(ME + "-h or --help for usage");
             return 1;
-        } else if (Tool.wantsHelp(args)) {
+        } else if (ToolSupport.wantsHelp(args)) {
             out.print(USAGE);
             return 0;
         }
         try {
-            CommonOptions common = Tool.clientOptions(args, environment);
+            CommonOptions common = ToolSupport.clientOptions(args, environment);
             boolean isFsidGiven = args.stream().anyMatch(a -> a.equals("--fsid") || a.startsWith("--fsid="));
             MonMapTool tool = new MonMapTool(out, isFsidGiven);
             Path file = tool.parse(new ArrayDeque<>(common.rest()));
@@ -132,7 +133,7 @@ public final class MonMapTool {
     private static EntityAddrs addrs(String text) {
         String group = text.contains(",") && !text.startsWith("[") ? "[" + text + "]" : text;
         try {
-            return MonHosts.all(group, new SystemNames(LOOKUP_PATIENCE)).stream()
+            return MonHostParser.all(group, new SystemNameService(LOOKUP_TIMEOUT)).stream()
                     .findFirst()
                     .orElseThrow(() -> new ConfigException("no address"));
         } catch (ConfigException e) {

@@ -8,19 +8,19 @@ import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.CommonOptions;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
-import io.spirula.common.config.MonHosts;
+import io.spirula.common.config.MonHostParser;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
 import io.spirula.librados.RadosException;
-import io.spirula.mon.daemon.RebuiltStore;
+import io.spirula.mon.daemon.MonStoreRebuilder;
 import io.spirula.mon.store.RocksKeyValueStore;
 import io.spirula.mon.store.StoreFailure;
 import io.spirula.tools.CommandFailed;
-import io.spirula.tools.Tool;
-import io.spirula.tools.cli.Help;
+import io.spirula.tools.ToolSupport;
+import io.spirula.tools.cli.HelpHandler;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ import java.util.Map;
  * needed to repair a cluster. Source of its behaviour: tools/ceph_monstore_tool.cc.
  */
 public final class MonstoreTool {
-    private static final Help HELP = new Help("ceph-monstore-tool", MonstoreTool.class);
+    private static final HelpHandler HELP = new HelpHandler("ceph-monstore-tool", MonstoreTool.class);
 
     private final Config config;
     private final PrintStream out;
@@ -45,7 +45,7 @@ public final class MonstoreTool {
     }
 
     public static void main(String[] args) {
-        Tool.exit(out -> run(List.of(args), System.getenv(), out, System.err));
+        ToolSupport.exit(out -> run(List.of(args), System.getenv(), out, System.err));
     }
 
     /** Runs the command and returns its exit code. */
@@ -58,13 +58,13 @@ public final class MonstoreTool {
             CommonOptions common = CommonOptions.parse(
                     dashes < 0 ? args : args.subList(0, dashes),
                     args.contains("backup") ? EntityType.CLIENT : EntityType.MON,
-                    CommonOptions.Kind.CLIENT,
+                    CommonOptions.ProgramKind.CLIENT,
                     environment);
             List<String> words = new ArrayList<>(common.rest());
             if (dashes >= 0) {
                 words.addAll(args.subList(dashes + 1, args.size()));
             }
-            if (Tool.wantsHelp(words)) {
+            if (ToolSupport.wantsHelp(words)) {
                 out.print(HELP.table().overview());
                 return 0;
             }
@@ -86,29 +86,29 @@ public final class MonstoreTool {
         }
     }
 
-    private int run(Path folder, String command, List<String> words, PrintStream err) throws IOException {
+    private int run(Path directory, String command, List<String> words, PrintStream err) throws IOException {
         switch (command) {
-            case "dump-keys" -> dumpKeys(folder);
-            case "rebuild" -> rebuild(folder, words);
+            case "dump-keys" -> dumpKeys(directory);
+            case "rebuild" -> rebuild(directory, words);
             case "backup" -> {
                 if (!words.isEmpty()) {
                     throw new ConfigException("unrecognised option '" + words.getFirst() + "'");
                 }
-                BackupFile backup = BackupFile.take(config);
-                backup.write(folder);
+                ClusterBackupFile backup = ClusterBackupFile.take(config);
+                backup.write(directory);
                 out.println("wrote the " + backup);
             }
-            case "check-backup" -> out.println("intact " + BackupFile.read(folder));
+            case "check-backup" -> out.println("intact " + ClusterBackupFile.read(directory));
             case "restore" -> {
-                return new Restore(words).run(folder, out, err);
+                return new RestoreCommand(words).run(directory, out, err);
             }
             default -> throw new ConfigException("Unrecognized command: " + command);
         }
         return 0;
     }
 
-    private void dumpKeys(Path folder) {
-        try (RocksKeyValueStore store = RocksKeyValueStore.open(folder.resolve("store.db"))) {
+    private void dumpKeys(Path directory) {
+        try (RocksKeyValueStore store = RocksKeyValueStore.open(directory.resolve("store.db"))) {
             store.scanAll("", "", (prefix, key, value) -> {
                 out.println(prefix + " / " + key);
                 return true;
@@ -116,7 +116,7 @@ public final class MonstoreTool {
         }
     }
 
-    private void rebuild(Path folder, List<String> words) throws IOException {
+    private void rebuild(Path directory, List<String> words) throws IOException {
         String keyringFile = null;
         List<String> ids = new ArrayList<>();
         while (!words.isEmpty()) {
@@ -133,8 +133,8 @@ public final class MonstoreTool {
                 throw new ConfigException("unrecognised option '" + word + "'");
             }
         }
-        if (!RocksKeyValueStore.exists(folder.resolve("store.db"))) {
-            throw new ConfigException("there is no store in '" + folder
+        if (!RocksKeyValueStore.exists(directory.resolve("store.db"))) {
+            throw new ConfigException("there is no store in '" + directory
                     + "': collect what the OSDs know first, with ceph-objectstore-tool --op update-mon-db");
         }
         Keyring keyring = keyringFile == null
@@ -142,7 +142,7 @@ public final class MonstoreTool {
                 : Keyring.load(Path.of(keyringFile)).requireAllUsable();
         check(keyring);
         List<MonInfo> monitors = monitors(ids);
-        try (RebuiltStore store = RebuiltStore.open(folder)) {
+        try (MonStoreRebuilder store = MonStoreRebuilder.open(directory)) {
             int epoch = store.finish(monitors, keyring, Instant.now());
             out.println("rebuilt the store: OSD map " + epoch + ", "
                     + keyring.entries().size() + " keys, monitors "
@@ -175,7 +175,7 @@ public final class MonstoreTool {
             throw new ConfigException("no initial monitors: set their addresses with mon_host in ceph.conf (-c FILE) or"
                     + " with --mon-host=ADDRESSES");
         }
-        List<EntityAddrs> addrs = MonHosts.parse(hosts);
+        List<EntityAddrs> addrs = MonHostParser.parse(hosts);
         List<String> ids =
                 given.isEmpty() ? List.of(config.get(MON_INITIAL_MEMBERS).trim().split("[,;\\s]+")) : given;
         if (ids.size() > addrs.size() || ids.getFirst().isEmpty()) {

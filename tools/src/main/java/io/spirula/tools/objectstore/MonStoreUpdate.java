@@ -4,8 +4,8 @@ import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.EntityName;
-import io.spirula.mon.daemon.RebuiltStore;
-import io.spirula.osd.daemon.MetaStore;
+import io.spirula.mon.daemon.MonStoreRebuilder;
+import io.spirula.osd.daemon.OsdMetaStore;
 import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -19,18 +19,19 @@ import org.jspecify.annotations.Nullable;
  */
 record MonStoreUpdate(OfflineStore osd, Path data, PrintStream out) {
 
-    private record Maps(@Nullable Bytes full, @Nullable Bytes incremental) {}
+    private record EncodedOsdMaps(
+            @Nullable Bytes full, @Nullable Bytes incremental) {}
 
     void run(Path monStore) throws IOException {
-        MetaStore maps = osd.ask(MetaStore::open);
+        OsdMetaStore maps = osd.ask(OsdMetaStore::open);
         EntityName name = EntityName.parse("osd." + maps.superblock().whoami());
-        try (RebuiltStore rebuilt = RebuiltStore.open(monStore)) {
+        try (MonStoreRebuilder rebuilt = MonStoreRebuilder.open(monStore)) {
             rebuilt.cluster(maps.superblock().clusterFsid());
             addKey(rebuilt, name);
             int added = 0;
             for (int epoch = Math.max(1, maps.oldest()); epoch <= maps.newest(); epoch++) {
                 int wanted = epoch;
-                Maps some = osd.ask(s -> new Maps(maps.full(wanted), maps.incremental(wanted)));
+                EncodedOsdMaps some = osd.ask(s -> new EncodedOsdMaps(maps.full(wanted), maps.incremental(wanted)));
                 if (some.full() != null && rebuilt.addMap(epoch, some.full(), some.incremental())) {
                     added++;
                 }
@@ -41,7 +42,7 @@ record MonStoreUpdate(OfflineStore osd, Path data, PrintStream out) {
         }
     }
 
-    private void addKey(RebuiltStore rebuilt, EntityName name) throws IOException {
+    private void addKey(MonStoreRebuilder rebuilt, EntityName name) throws IOException {
         Path file = data.resolve("keyring");
         if (!Files.exists(file)) {
             out.println("ignoring keyring (" + file + "): can't open " + file + ": (2) No such file or directory");

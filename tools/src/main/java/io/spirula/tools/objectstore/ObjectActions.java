@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ObjectActions(
         OfflineStore store, CollectionId collection, ObjectId object, boolean force, InputStream in, PrintStream out) {
-    private static final int PAIRS_AT_ONCE = 1000;
+    private static final int OMAP_PAGE = 1000;
 
     /**
      * Runs an action on an object.
@@ -170,7 +170,7 @@ record ObjectActions(
         SortedMap<Bytes, Bytes> all = new TreeMap<>();
         SortedMap<Bytes, Bytes> page;
         do {
-            page = store.ask(s -> s.omap(collection, object, all.isEmpty() ? null : all.lastKey(), PAIRS_AT_ONCE));
+            page = store.ask(s -> s.omap(collection, object, all.isEmpty() ? null : all.lastKey(), OMAP_PAGE));
             all.putAll(page);
         } while (!page.isEmpty());
         return all;

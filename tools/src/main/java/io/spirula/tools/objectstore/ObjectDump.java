@@ -1,7 +1,7 @@
 package io.spirula.tools.objectstore;
 
 import io.spirula.common.command.Json;
-import io.spirula.common.format.Times;
+import io.spirula.common.format.TimeFormats;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.IntervalSet;
@@ -44,8 +44,8 @@ final class ObjectDump {
                 .put("last_reqid", info.lastReqId().toString())
                 .put("user_version", info.userVersion())
                 .put("size", info.size())
-                .put("mtime", Times.local(info.mtime()))
-                .put("local_mtime", Times.local(info.localMtime()))
+                .put("mtime", TimeFormats.local(info.mtime()))
+                .put("local_mtime", TimeFormats.local(info.localMtime()))
                 .put("lost", info.hasFlag(ObjectInfo.FLAG_LOST) ? 1 : 0)
                 .put("flags", info.flagNames())
                 .put("truncate_seq", info.truncateSequence())

@@ -9,8 +9,8 @@ import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.mon.store.StoreFailure;
 import io.spirula.osd.OsdException;
-import io.spirula.osd.daemon.MetaStore;
-import io.spirula.osd.peering.PgCompleteness;
+import io.spirula.osd.daemon.OsdMetaStore;
+import io.spirula.osd.peering.OfflinePgMarks;
 import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.StoreException;
@@ -19,8 +19,8 @@ import io.spirula.osd.store.extent.StoreCheck;
 import io.spirula.osd.store.rocks.RocksStore;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.CommandLine;
-import io.spirula.tools.Tool;
-import io.spirula.tools.cli.Help;
+import io.spirula.tools.ToolSupport;
+import io.spirula.tools.cli.HelpHandler;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  * stores. Source of its behaviour: tools/ceph_objectstore_tool.cc.
  */
 public final class ObjectstoreTool {
-    private static final Help HELP = new Help("ceph-objectstore-tool", ObjectstoreTool.class);
-    private static final int LISTED_AT_ONCE = 1000;
+    private static final HelpHandler HELP = new HelpHandler("ceph-objectstore-tool", ObjectstoreTool.class);
+    private static final int LIST_PAGE = 1000;
 
     /** The operations and actions that change the store. All others open it read-only. */
     private static final Set<String> WRITING = Set.of(
@@ -62,7 +62,7 @@ public final class ObjectstoreTool {
     private static final Set<String> WITH_FILE = Set.of("export", "export-remove", "import");
 
     private @Nullable Path data;
-    private @Nullable CollectionId group;
+    private @Nullable CollectionId selectedPg;
     private @Nullable String operation;
     private @Nullable Path monStore;
     private @Nullable Path file;
@@ -81,7 +81,7 @@ public final class ObjectstoreTool {
     }
 
     public static void main(String[] args) {
-        Tool.exit(out -> run(List.of(args), System.in, out, System.err));
+        ToolSupport.exit(out -> run(List.of(args), System.in, out, System.err));
     }
 
     /** Runs the command and returns its exit code. */
@@ -91,11 +91,11 @@ public final class ObjectstoreTool {
         }
         ObjectstoreTool tool = new ObjectstoreTool(in, out, err);
         try {
-            if (args.isEmpty() || Tool.wantsHelp(args)) {
+            if (args.isEmpty() || ToolSupport.wantsHelp(args)) {
                 out.print(HELP.table().overview());
                 return args.isEmpty() ? 1 : 0;
             }
-            tool.parse(CommonOptions.parse(args, EntityType.OSD, CommonOptions.Kind.CLIENT, System.getenv())
+            tool.parse(CommonOptions.parse(args, EntityType.OSD, CommonOptions.ProgramKind.CLIENT, System.getenv())
                     .rest());
             return tool.run();
         } catch (CommandFailed e) {
@@ -128,7 +128,7 @@ public final class ObjectstoreTool {
                 }
                 case "--head" -> headsOnly = true;
                 case "--data-path" -> data = Path.of(line.value());
-                case "--pgid" -> group = StoredObjectName.collection(line.value());
+                case "--pgid" -> selectedPg = StoredObjectName.collection(line.value());
                 case "--op" -> operation = line.value();
                 case "--mon-store-path" -> monStore = Path.of(line.value());
                 case "--type", "--format" -> line.value(); // The store's type is detected, and there is one format.
@@ -202,7 +202,7 @@ public final class ObjectstoreTool {
         switch (name) {
             case "list" ->
                 find(store, words.isEmpty() ? null : words.getFirst()).forEach(out::println);
-            case "list-pgs" -> groups(store).forEach(id -> out.println(StoredObjectName.text(id)));
+            case "list-pgs" -> pgs(store).forEach(id -> out.println(StoredObjectName.text(id)));
             case "info" -> {
                 CollectionId id = required(store);
                 PgInfo info = store.ask(s -> PgPeering.info(s, Objects.requireNonNull(id.pg())));
@@ -230,7 +230,7 @@ public final class ObjectstoreTool {
                 ShardPgId pg = Objects.requireNonNull(required(store).pg());
                 out.println("Marking complete ");
                 store.submit(store.ask(s ->
-                        PgCompleteness.markComplete(s, pg, MetaStore.open(s).newest())));
+                        OfflinePgMarks.markComplete(s, pg, OsdMetaStore.open(s).newest())));
                 out.println("Marking complete succeeded");
             }
             case "update-mon-db" -> {
@@ -274,31 +274,31 @@ public final class ObjectstoreTool {
 
     private void importPg(OfflineStore store) throws IOException {
         if (!isDryRun) {
-            store.run(PgCompleteness::removeUnfinishedImports);
+            store.run(OfflinePgMarks::removeUnfinishedImports);
             store.reclaim();
         }
         try (InputStream input = file == null ? in : Files.newInputStream(file)) {
-            new PgImport(store, force, isDryRun, out).run(input, group == null ? null : group.pg());
+            new PgImport(store, force, isDryRun, out).run(input, selectedPg == null ? null : selectedPg.pg());
         }
     }
 
     /** Returns the PGs, without the remains of interrupted imports. */
-    private static List<CollectionId> groups(OfflineStore store) {
+    private static List<CollectionId> pgs(OfflineStore store) {
         return store.ask(s -> s.collections().stream()
-                .filter(c -> c.pg() != null && !PgCompleteness.isBeingImported(s, c.pg()))
+                .filter(c -> c.pg() != null && !OfflinePgMarks.isBeingImported(s, c.pg()))
                 .sorted()
                 .toList());
     }
 
     private CollectionId required(OfflineStore store) {
-        if (group == null || group.pg() == null) {
+        if (selectedPg == null || selectedPg.pg() == null) {
             throw new CommandFailed("Must provide pgid");
         }
-        return existing(store, group);
+        return existing(store, selectedPg);
     }
 
     private static CollectionId existing(OfflineStore store, CollectionId id) {
-        if (!id.equals(CollectionId.META) && !groups(store).contains(id)) {
+        if (!id.equals(CollectionId.META) && !pgs(store).contains(id)) {
             throw new CommandFailed("PG '" + StoredObjectName.text(id) + "' not found");
         }
         return id;
@@ -309,13 +309,13 @@ public final class ObjectstoreTool {
      * returns all PGs.
      */
     private List<CollectionId> chosen(OfflineStore store) {
-        if (group == null) {
-            return groups(store);
+        if (selectedPg == null) {
+            return pgs(store);
         }
-        ShardPgId wanted = group.pg();
+        ShardPgId wanted = selectedPg.pg();
         List<CollectionId> shards = wanted == null || wanted.shard() != ShardPgId.NO_SHARD
                 ? List.of()
-                : groups(store).stream()
+                : pgs(store).stream()
                         .filter(id -> Objects.requireNonNull(id.pg()).pg().equals(wanted.pg()))
                         .toList();
         return shards.isEmpty() ? List.of(required(store)) : shards;
@@ -328,7 +328,7 @@ public final class ObjectstoreTool {
             ObjectId from = ObjectId.MIN;
             while (true) {
                 ObjectId next = from;
-                List<ObjectId> some = store.ask(s -> s.list(collection, next, ObjectId.MAX, LISTED_AT_ONCE));
+                List<ObjectId> some = store.ask(s -> s.list(collection, next, ObjectId.MAX, LIST_PAGE));
                 for (ObjectId object : some) {
                     boolean wanted = (name == null || object.name().utf8().equals(name))
                             && (!headsOnly || object.snap() == ObjectId.HEAD);
@@ -336,7 +336,7 @@ public final class ObjectstoreTool {
                         found.add(new StoredObjectName(collection, object));
                     }
                 }
-                if (some.size() < LISTED_AT_ONCE) {
+                if (some.size() < LIST_PAGE) {
                     break;
                 }
                 from = some.getLast();

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /** The store of a stopped OSD, opened by a command. Every method waits until its operation is complete. */
 final class OfflineStore implements AutoCloseable {
     private static final long DEADLINE_MINUTES = 10;
-    private static final int RECLAIMED_AT_ONCE = 256;
+    private static final int RECLAIM_BATCH = 256;
 
     private final NettyReactor reactor;
     private final CompletableFuture<Void> broken = new CompletableFuture<>();
@@ -73,7 +73,7 @@ final class OfflineStore implements AutoCloseable {
     /** Reads a range of an object. A length of 0 reads up to the object's end. */
     Bytes read(CollectionId collection, ObjectId object, long offset, long length) {
         CompletableFuture<Bytes> result = new CompletableFuture<>();
-        reactor.execute(() -> store.read(collection, object, offset, length, new ObjectStore.ReadDone() {
+        reactor.execute(() -> store.read(collection, object, offset, length, new ObjectStore.ReadCallback() {
             @Override
             public void done(Bytes data) {
                 result.complete(data);
@@ -98,7 +98,7 @@ final class OfflineStore implements AutoCloseable {
     void reclaim() {
         while (true) {
             CompletableFuture<Boolean> durable = new CompletableFuture<>();
-            if (!ask(s -> s.reclaim(RECLAIMED_AT_ONCE, () -> durable.complete(true)))) {
+            if (!ask(s -> s.reclaim(RECLAIM_BATCH, () -> durable.complete(true)))) {
                 return;
             }
             await(durable);

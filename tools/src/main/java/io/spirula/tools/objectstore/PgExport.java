@@ -5,8 +5,8 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.pg.ObjectInfo;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.daemon.MetaStore;
-import io.spirula.osd.peering.PgCompleteness;
+import io.spirula.osd.daemon.OsdMetaStore;
+import io.spirula.osd.peering.OfflinePgMarks;
 import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.pglog.PgMeta;
 import io.spirula.osd.store.CollectionId;
@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Writes a stored PG to an {@link ExportFile}, a few mebibytes at a time.
+ * Writes a stored PG to an {@link PgExportFile}, a few mebibytes at a time.
  *
  * <p>Damage ends the export unless it is forced. A forced export never presents a loss as a deletion: a damaged object
  * enters the exported PG's missing set. If not even the version of an object is known, the exported PG is marked
@@ -40,7 +40,7 @@ import java.util.SortedMap;
  */
 final class PgExport {
     private static final int BATCH_BYTES = 4 << 20;
-    private static final int AT_ONCE = 1000;
+    private static final int BATCH_ITEMS = 1000;
 
     private final OfflineStore store;
     private final ShardPgId pg;
@@ -93,14 +93,14 @@ final class PgExport {
     }
 
     void writeTo(OutputStream out) throws IOException {
-        PgPeering.Stored stored = store.ask(s -> PgPeering.stored(s, pg));
-        ExportFile.Writer file = new ExportFile.Writer(out);
+        PgPeering.StoredInfo stored = store.ask(s -> PgPeering.stored(s, pg));
+        PgExportFile.Writer file = new PgExportFile.Writer(out);
         file.write(begin(stored));
         ObjectId pgmeta = PgMeta.objectOf(pg);
         try {
             copy(pgmeta, file);
         } catch (StoreException e) {
-            giveUp("the PG's log", e);
+            skipOrFail("the PG's log", e);
             isIncomplete = true;
         }
         ObjectId from = ObjectId.MIN;
@@ -113,28 +113,28 @@ final class PgExport {
             from = page.getLast();
         }
         if (isIncomplete) {
-            batch.addAll(PgCompleteness.noteLoss(stored));
+            batch.addAll(OfflinePgMarks.noteLoss(stored));
             err.println("The exported copy is incomplete: it needs backfill, or --op mark-complete after its import");
         }
         flush(file);
-        file.write(new ExportFile.End());
+        file.write(new PgExportFile.End());
     }
 
-    private ExportFile.Begin begin(PgPeering.Stored stored) {
+    private PgExportFile.Begin begin(PgPeering.StoredInfo stored) {
         int written = stored.info().lastUpdate().epoch();
         try {
             written = store.ask(s -> PgPeering.info(s, pg)).lastUpdate().epoch();
         } catch (StoreException | MalformedInput e) {
             isIncomplete = true;
-            giveUp("the PG's log", StoreException.damaged(String.valueOf(e.getMessage()), e));
+            skipOrFail("the PG's log", StoreException.damaged(String.valueOf(e.getMessage()), e));
         }
-        MetaStore meta = store.ask(MetaStore::open);
+        OsdMetaStore meta = store.ask(OsdMetaStore::open);
         int epoch = map(meta, stored.epoch()).isEmpty() ? Math.max(stored.epoch(), meta.oldest()) : stored.epoch();
-        return new ExportFile.Begin(
+        return new PgExportFile.Begin(
                 meta.superblock().clusterFsid(), pg, epoch, Math.max(epoch, written), map(meta, epoch));
     }
 
-    private Bytes map(MetaStore meta, int epoch) {
+    private Bytes map(OsdMetaStore meta, int epoch) {
         return store.ask(
                 _ -> StoreException.unlessFailed(() -> meta.full(epoch)).orElse(Bytes.EMPTY));
     }
@@ -147,12 +147,12 @@ final class PgExport {
         ObjectId from = after;
         for (long jump = 1; !from.max(); jump *= 2) {
             try {
-                return list(from, AT_ONCE).stream()
+                return list(from, BATCH_ITEMS).stream()
                         .filter(object -> !object.equals(after))
                         .toList();
             } catch (StoreException e) {
                 if (jump == 1) {
-                    giveUp("the list of objects after " + after, e);
+                    skipOrFail("the list of objects after " + after, e);
                     isIncomplete = true;
                 }
             }
@@ -181,24 +181,24 @@ final class PgExport {
         }
     }
 
-    private void copyOrLeaveOut(ObjectId object, ExportFile.Writer file) throws IOException {
+    private void copyOrLeaveOut(ObjectId object, PgExportFile.Writer file) throws IOException {
         try {
             copy(object, file);
         } catch (StoreException e) {
-            giveUp(new StoredObjectName(collection, object).toString(), e);
+            skipOrFail(new StoredObjectName(collection, object).toString(), e);
             batch.add(new ObjectChange.Remove(object));
             flush(file);
             Optional<ObjectInfo> info = store.ask(s -> StoreException.unlessFailed(
                     () -> ObjectInfo.read(s.attribute(collection, object, ObjectInfo.ATTRIBUTE))));
             if (info.isPresent() && !object.name().isEmpty() && !isIncomplete) {
-                file.write(new ExportFile.Missing(object, info.get().version()));
+                file.write(new PgExportFile.MissingObject(object, info.get().version()));
             } else {
                 isIncomplete = true;
             }
         }
     }
 
-    private void giveUp(String what, StoreException why) {
+    private void skipOrFail(String what, StoreException why) {
         if (!force) {
             throw new CommandFailed(
                     "can't read " + what + ": " + why.getMessage() + ". With --force, the export leaves it out");
@@ -207,11 +207,11 @@ final class PgExport {
         err.println("Left out " + what + ": " + why.getMessage());
     }
 
-    private record Metadata(
+    private record ExportedMetadata(
             long size, SortedMap<Bytes, Bytes> attributes, Bytes omapHeader, List<ObjectStore.Extent> extents) {}
 
-    private void copy(ObjectId object, ExportFile.Writer file) throws IOException {
-        Metadata metadata = store.ask(s -> new Metadata(
+    private void copy(ObjectId object, PgExportFile.Writer file) throws IOException {
+        ExportedMetadata metadata = store.ask(s -> new ExportedMetadata(
                 s.size(collection, object),
                 s.attributes(collection, object),
                 s.omapHeader(collection, object),
@@ -238,24 +238,24 @@ final class PgExport {
         if (!header.isEmpty()) {
             add(new ObjectChange.OmapSetHeader(object, header), header.size(), file);
         }
-        SortedMap<Bytes, Bytes> pairs = store.ask(s -> s.omap(collection, object, null, AT_ONCE, BATCH_BYTES));
+        SortedMap<Bytes, Bytes> pairs = store.ask(s -> s.omap(collection, object, null, BATCH_ITEMS, BATCH_BYTES));
         while (!pairs.isEmpty()) {
             add(new ObjectChange.OmapSet(object, pairs), ObjectStore.weight(pairs), file);
             Bytes last = pairs.lastKey();
-            pairs = store.ask(s -> s.omap(collection, object, last, AT_ONCE, BATCH_BYTES));
+            pairs = store.ask(s -> s.omap(collection, object, last, BATCH_ITEMS, BATCH_BYTES));
         }
     }
 
-    private void add(ObjectChange change, long bytes, ExportFile.Writer file) throws IOException {
+    private void add(ObjectChange change, long bytes, PgExportFile.Writer file) throws IOException {
         batch.add(change);
         batchBytes += bytes;
-        if (batchBytes >= BATCH_BYTES || batch.size() >= AT_ONCE) {
+        if (batchBytes >= BATCH_BYTES || batch.size() >= BATCH_ITEMS) {
             flush(file);
         }
     }
 
-    private void flush(ExportFile.Writer file) throws IOException {
-        file.write(new ExportFile.Changes(batch));
+    private void flush(PgExportFile.Writer file) throws IOException {
+        file.write(new PgExportFile.ObjectChanges(batch));
         batch.clear();
         batchBytes = 0;
     }

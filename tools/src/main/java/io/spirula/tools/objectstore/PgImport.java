@@ -4,14 +4,14 @@ import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.maps.OsdMap;
-import io.spirula.common.maps.PgLineage;
+import io.spirula.common.maps.PgSplitMerge;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
-import io.spirula.osd.daemon.MetaStore;
+import io.spirula.osd.daemon.OsdMetaStore;
 import io.spirula.osd.daemon.PoolCompression;
-import io.spirula.osd.peering.PgCompleteness;
+import io.spirula.osd.peering.OfflinePgMarks;
 import io.spirula.osd.peering.PgPeering;
 import io.spirula.osd.pglog.PgMeta;
 import io.spirula.osd.store.CollectionId;
@@ -31,9 +31,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a PG from an {@link ExportFile}. The PG keeps its epoch, so the OSD takes it through all later maps, with
+ * Creates a PG from an {@link PgExportFile}. The PG keeps its epoch, so the OSD takes it through all later maps, with
  * their splits and merges, when it starts. Until the last transaction, the PG is
- * {@linkplain PgCompleteness#isBeingImported marked}. Source of the refusals and their exit codes: do_import in
+ * {@linkplain OfflinePgMarks#isBeingImported marked}. Source of the refusals and their exit codes: do_import in
  * tools/ceph_objectstore_tool.cc.
  *
  * @param force whether the PG is imported although the OSD lacks maps that the PG has not seen
@@ -49,8 +49,8 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
      * @param expected the PG that the file must have, or null for any
      */
     void run(InputStream in, @Nullable ShardPgId expected) throws IOException {
-        ExportFile.Reader file = new ExportFile.Reader(in);
-        if (!(file.next() instanceof ExportFile.Begin begin)) {
+        PgExportFile.Reader file = new PgExportFile.Reader(in);
+        if (!(file.next() instanceof PgExportFile.Begin begin)) {
             throw new MalformedInput("the export does not begin with its PG");
         }
         ShardPgId pg = begin.pg();
@@ -68,7 +68,7 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
             throw e;
         }
         if (!isDryRun) {
-            store.submit(store.ask(s -> PgCompleteness.finishImport(s, pg)));
+            store.submit(store.ask(s -> OfflinePgMarks.finishImport(s, pg)));
             out.println("Import successful");
         }
     }
@@ -85,9 +85,9 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
      *
      * @throws CommandFailed if the OSD could not start with the PG
      */
-    private CollectionRange admit(ObjectStore objects, ExportFile.Begin begin, Transaction transaction) {
+    private CollectionRange admit(ObjectStore objects, PgExportFile.Begin begin, Transaction transaction) {
         ShardPgId pg = begin.pg();
-        MetaStore meta = MetaStore.open(objects);
+        OsdMetaStore meta = OsdMetaStore.open(objects);
         if (!begin.cluster().equals(meta.superblock().clusterFsid())) {
             throw new CommandFailed("Export came from different cluster with fsid " + begin.cluster());
         }
@@ -105,7 +105,7 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
                 .map(CollectionId::pg)
                 .filter(Objects::nonNull)
                 .filter(other -> other.pg().pool() == pg.pg().pool() && other.shard() == pg.shard())
-                .filter(other -> !PgCompleteness.isBeingImported(objects, other))
+                .filter(other -> !OfflinePgMarks.isBeingImported(objects, other))
                 .toList();
         if (others.contains(pg)) {
             throw new CommandFailed("pgid " + pg + " already exists");
@@ -128,8 +128,8 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
         for (ShardPgId other : others) {
             int since = Math.min(begin.epoch(), PgPeering.stored(objects, other).epoch());
             for (int count : pgNums.tailMap(since).values()) {
-                if (PgLineage.parent(other.pg().seed(), count)
-                        == PgLineage.parent(pg.pg().seed(), count)) {
+                if (PgSplitMerge.parent(other.pg().seed(), count)
+                        == PgSplitMerge.parent(pg.pg().seed(), count)) {
                     throw new CommandFailed(
                             SPLIT_OR_MERGE,
                             "pgid " + pg + " splits to or merges with " + other + ", which exists: use another OSD");
@@ -137,15 +137,15 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
             }
         }
         if (own == null) {
-            transaction.add(MetaStore.olderMap(begin.epoch(), begin.map()));
+            transaction.add(OsdMetaStore.olderMap(begin.epoch(), begin.map()));
         }
-        int bits = PgLineage.bits(pg.pg().seed(), pgNum);
-        PgCompleteness.beginImport(pg, bits, transaction);
+        int bits = PgSplitMerge.bits(pg.pg().seed(), pgNum);
+        OfflinePgMarks.beginImport(pg, bits, transaction);
         return new CollectionRange(CollectionId.of(pg), bits);
     }
 
     /** Returns the number of PGs in the pool, by the epochs of all stored maps that have the pool. */
-    private static NavigableMap<Integer, Integer> pgNums(MetaStore meta, ShardPgId pg) {
+    private static NavigableMap<Integer, Integer> pgNums(OsdMetaStore meta, ShardPgId pg) {
         NavigableMap<Integer, Integer> counts = new TreeMap<>();
         for (int epoch = Math.max(1, meta.oldest()); epoch <= meta.newest(); epoch++) {
             int count = pgNum(meta.full(epoch), pg);
@@ -168,24 +168,24 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
                 : OsdMap.CODEC.fromBytes(map).pool(pg.pg().pool());
     }
 
-    private void copy(ExportFile.Reader file, ShardPgId pg, CollectionRange range) throws IOException {
+    private void copy(PgExportFile.Reader file, ShardPgId pg, CollectionRange range) throws IOException {
         while (true) {
             switch (file.next()) {
-                case ExportFile.Changes(List<ObjectChange> changes) -> {
+                case PgExportFile.ObjectChanges(List<ObjectChange> changes) -> {
                     changes.forEach(change -> check(change, pg, range));
                     if (!isDryRun) {
                         apply(range.collection(), changes);
                     }
                 }
-                case ExportFile.Missing missing -> {
+                case PgExportFile.MissingObject missing -> {
                     out.println("Missing " + new StoredObjectName(range.collection(), missing.object()));
                     if (!isDryRun) {
                         store.submit(
-                                store.ask(s -> PgCompleteness.markMissing(s, pg, missing.object(), missing.version())));
+                                store.ask(s -> OfflinePgMarks.markMissing(s, pg, missing.object(), missing.version())));
                     }
                 }
-                case ExportFile.Begin _ -> throw new MalformedInput("the export has a second PG");
-                case ExportFile.End _ -> {
+                case PgExportFile.Begin _ -> throw new MalformedInput("the export has a second PG");
+                case PgExportFile.End _ -> {
                     return;
                 }
             }

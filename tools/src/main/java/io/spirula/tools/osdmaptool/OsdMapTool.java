@@ -8,10 +8,10 @@ import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.format.Numbers;
+import io.spirula.common.format.NumberFormats;
 import io.spirula.common.json.JsonFormatter;
-import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.OsdMapHealth;
 import io.spirula.common.maps.OsdMapIncremental;
 import io.spirula.common.maps.OsdState;
@@ -23,8 +23,8 @@ import io.spirula.crush.CrushEditor;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.MalformedCrushMap;
 import io.spirula.tools.CommandFailed;
-import io.spirula.tools.Tool;
-import io.spirula.tools.cli.Help;
+import io.spirula.tools.ToolSupport;
+import io.spirula.tools.cli.HelpHandler;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -45,14 +45,14 @@ public final class OsdMapTool {
     /** The exit code for an unreadable map. Upstream Ceph's tool returns -1. */
     private static final int UNREADABLE = 255;
 
-    private final Options options;
+    private final OsdMapToolOptions options;
     private final Config config;
     private final PrintStream out;
     private final PrintStream err;
     private OsdMap map = OsdMap.empty(Uuid.ZERO);
     private boolean modified;
 
-    private OsdMapTool(Options options, Config config, PrintStream out, PrintStream err) {
+    private OsdMapTool(OsdMapToolOptions options, Config config, PrintStream out, PrintStream err) {
         this.options = options;
         this.config = config;
         this.out = out;
@@ -60,12 +60,12 @@ public final class OsdMapTool {
     }
 
     public static void main(String[] args) {
-        Tool.exit(out -> run(args, out, System.err));
+        ToolSupport.exit(out -> run(args, out, System.err));
     }
 
     /** Runs the command and returns its exit code. */
     public static int run(String[] args, PrintStream out, PrintStream err) {
-        if (Help.answerFromUsage(() -> Usage.TEXT + Usage.OURS, List.of(args), out)) {
+        if (HelpHandler.answerFromUsage(() -> UsageText.TEXT + UsageText.OURS, List.of(args), out)) {
             return 0;
         }
         if (args.length == 0) {
@@ -73,8 +73,8 @@ public final class OsdMapTool {
             return FAILURE;
         }
         try {
-            CommonOptions common = Tool.clientOptions(List.of(args), environment(System.getenv()));
-            Options options = new Options(common.rest());
+            CommonOptions common = ToolSupport.clientOptions(List.of(args), environment(System.getenv()));
+            OsdMapToolOptions options = new OsdMapToolOptions(common.rest());
             options.pgBits =
                     options.pgBits < 0 ? common.config().get(OSD_PG_BITS).intValue() : options.pgBits;
             options.pgpBits =
@@ -101,8 +101,8 @@ public final class OsdMapTool {
 
     private void run() {
         if (options.help) {
-            out.print(Usage.TEXT);
-            out.print(Usage.OURS);
+            out.print(UsageText.TEXT);
+            out.print(UsageText.OURS);
             throw new CommandFailed(FAILURE);
         }
         if (!options.unsupported.isEmpty()) {
@@ -148,7 +148,7 @@ public final class OsdMapTool {
 
     private CommandFailed misuse(String message) {
         err.println(ME + message);
-        out.print(Usage.TEXT);
+        out.print(UsageText.TEXT);
         return new CommandFailed(FAILURE);
     }
 
@@ -163,7 +163,7 @@ public final class OsdMapTool {
         if (options.createSimple && options.numOsds < 1) {
             throw fail("osd count must be > 0");
         }
-        MapCreation creation = new MapCreation(config, Instant.now());
+        OsdMapFactory creation = new OsdMapFactory(config, Instant.now());
         map = options.createSimple ? creation.ofSize(options.numOsds) : creation.ofSections();
         if (options.withDefaultPool) {
             map = creation.withPool(map, options.pgBits, options.pgpBits);
@@ -182,9 +182,9 @@ public final class OsdMapTool {
     }
 
     /** Reads the maps of a range of epochs. Each is in a file that is named after its epoch. */
-    private void readRange(String folder) {
+    private void readRange(String directory) {
         for (long epoch = options.rangeFirst; epoch <= options.rangeLast; epoch++) {
-            String file = folder + "/" + epoch;
+            String file = directory + "/" + epoch;
             try {
                 Bytes bytes = MapFiles.read(file);
                 out.println(file + " got " + bytes.size() + " bytes");
@@ -200,7 +200,7 @@ public final class OsdMapTool {
     // ---- changes to the map in memory
 
     private void mark() {
-        List<Osd> osds = new ArrayList<>(map.osds());
+        List<OsdMapEntry> osds = new ArrayList<>(map.osds());
         if (options.markUpIn) {
             out.println("marking all OSDs up and in");
             CrushEditor crush = new CrushEditor(map.crushMap());
@@ -215,7 +215,7 @@ public final class OsdMapTool {
         }
         if (exists(options.markOut)) {
             out.println("marking OSD@" + options.markOut + " as out");
-            osds.set(options.markOut, up(osds.get(options.markOut)).withWeight(Osd.OUT));
+            osds.set(options.markOut, up(osds.get(options.markOut)).withWeight(OsdMapEntry.OUT));
         }
         if (exists(options.markUp)) {
             out.println("marking OSD@" + options.markUp + " as up");
@@ -267,7 +267,7 @@ public final class OsdMapTool {
                 crush.adjustItemWeight(osd, weight, true);
                 map = map.toBuilder().crush(crush.build()).build();
             }
-            out.println("Adjusted osd." + osd + " CRUSH weight to " + Numbers.plain(weight));
+            out.println("Adjusted osd." + osd + " CRUSH weight to " + NumberFormats.plain(weight));
             if (options.save) {
                 map = map.apply(OsdMapIncremental.after(map).build());
                 modified = true;
@@ -279,12 +279,12 @@ public final class OsdMapTool {
         return osd >= 0 && osd < map.maxOsd();
     }
 
-    private static Osd up(Osd osd) {
+    private static OsdMapEntry up(OsdMapEntry osd) {
         return osd.withState(osd.state() | OsdState.UP);
     }
 
-    private static Osd in(Osd osd) {
-        return osd.withWeight(Osd.IN).withState(osd.state() | OsdState.EXISTS);
+    private static OsdMapEntry in(OsdMapEntry osd) {
+        return osd.withWeight(OsdMapEntry.IN).withState(osd.state() | OsdState.EXISTS);
     }
 
     // ---- files
@@ -356,7 +356,7 @@ public final class OsdMapTool {
             new PlacementReport(map, options, new Random(), out).print();
         }
         if (options.testCrush) {
-            new RepeatedMapping(map, out).run();
+            new CrushStabilityCheck(map, out).run();
         }
     }
 

@@ -1,8 +1,8 @@
 package io.spirula.tools.osdmaptool;
 
-import io.spirula.common.format.Numbers;
-import io.spirula.common.maps.Osd;
+import io.spirula.common.format.NumberFormats;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.PgId;
@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  */
 final class PlacementReport {
     private final OsdMap map;
-    private final Options options;
+    private final OsdMapToolOptions options;
     private final RandomGenerator random;
     private final PrintStream out;
     private final int[] count;
@@ -32,7 +32,7 @@ final class PlacementReport {
      *
      * @param random the source of random numbers for {@code --test-random}, which places the PGs at random
      */
-    PlacementReport(OsdMap map, Options options, RandomGenerator random, PrintStream out) {
+    PlacementReport(OsdMap map, OsdMapToolOptions options, RandomGenerator random, PrintStream out) {
         this.map = map;
         this.options = options;
         this.random = random;
@@ -49,7 +49,7 @@ final class PlacementReport {
             }
         });
         byOsd();
-        sizes.forEach((size, groups) -> out.println("size " + size + "\t" + groups));
+        sizes.forEach((size, pgs) -> out.println("size " + size + "\t" + pgs));
     }
 
     private void pool(long id, PgPool pool) {
@@ -136,11 +136,11 @@ final class PlacementReport {
 
     /** Formats a number. NaN has a sign, as on the machines that Ceph runs on. */
     private static String number(double value) {
-        return Double.isNaN(value) ? "-nan" : Numbers.plain(value);
+        return Double.isNaN(value) ? "-nan" : NumberFormats.plain(value);
     }
 
     private static String share(int fixedPoint) {
-        return Numbers.plain(fixedPoint / (float) Osd.IN);
+        return NumberFormats.plain(fixedPoint / (float) OsdMapEntry.IN);
     }
 
     /** Returns the mapping of a placement group as text: {@code 3.5 raw ([4,3,0], p4) up (…) acting (…)}. */

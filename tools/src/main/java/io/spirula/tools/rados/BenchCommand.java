@@ -2,13 +2,13 @@ package io.spirula.tools.rados;
 
 import io.spirula.common.config.HostName;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.format.Numbers;
+import io.spirula.common.format.NumberFormats;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ListedObject;
 import io.spirula.librados.RadosException;
-import io.spirula.mgr.client.Requests;
+import io.spirula.mgr.client.RadosCalls;
 import io.spirula.tools.CommandFailed;
 import java.io.PrintStream;
 import java.util.Random;
@@ -22,7 +22,7 @@ final class BenchCommand {
 
     private BenchCommand() {}
 
-    static void run(Session s) {
+    static void run(RadosInvocation s) {
         int seconds;
         try {
             seconds = Integer.parseInt(s.words(2).get(0));
@@ -43,7 +43,7 @@ final class BenchCommand {
         }
     }
 
-    private static void write(Session s, int seconds, int slots, String runName) {
+    private static void write(RadosInvocation s, int seconds, int slots, String runName) {
         PrintStream out = s.out();
         int size = Math.clamp(s.arguments().size("block-size", 4 << 20), 1, MAX_OPERATION);
         long objectSize = s.arguments().size("object-size", size);
@@ -78,16 +78,16 @@ final class BenchCommand {
             out.flush();
             long begun = System.nanoTime();
             remove(s, done, runName);
-            out.println(
-                    "Clean up completed and total clean up time :" + Numbers.plain((System.nanoTime() - begun) / 1e9));
+            out.println("Clean up completed and total clean up time :"
+                    + NumberFormats.plain((System.nanoTime() - begun) / 1e9));
         }
     }
 
-    private static void read(Session s, int seconds, int slots, String runName, boolean random) {
+    private static void read(RadosInvocation s, int seconds, int slots, String runName, boolean random) {
         BenchObjects objects = find(s.io(), runName);
         if (objects == null || objects.operations() == 0) {
             throw new CommandFailed("Must write data before running a read benchmark!\nerror during benchmark: "
-                    + Texts.error(Errno.ENOENT) + "\nerror 2: " + Texts.error(Errno.ENOENT));
+                    + OutputFormats.error(Errno.ENOENT) + "\nerror 2: " + OutputFormats.error(Errno.ENOENT));
         }
         boolean verify = !s.arguments().has("--no-verify");
         AsyncIoCtx io = s.io().async();
@@ -109,24 +109,25 @@ final class BenchCommand {
     }
 
     /** Runs a benchmark and prints its progress and its result. Returns the number of completed operations. */
-    private static int measure(Session s, BenchEngine engine, boolean writes, int operationSize, long objectSize) {
+    private static int measure(
+            RadosInvocation s, BenchEngine engine, boolean writes, int operationSize, long objectSize) {
         BenchReport report = new BenchReport(s.out(), s.arguments().has("--show-time"), operationSize);
         engine.start();
-        BenchEngine.Snapshot result = report.follow(engine);
+        BenchEngine.Measurements result = report.follow(engine);
         RadosException error = engine.error();
         if (error != null) {
-            throw new CommandFailed("error during benchmark: " + Texts.error(error) + "\nerror " + error.errno() + ": "
-                    + error.getMessage());
+            throw new CommandFailed("error during benchmark: " + OutputFormats.error(error) + "\nerror " + error.errno()
+                    + ": " + error.getMessage());
         }
         report.summary(writes, objectSize, result);
         return result.finished();
     }
 
     private static @Nullable BenchObjects find(IoCtx io, String runName) {
-        return Requests.orNull(() -> BenchObjects.of(io.read(Bytes.of(runName), 0, 24), HostName.full()));
+        return RadosCalls.orNull(() -> BenchObjects.of(io.read(Bytes.of(runName), 0, 24), HostName.full()));
     }
 
-    static void cleanup(Session s) {
+    static void cleanup(RadosInvocation s) {
         String prefix = s.arguments().find("prefix");
         String runName = s.arguments().get("run-name", BenchObjects.DEFAULT_RUN);
         BenchObjects objects = prefix == null ? find(s.io(), runName) : null;
@@ -140,7 +141,7 @@ final class BenchCommand {
         s.out().println(PoolCommands.removeAll(found, s.io()));
     }
 
-    private static void remove(Session s, BenchObjects objects, String runName) {
+    private static void remove(RadosInvocation s, BenchObjects objects, String runName) {
         Stream<ListedObject> all = objects.names().map(name -> new ListedObject(s.io().namespace(), name, Bytes.EMPTY));
         String report = PoolCommands.removeAll(all, s.io());
         s.io().remove(runName);

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class BenchEngine {
     /** Starts an operation. Each slot has at most one operation in progress. */
-    interface Work {
+    interface OperationStarter {
         CompletableFuture<?> start(int operation, int slot);
     }
 
     /** The measurements of a benchmark so far, with times in seconds. */
-    record Snapshot(
+    record Measurements(
             double elapsed,
             int started,
             int finished,
@@ -36,7 +36,7 @@ final class BenchEngine {
         }
     }
 
-    private final Work work;
+    private final OperationStarter work;
     private final int slots;
     private final int maxOperations;
     private final long endNanos;
@@ -53,7 +53,7 @@ final class BenchEngine {
      *
      * @param maxOperations the maximum number of operations; 0 for no limit
      */
-    BenchEngine(int slots, int seconds, int maxOperations, Work work) {
+    BenchEngine(int slots, int seconds, int maxOperations, OperationStarter work) {
         this.slots = slots;
         this.maxOperations = maxOperations;
         this.work = work;
@@ -95,12 +95,12 @@ final class BenchEngine {
         squares += seconds * seconds;
     }
 
-    synchronized Snapshot snapshot() {
+    synchronized Measurements snapshot() {
         double elapsed = (System.nanoTime() - startNanos) / 1e9;
         int finished = (int) latencies.getCount();
         double min = finished == 0 ? 0 : latencies.getMin();
         double max = finished == 0 ? 0 : latencies.getMax();
-        return new Snapshot(elapsed, started, finished, last, min, max, latencies.getSum(), squares);
+        return new Measurements(elapsed, started, finished, last, min, max, latencies.getSum(), squares);
     }
 
     /** Waits until the benchmark has ended or has run for {@code secondsFromStart}. Returns whether it has ended. */

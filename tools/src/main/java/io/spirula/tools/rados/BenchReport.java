@@ -1,6 +1,6 @@
 package io.spirula.tools.rados;
 
-import io.spirula.common.format.Numbers;
+import io.spirula.common.format.NumberFormats;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ final class BenchReport {
     }
 
     /** Prints a line each second until the benchmark ends. */
-    BenchEngine.Snapshot follow(BenchEngine engine) {
+    BenchEngine.Measurements follow(BenchEngine engine) {
         int second = 0;
         boolean over;
         do {
@@ -38,11 +38,11 @@ final class BenchReport {
         return engine.snapshot();
     }
 
-    private void line(int second, BenchEngine.Snapshot s) {
+    private void line(int second, BenchEngine.Measurements s) {
         if (second % 20 == 0) {
             if (second > 0) {
-                print(Texts.time(Instant.now()) + " min lat: " + Numbers.plain(s.min()) + " max lat: "
-                        + Numbers.plain(s.max()) + " avg lat: " + Numbers.plain(s.average()));
+                print(OutputFormats.time(Instant.now()) + " min lat: " + NumberFormats.plain(s.min()) + " max lat: "
+                        + NumberFormats.plain(s.max()) + " avg lat: " + NumberFormats.plain(s.average()));
             }
             print("  sec Cur ops   started  finished  avg MB/s  cur MB/s last lat(s)  avg lat(s)");
         }
@@ -61,20 +61,20 @@ final class BenchReport {
                 s.started() - s.finished(),
                 s.started(),
                 s.finished(),
-                Numbers.plain(average),
-                Numbers.plain(current),
-                done == 0 ? "-" : Numbers.plain(s.last()),
-                Numbers.plain(s.average())));
+                NumberFormats.plain(average),
+                NumberFormats.plain(current),
+                done == 0 ? "-" : NumberFormats.plain(s.last()),
+                NumberFormats.plain(s.average())));
         lastFinished = s.finished();
         lastElapsed = s.elapsed();
     }
 
     private void print(String line) {
-        out.println(showTime ? Texts.time(Instant.now()) + " " + line : line);
+        out.println(showTime ? OutputFormats.time(Instant.now()) + " " + line : line);
         out.flush();
     }
 
-    void summary(boolean writes, long objectSize, BenchEngine.Snapshot s) {
+    void summary(boolean writes, long objectSize, BenchEngine.Measurements s) {
         double bandwidth = s.finished() * operationSize / s.elapsed() / MIB;
         if (bandwidths.isEmpty()) {
             bandwidths.add(bandwidth);
@@ -83,26 +83,26 @@ final class BenchReport {
         int column = writes ? 24 : 22;
         String done = writes ? "writes" : "reads";
         String size = writes ? "Write" : "Read";
-        row(column, "Total time run:", Numbers.plain(s.elapsed()));
+        row(column, "Total time run:", NumberFormats.plain(s.elapsed()));
         row(column, "Total " + done + " made:", Integer.toString(s.finished()));
         row(column, size + " size:", Long.toString(operationSize));
         row(column, "Object size:", Long.toString(objectSize));
-        row(column, "Bandwidth (MB/sec):", Numbers.plain(bandwidth));
+        row(column, "Bandwidth (MB/sec):", NumberFormats.plain(bandwidth));
         if (writes) {
-            row(column, "Stddev Bandwidth:", Numbers.plain(deviation(bandwidths)));
-            row(column, "Max bandwidth (MB/sec):", Numbers.plain(Collections.max(bandwidths)));
-            row(column, "Min bandwidth (MB/sec):", Numbers.plain(Collections.min(bandwidths)));
+            row(column, "Stddev Bandwidth:", NumberFormats.plain(deviation(bandwidths)));
+            row(column, "Max bandwidth (MB/sec):", NumberFormats.plain(Collections.max(bandwidths)));
+            row(column, "Min bandwidth (MB/sec):", NumberFormats.plain(Collections.min(bandwidths)));
         }
         row(column, "Average IOPS:", Integer.toString((int) (s.finished() / s.elapsed())));
-        row(column, "Stddev IOPS:", Numbers.plain(deviation(rates)));
+        row(column, "Stddev IOPS:", NumberFormats.plain(deviation(rates)));
         row(column, "Max IOPS:", Collections.max(rates).toString());
         row(column, "Min IOPS:", Collections.min(rates).toString());
-        row(column, "Average Latency(s):", Numbers.plain(s.average()));
+        row(column, "Average Latency(s):", NumberFormats.plain(s.average()));
         if (writes) {
-            row(column, "Stddev Latency(s):", Numbers.plain(s.deviation()));
+            row(column, "Stddev Latency(s):", NumberFormats.plain(s.deviation()));
         }
-        row(column, "Max latency(s):", Numbers.plain(s.max()));
-        row(column, "Min latency(s):", Numbers.plain(s.min()));
+        row(column, "Max latency(s):", NumberFormats.plain(s.max()));
+        row(column, "Min latency(s):", NumberFormats.plain(s.min()));
     }
 
     private void row(int column, String name, String value) {

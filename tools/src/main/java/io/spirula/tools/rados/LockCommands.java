@@ -1,7 +1,7 @@
 package io.spirula.tools.rados;
 
-import static io.spirula.tools.rados.Session.attempt;
-import static io.spirula.tools.rados.Session.fetch;
+import static io.spirula.tools.rados.RadosInvocation.attempt;
+import static io.spirula.tools.rados.RadosInvocation.fetch;
 
 import io.spirula.common.command.Json;
 import io.spirula.common.encoding.Bytes;
@@ -22,7 +22,7 @@ import java.util.Map;
 final class LockCommands {
     private LockCommands() {}
 
-    static void run(Session s) {
+    static void run(RadosInvocation s) {
         List<String> words = s.words(2);
         Bytes object = Bytes.of(words.get(1));
         switch (words.get(0)) {
@@ -36,20 +36,20 @@ final class LockCommands {
         }
     }
 
-    private static void print(Session s, Json answer) {
+    private static void print(RadosInvocation s, Json answer) {
         String format = s.arguments().get("format", "json");
         Bytes text = Json.render(answer, format.equals("plain") ? "json" : format);
         s.out().print(text.utf8());
     }
 
-    private static Json list(Session s, Bytes object) {
+    private static Json list(RadosInvocation s, Bytes object) {
         Bytes answer = fetch("ERROR: rados_list_locks()", () -> s.io().exec(object, "lock", "list_locks", Bytes.EMPTY));
         List<String> names = new Decoder(answer).struct(1, (in, version) -> in.list(Decoder::string));
         List<Object> locks = Json.list(names, name -> Json.object().put("name", name));
         return Json.object().put("objname", object.utf8()).put("locks", locks);
     }
 
-    private static Json info(Session s, Bytes object, String name) {
+    private static Json info(RadosInvocation s, Bytes object, String name) {
         LockInfo lock = fetch("ERROR: rados_lock_get_lock_info()", () -> s.io().lockInfo(object, name));
         return Json.object()
                 .put("name", name)
@@ -65,11 +65,11 @@ final class LockCommands {
                 .put("name", entry.getKey().client().toString())
                 .put("cookie", entry.getKey().cookie().utf8())
                 .put("description", locker.description().utf8())
-                .put("expiration", end.equals(Instant.EPOCH) ? "0.000000" : Texts.time(end))
+                .put("expiration", end.equals(Instant.EPOCH) ? "0.000000" : OutputFormats.time(end))
                 .put("addr", locker.address().hostPortNonce());
     }
 
-    private static void get(Session s, Bytes object, String name) {
+    private static void get(RadosInvocation s, Bytes object, String name) {
         RadosArguments options = s.arguments();
         Duration duration = Duration.ofSeconds(options.size("lock-duration", 0));
         LockRequest request = LockRequest.of(name)
@@ -86,7 +86,7 @@ final class LockCommands {
         });
     }
 
-    private static void release(Session s, Bytes object, String name, String locker) {
+    private static void release(RadosInvocation s, Bytes object, String name, String locker) {
         EntityId client = parse(locker);
         Bytes cookie = Bytes.of(s.arguments().get("lock-cookie", ""));
         LockInfo.LockerId id = new LockInfo.LockerId(client, cookie);
@@ -102,6 +102,7 @@ final class LockCommands {
         } catch (NumberFormatException e) {
             // reported below
         }
-        throw new CommandFailed("ERROR: failed to parse locker name (" + locker + "): " + Texts.error(Errno.EINVAL));
+        throw new CommandFailed(
+                "ERROR: failed to parse locker name (" + locker + "): " + OutputFormats.error(Errno.EINVAL));
     }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param removalFlags the flags {@code OsdOp.FLAG_*} of a removal
  */
-record PlainObject(IoCtx io, Bytes object, int removalFlags) implements StoredObject {
+record PlainObject(IoCtx io, Bytes object, int removalFlags) implements PlainOrStripedObject {
     @Override
     public int blockBytes(long offset, int wantedBytes) {
         int alignment = Math.max(1, RadosInternals.appendAlignment(io));
@@ -23,7 +23,7 @@ record PlainObject(IoCtx io, Bytes object, int removalFlags) implements StoredOb
 
     @Override
     public OptionalLong limitBelow(long sizeBytes) {
-        return new ObjectSizeLimit(io, object).below(sizeBytes);
+        return new MaxObjectSizeProbe(io, object).below(sizeBytes);
     }
 
     @Override

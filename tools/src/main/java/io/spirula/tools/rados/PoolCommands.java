@@ -1,13 +1,13 @@
 package io.spirula.tools.rados;
 
-import static io.spirula.tools.rados.Session.attempt;
-import static io.spirula.tools.rados.Session.fetch;
+import static io.spirula.tools.rados.RadosInvocation.attempt;
+import static io.spirula.tools.rados.RadosInvocation.fetch;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ListedObject;
 import io.spirula.librados.RadosInternals;
-import io.spirula.mgr.client.Requests;
+import io.spirula.mgr.client.RadosCalls;
 import io.spirula.tools.CommandFailed;
 import java.io.PrintStream;
 import java.util.ArrayDeque;
@@ -17,22 +17,22 @@ import java.util.stream.Stream;
 
 /** The commands on whole pools, such as listing and copying all objects. */
 final class PoolCommands {
-    private static final int REMOVALS_AT_ONCE = 32;
+    private static final int MAX_REMOVALS_IN_FLIGHT = 32;
 
     private PoolCommands() {}
 
-    static void lspools(Session s) {
+    static void lspools(RadosInvocation s) {
         s.rados().pools().forEach(s.out()::println);
     }
 
     /** Creates a pool. Ceph has removed this command in pacific. */
-    static void mkpool(Session s) {
+    static void mkpool(RadosInvocation s) {
         String pool = s.word(0);
         attempt("error creating pool " + pool, () -> s.rados().createPool(pool));
         s.out().println("successfully created pool " + pool);
     }
 
-    static void rmpool(Session s) {
+    static void rmpool(RadosInvocation s) {
         String pool = s.word(0);
         boolean sure = s.words().size() > 1
                 && s.words().get(1).equals(pool)
@@ -49,7 +49,7 @@ final class PoolCommands {
         s.out().println("successfully deleted pool " + pool);
     }
 
-    static void ls(Session s) {
+    static void ls(RadosInvocation s) {
         String pool =
                 CommandFailed.required(s.arguments().find("pool"), "either pool name or pg id needs to be specified");
         IoCtx io = fetch("error opening pool " + pool, () -> s.rados().ioCtx(pool));
@@ -90,12 +90,13 @@ final class PoolCommands {
         while (objects.hasNext()) {
             ListedObject o = objects.next();
             out.print(separator + (pretty ? "\n    {" : "{"));
-            out.print(
-                    indent + "\"namespace\"" + colon + Texts.json(o.namespace().utf8()));
-            out.print("," + indent + "\"name\"" + colon + Texts.json(o.name().utf8()));
+            out.print(indent + "\"namespace\"" + colon
+                    + OutputFormats.json(o.namespace().utf8()));
+            out.print("," + indent + "\"name\"" + colon
+                    + OutputFormats.json(o.name().utf8()));
             if (!o.locatorKey().isEmpty()) {
                 out.print("," + indent + "\"locator\"" + colon
-                        + Texts.json(o.locatorKey().utf8()));
+                        + OutputFormats.json(o.locatorKey().utf8()));
             }
             out.print(pretty ? "\n    }" : "}");
             separator = ",";
@@ -103,7 +104,7 @@ final class PoolCommands {
         out.print(pretty ? "\n]\n" : "]");
     }
 
-    static void purge(Session s) {
+    static void purge(RadosInvocation s) {
         String pool = s.word(0);
         if (!s.arguments().has("--yes-i-really-really-mean-it")) {
             throw new CommandFailed("""
@@ -121,24 +122,24 @@ final class PoolCommands {
     /** Removes the listed objects concurrently. Returns the line that reports their number. */
     static String removeAll(Stream<ListedObject> listed, IoCtx io) {
         Iterator<ListedObject> objects = listed.iterator();
-        ArrayDeque<CompletableFuture<Void>> underWay = new ArrayDeque<>();
+        ArrayDeque<CompletableFuture<Void>> inFlight = new ArrayDeque<>();
         long removed = 0;
         while (objects.hasNext()) {
             ListedObject o = objects.next();
-            if (underWay.size() == REMOVALS_AT_ONCE) {
-                Requests.await(underWay.removeFirst());
+            if (inFlight.size() == MAX_REMOVALS_IN_FLIGHT) {
+                RadosCalls.await(inFlight.removeFirst());
             }
-            underWay.addLast(io.withNamespace(o.namespace())
+            inFlight.addLast(io.withNamespace(o.namespace())
                     .withLocatorKey(o.locatorKey())
                     .async()
                     .remove(o.name()));
             removed++;
         }
-        underWay.forEach(Requests::await);
+        inFlight.forEach(RadosCalls::await);
         return "Removed " + removed + (removed == 1 ? " object" : " objects");
     }
 
-    static void cppool(Session s) {
+    static void cppool(RadosInvocation s) {
         IoCtx from = s.rados().ioCtx(s.words(2).get(0));
         IoCtx to = s.rados().ioCtx(s.words().get(1));
         from.withAllNamespaces().objects().forEach(o -> {
@@ -147,7 +148,7 @@ final class PoolCommands {
             Bytes name = o.name();
             s.out().println(from.poolName() + ":" + name + " => " + to.poolName() + ":" + name);
             // Lists contain deleted objects that have snapshots.
-            Requests.ifExists(() -> DataCommands.copy(source, name, target, name));
+            RadosCalls.ifExists(() -> ObjectDataCommands.copy(source, name, target, name));
         });
     }
 }

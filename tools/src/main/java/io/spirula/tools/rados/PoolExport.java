@@ -10,7 +10,7 @@ import io.spirula.librados.ListedObject;
 import io.spirula.librados.OperationResult;
 import io.spirula.librados.ReadOperation;
 import io.spirula.librados.Step;
-import io.spirula.mgr.client.Requests;
+import io.spirula.mgr.client.RadosCalls;
 import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -32,7 +32,7 @@ final class PoolExport {
 
     private PoolExport() {}
 
-    static void run(Session s) {
+    static void run(RadosInvocation s) {
         String file = s.words().isEmpty() ? "-" : s.words().get(0);
         try {
             if (file.equals("-")) {
@@ -46,39 +46,39 @@ final class PoolExport {
                 export(s.io(), out);
             }
         } catch (NoSuchFileException e) {
-            throw new CommandFailed("Error opening '" + file + "': " + Texts.error(Errno.ENOENT));
+            throw new CommandFailed("Error opening '" + file + "': " + OutputFormats.error(Errno.ENOENT));
         } catch (IOException e) {
             throw new CommandFailed("error from export: " + e.getMessage());
         }
     }
 
     private static void export(IoCtx pool, OutputStream out) throws IOException {
-        DumpFile.Writer dump = new DumpFile.Writer(out);
+        PoolDumpFile.Writer dump = new PoolDumpFile.Writer(out);
         dump.begin();
-        dump.mark(DumpFile.POOL_BEGIN);
+        dump.mark(PoolDumpFile.POOL_BEGIN);
         for (Iterator<ListedObject> all = pool.withAllNamespaces().objects().iterator(); all.hasNext(); ) {
             export(pool, all.next(), dump);
         }
-        dump.mark(DumpFile.POOL_END);
+        dump.mark(PoolDumpFile.POOL_END);
     }
 
     /** Writes an object, unless it does not exist: lists contain deleted objects that have snapshots. */
-    private static void export(IoCtx pool, ListedObject object, DumpFile.Writer dump) throws IOException {
+    private static void export(IoCtx pool, ListedObject object, PoolDumpFile.Writer dump) throws IOException {
         IoCtx io = pool.withNamespace(object.namespace()).withLocatorKey(object.locatorKey());
         ReadOperation start = new ReadOperation();
         Step<Bytes> firstBlock = start.read(0, BLOCK);
         Step<Map<Bytes, Bytes>> xattrs = start.xattrs();
         Step<Bytes> omapHeader = start.omapHeader();
         Step<ReadOperation.OmapPage> firstPage = start.omap(Bytes.EMPTY, Bytes.EMPTY, OMAP_PAGE);
-        OperationResult found = Session.fetch(
-                "error reading " + object.name(), () -> Requests.orNull(() -> io.operate(object.name(), start)));
+        OperationResult found = RadosInvocation.fetch(
+                "error reading " + object.name(), () -> RadosCalls.orNull(() -> io.operate(object.name(), start)));
         if (found == null) {
             return;
         }
         ObjectId id = new ObjectId(
                 Long.MIN_VALUE, object.namespace(), object.locatorKey(), object.name(), ObjectId.HEAD, 0, false);
         dump.section(
-                DumpFile.OBJECT_BEGIN,
+                PoolDumpFile.OBJECT_BEGIN,
                 3,
                 body -> body.put(ObjectId.CODEC, id)
                         .u64(-1) // the generation and the shard, which only erasure-coded objects have
@@ -89,24 +89,25 @@ final class PoolExport {
         while (!block.isEmpty()) {
             long at = offset;
             Bytes data = block;
-            dump.section(DumpFile.DATA, 1, body -> body.u64(at).u64(data.size()).bytes(data));
+            dump.section(
+                    PoolDumpFile.DATA, 1, body -> body.u64(at).u64(data.size()).bytes(data));
             offset += data.size();
             block = data.size() < BLOCK ? Bytes.EMPTY : io.read(object.name(), offset, BLOCK);
         }
         Consumer<Encoder> attributes =
                 body -> body.map(found.get(xattrs), (k, o) -> o.bytes(Bytes.of("_" + k.utf8())), (v, o) -> o.bytes(v));
-        dump.section(DumpFile.XATTRS, 1, attributes);
-        dump.section(DumpFile.OMAP_HEADER, 1, body -> body.bytes(found.get(omapHeader)));
+        dump.section(PoolDumpFile.XATTRS, 1, attributes);
+        dump.section(PoolDumpFile.OMAP_HEADER, 1, body -> body.bytes(found.get(omapHeader)));
         ReadOperation.OmapPage page = found.get(firstPage);
         while (!page.entries().isEmpty()) {
             Map<Bytes, Bytes> entries = page.entries();
-            dump.section(DumpFile.OMAP, 1, body -> body.map(entries, (k, o) -> o.bytes(k), (v, o) -> o.bytes(v)));
+            dump.section(PoolDumpFile.OMAP, 1, body -> body.map(entries, (k, o) -> o.bytes(k), (v, o) -> o.bytes(v)));
             if (!page.more()) {
                 break;
             }
             Bytes last = Collections.max(entries.keySet());
-            page = Requests.await(io.async().omap(object.name(), last, OMAP_PAGE));
+            page = RadosCalls.await(io.async().omap(object.name(), last, OMAP_PAGE));
         }
-        dump.mark(DumpFile.OBJECT_END);
+        dump.mark(PoolDumpFile.OBJECT_END);
     }
 }

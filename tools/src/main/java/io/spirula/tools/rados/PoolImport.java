@@ -1,6 +1,6 @@
 package io.spirula.tools.rados;
 
-import static io.spirula.tools.rados.Session.failed;
+import static io.spirula.tools.rados.RadosInvocation.failed;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -11,7 +11,7 @@ import io.spirula.common.types.PgId;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.WriteOperation;
-import io.spirula.mgr.client.Requests;
+import io.spirula.mgr.client.RadosCalls;
 import io.spirula.tools.CommandFailed;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -35,44 +35,44 @@ final class PoolImport {
     private static final int NO_SHARD = 255;
 
     private final IoCtx pool;
-    private final DumpFile.Reader dump;
+    private final PoolDumpFile.Reader dump;
     private final PrintStream out;
     private final boolean isDryRun;
     private final boolean keepsExisting;
 
-    private PoolImport(Session s, InputStream in) throws IOException {
+    private PoolImport(RadosInvocation s, InputStream in) throws IOException {
         pool = s.io();
-        dump = new DumpFile.Reader(in);
+        dump = new PoolDumpFile.Reader(in);
         out = s.out();
         isDryRun = s.arguments().has("--dry-run");
         keepsExisting = s.arguments().has("--no-overwrite");
     }
 
-    static void run(Session s) {
+    static void run(RadosInvocation s) {
         String file = s.word(0);
         try (InputStream in =
                 file.equals("-") ? s.in() : new BufferedInputStream(Files.newInputStream(Path.of(file)))) {
             new PoolImport(s, in).run();
         } catch (NoSuchFileException e) {
-            throw new CommandFailed("Error opening '" + file + "': " + Texts.error(Errno.ENOENT));
+            throw new CommandFailed("Error opening '" + file + "': " + OutputFormats.error(Errno.ENOENT));
         } catch (IOException | MalformedInput e) {
             throw new CommandFailed("error from import: " + e.getMessage());
         }
     }
 
     private void run() throws IOException {
-        DumpFile.Section first = dump.next();
+        PoolDumpFile.Section first = dump.next();
         switch (first.type()) {
-            case DumpFile.POOL_BEGIN -> out.println("Importing pool");
-            case DumpFile.PG_BEGIN -> out.println("Importing from pgid " + replicatedGroup(first.body()));
+            case PoolDumpFile.POOL_BEGIN -> out.println("Importing pool");
+            case PoolDumpFile.PG_BEGIN -> out.println("Importing from pgid " + replicatedPg(first.body()));
             default -> throw new MalformedInput("Invalid initial section code " + first.type());
         }
         while (true) {
-            DumpFile.Section section = dump.next();
+            PoolDumpFile.Section section = dump.next();
             switch (section.type()) {
-                case DumpFile.OBJECT_BEGIN -> object(section.body());
-                case DumpFile.PG_METADATA -> {} // describes the PG on its old OSD
-                case DumpFile.PG_END, DumpFile.POOL_END -> {
+                case PoolDumpFile.OBJECT_BEGIN -> object(section.body());
+                case PoolDumpFile.PG_METADATA -> {} // describes the PG on its old OSD
+                case PoolDumpFile.PG_END, PoolDumpFile.POOL_END -> {
                     return;
                 }
                 default -> skip(section);
@@ -80,14 +80,14 @@ final class PoolImport {
         }
     }
 
-    private static PgId replicatedGroup(Bytes begin) {
+    private static PgId replicatedPg(Bytes begin) {
         return new Decoder(begin).struct(3, (in, version) -> {
-            PgId group = in.get(PgId.CODEC);
+            PgId pg = in.get(PgId.CODEC);
             in.structBytes(); // the superblock of the OSD
             if (version > 2 && in.u8() != NO_SHARD) {
                 throw new MalformedInput("Importing Erasure Coded shard is not supported");
             }
-            return group;
+            return pg;
         });
     }
 
@@ -96,8 +96,8 @@ final class PoolImport {
      *
      * @throws MalformedInput if the section's type is a known one
      */
-    private void skip(DumpFile.Section section) {
-        if (section.type() <= DumpFile.POOL_END) {
+    private void skip(PoolDumpFile.Section section) {
+        if (section.type() <= PoolDumpFile.POOL_END) {
             throw new MalformedInput("Unexpected section type " + section.type());
         }
         out.println("Skipping unknown section type");
@@ -113,7 +113,7 @@ final class PoolImport {
             done = "Skipping internal object";
         } else if (id.snap() != ObjectId.HEAD) {
             done = "Skipping non-head for";
-        } else if (Requests.orNull(() -> io.stat(id.name())) == null) {
+        } else if (RadosCalls.orNull(() -> io.stat(id.name())) == null) {
             done = "Write";
             isWanted = true;
             start.create(true);
@@ -136,8 +136,10 @@ final class PoolImport {
     private void contents(IoCtx io, Bytes object, WriteOperation start, boolean isWritten) throws IOException {
         WriteOperation changes = start;
         long size = 0;
-        for (DumpFile.Section section = dump.next(); section.type() != DumpFile.OBJECT_END; section = dump.next()) {
-            if (section.type() < DumpFile.DATA || section.type() > DumpFile.OMAP) {
+        for (PoolDumpFile.Section section = dump.next();
+                section.type() != PoolDumpFile.OBJECT_END;
+                section = dump.next()) {
+            if (section.type() < PoolDumpFile.DATA || section.type() > PoolDumpFile.OMAP) {
                 skip(section);
             } else if (isWritten) {
                 if (size > 0 && size + section.body().size() > MAX_CHANGE) {
@@ -154,21 +156,21 @@ final class PoolImport {
         }
     }
 
-    private static void add(DumpFile.Section section, WriteOperation changes) {
+    private static void add(PoolDumpFile.Section section, WriteOperation changes) {
         new Decoder(section.body()).struct(1, (in, version) -> {
             switch (section.type()) {
-                case DumpFile.DATA -> {
+                case PoolDumpFile.DATA -> {
                     long offset = in.u64();
                     changes.write(offset, in.skip(Long.BYTES).bytes());
                 }
-                case DumpFile.XATTRS ->
+                case PoolDumpFile.XATTRS ->
                     entries(in).forEach((name, value) -> {
                         // Those of placement groups include the OSD's own attributes.
                         if (name.size() > 1 && name.get(0) == '_') {
                             changes.setXattr(name.slice(1, name.size() - 1).utf8(), value);
                         }
                     });
-                case DumpFile.OMAP_HEADER -> {
+                case PoolDumpFile.OMAP_HEADER -> {
                     Bytes header = in.bytes();
                     if (!header.isEmpty()) {
                         changes.setOmapHeader(header);

@@ -1,10 +1,10 @@
 package io.spirula.tools.rados;
 
 import io.spirula.common.config.ConfigException;
-import io.spirula.common.config.ConfigValues;
+import io.spirula.common.config.ConfigValueParser;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.CommandLine;
-import io.spirula.tools.cli.Spelling;
+import io.spirula.tools.cli.SpellingSuggestions;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -73,7 +73,8 @@ record RadosArguments(List<String> words, Map<String, String> values, Set<String
                 List<String> known =
                         Stream.concat(VALUED.stream(), FLAGS.stream()).sorted().toList();
                 throw new CommandFailed("rados: unknown option " + word + "; "
-                        + Spelling.suggestion(List.of(word), known).orElse("write -- before such a name or value"));
+                        + SpellingSuggestions.suggestion(List.of(word), known)
+                                .orElse("write -- before such a name or value"));
             }
         }
     }
@@ -110,7 +111,7 @@ record RadosArguments(List<String> words, Map<String, String> values, Set<String
     long size(String name, long fallback) {
         String value = values.get(name);
         try {
-            return value == null ? fallback : ConfigValues.size("--" + name, value);
+            return value == null ? fallback : ConfigValueParser.size("--" + name, value);
         } catch (ConfigException e) {
             throw new CommandFailed("Invalid value for " + name + ": '" + value + "'");
         }

@@ -1,6 +1,6 @@
 package io.spirula.tools.rados;
 
-import static io.spirula.tools.rados.Session.fetch;
+import static io.spirula.tools.rados.RadosInvocation.fetch;
 
 import io.spirula.common.config.CommonOptions;
 import io.spirula.common.config.ConfigException;
@@ -10,9 +10,9 @@ import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.RadosInternals;
 import io.spirula.tools.CommandFailed;
-import io.spirula.tools.Tool;
-import io.spirula.tools.cli.Help;
-import io.spirula.tools.cli.Version;
+import io.spirula.tools.ToolSupport;
+import io.spirula.tools.cli.HelpHandler;
+import io.spirula.tools.cli.ProgramVersion;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * options, texts and exit codes: Ceph's tools/rados/rados.cc.
  */
 public final class RadosCommand {
-    private static final Help HELP = new Help("rados", RadosCommand.class);
+    private static final HelpHandler HELP = new HelpHandler("rados", RadosCommand.class);
 
     private static final Set<String> WITHOUT_POOL =
             Set.of("lspools", "mkpool", "rmpool", "df", "ls", "purge", "cppool");
@@ -54,20 +54,20 @@ public final class RadosCommand {
             return 0;
         }
         try {
-            CommonOptions common = Tool.clientOptions(List.of(args), environment);
+            CommonOptions common = ToolSupport.clientOptions(List.of(args), environment);
             RadosArguments arguments = RadosArguments.parse(common.rest());
             if (arguments.has("--help") || arguments.has("-h")) {
                 out.print(HELP.table().overview());
                 return 0;
             }
             if (arguments.has("--version") || arguments.has("-v")) {
-                out.println(Version.cephLine());
+                out.println(ProgramVersion.cephLine());
                 return 0;
             }
             if (arguments.words().isEmpty()) {
                 throw new CommandFailed("rados: -h or --help for usage");
             }
-            Consumer<Session> command = command(arguments.words().getFirst());
+            Consumer<RadosInvocation> command = command(arguments.words().getFirst());
             boolean needsPool = !WITHOUT_POOL.contains(arguments.words().getFirst());
             if (needsPool && arguments.find("pool") == null) {
                 throw new CommandFailed("pool name was not specified");
@@ -76,7 +76,7 @@ public final class RadosCommand {
             StripedObject.checkSupported(arguments);
             try (Rados rados = connect(common)) {
                 IoCtx pool = needsPool ? openPool(rados, arguments, err) : null;
-                command.accept(new Session(rados, pool, arguments, in, out, err));
+                command.accept(new RadosInvocation(rados, pool, arguments, in, out, err));
             }
             return 0;
         } catch (CommandFailed e) {
@@ -84,7 +84,7 @@ public final class RadosCommand {
             return e.report(err);
         } catch (RadosException e) {
             out.flush();
-            err.println("error " + e.errno() + ": " + Texts.error(e) + detail(e));
+            err.println("error " + e.errno() + ": " + OutputFormats.error(e) + detail(e));
             return 1;
         } catch (ConfigException e) {
             err.println(e.getMessage());
@@ -92,12 +92,12 @@ public final class RadosCommand {
         }
     }
 
-    private static Consumer<Session> command(String name) {
+    private static Consumer<RadosInvocation> command(String name) {
         return switch (name) {
             case "lspools" -> PoolCommands::lspools;
             case "mkpool" -> PoolCommands::mkpool;
             case "rmpool" -> PoolCommands::rmpool;
-            case "df" -> UsageReport::df;
+            case "df" -> DfCommand::df;
             case "ls" -> PoolCommands::ls;
             case "purge" -> PoolCommands::purge;
             case "cppool" -> PoolCommands::cppool;
@@ -106,16 +106,16 @@ public final class RadosCommand {
             case "rmsnap" -> SnapCommands::rmsnap;
             case "rollback" -> SnapCommands::rollback;
             case "listsnaps" -> SnapCommands::listsnaps;
-            case "put" -> DataCommands::put;
-            case "get" -> DataCommands::get;
-            case "append" -> DataCommands::append;
-            case "truncate" -> DataCommands::truncate;
-            case "stat" -> s -> DataCommands.stat(s, true);
-            case "stat2" -> s -> DataCommands.stat(s, false);
-            case "rm" -> DataCommands::rm;
-            case "create" -> DataCommands::create;
-            case "touch" -> DataCommands::touch;
-            case "cp" -> DataCommands::cp;
+            case "put" -> ObjectDataCommands::put;
+            case "get" -> ObjectDataCommands::get;
+            case "append" -> ObjectDataCommands::append;
+            case "truncate" -> ObjectDataCommands::truncate;
+            case "stat" -> s -> ObjectDataCommands.stat(s, true);
+            case "stat2" -> s -> ObjectDataCommands.stat(s, false);
+            case "rm" -> ObjectDataCommands::rm;
+            case "create" -> ObjectDataCommands::create;
+            case "touch" -> ObjectDataCommands::touch;
+            case "cp" -> ObjectDataCommands::cp;
             case "setxattr" -> XattrCommands::set;
             case "getxattr" -> XattrCommands::get;
             case "rmxattr" -> XattrCommands::remove;
@@ -134,7 +134,7 @@ public final class RadosCommand {
             case "lock" -> LockCommands::run;
             case "export" -> PoolExport::run;
             case "import" -> PoolImport::run;
-            case "set-alloc-hint" -> DataCommands::setAllocHint;
+            case "set-alloc-hint" -> ObjectDataCommands::setAllocHint;
             case "bench" -> BenchCommand::run;
             case "cleanup" -> BenchCommand::cleanup;
             default -> throw new CommandFailed("unrecognized command " + name + "; " + advice(List.of(name)));
@@ -150,7 +150,7 @@ public final class RadosCommand {
         try {
             return RadosInternals.connect(common.config());
         } catch (RadosException e) {
-            throw new CommandFailed("couldn't connect to cluster: " + Texts.error(e) + detail(e));
+            throw new CommandFailed("couldn't connect to cluster: " + OutputFormats.error(e) + detail(e));
         }
     }
 

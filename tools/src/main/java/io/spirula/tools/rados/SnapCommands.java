@@ -1,7 +1,7 @@
 package io.spirula.tools.rados;
 
-import static io.spirula.tools.rados.Session.attempt;
-import static io.spirula.tools.rados.Session.fetch;
+import static io.spirula.tools.rados.RadosInvocation.attempt;
+import static io.spirula.tools.rados.RadosInvocation.fetch;
 
 import io.spirula.common.command.Json;
 import io.spirula.common.maps.pool.PoolSnap;
@@ -54,7 +54,7 @@ final class SnapCommands {
                 .orElseThrow(() -> new CommandFailed("snapid " + id + " doesn't exist in pool " + io.poolName()));
     }
 
-    static void lssnap(Session s) {
+    static void lssnap(RadosInvocation s) {
         PrintStream out = s.out();
         List<PoolSnap> snaps = s.io().snapshots();
         snaps.forEach(snap -> out.println(Long.toUnsignedString(snap.id()) + "\t" + snap.name() + "\t"
@@ -62,7 +62,7 @@ final class SnapCommands {
         out.println(snaps.size() + " snaps");
     }
 
-    static void mksnap(Session s) {
+    static void mksnap(RadosInvocation s) {
         String name = s.word(0);
         String pool = s.io().poolName();
         try {
@@ -71,31 +71,32 @@ final class SnapCommands {
             throw new CommandFailed(
                     e.is(Errno.EINVAL)
                             ? "can't create snapshot: pool " + pool + " is in selfmanaged snaps mode"
-                            : "error creating pool " + pool + " snapshot " + name + ": " + Texts.error(e));
+                            : "error creating pool " + pool + " snapshot " + name + ": " + OutputFormats.error(e));
         }
         s.out().println("created pool " + pool + " snap " + name);
     }
 
-    static void rmsnap(Session s) {
+    static void rmsnap(RadosInvocation s) {
         String name = s.word(0);
         String pool = s.io().poolName();
         attempt("error removing pool " + pool + " snapshot " + name, () -> s.io().removeSnapshot(name));
         s.out().println("removed pool " + pool + " snap " + name);
     }
 
-    static void rollback(Session s) {
+    static void rollback(RadosInvocation s) {
         String snapshot = s.word(1);
         String pool = s.io().poolName();
         try {
             s.io().rollback(s.object(), snapshot);
         } catch (RadosException e) {
             // Upstream Ceph's message has the object's name here, and no separator.
-            throw new CommandFailed("error rolling back pool " + pool + " to snapshot " + s.object() + Texts.error(e));
+            throw new CommandFailed(
+                    "error rolling back pool " + pool + " to snapshot " + s.object() + OutputFormats.error(e));
         }
         s.out().println("rolled back pool " + pool + " to snapshot " + snapshot);
     }
 
-    static void listsnaps(Session s) {
+    static void listsnaps(RadosInvocation s) {
         List<ListSnapsResponse.Clone> clones = fetch(
                 "error listing snap shots " + s.path(),
                 () -> s.io().listSnaps(s.object()).clones());

@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.librados.ObjectStat;
 import io.spirula.librados.StripeLayout;
 import io.spirula.librados.Striper;
-import io.spirula.mgr.client.Requests;
+import io.spirula.mgr.client.RadosCalls;
 import io.spirula.tools.CommandFailed;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** An object in the format of libradosstriper. The striper blocks, so all returned futures are complete. */
-record StripedObject(Striper striper, Bytes object) implements StoredObject {
+record StripedObject(Striper striper, Bytes object) implements PlainOrStripedObject {
     private static final List<String> COMMANDS =
             List.of("put get append truncate stat stat2 rm ls getxattr setxattr rmxattr listxattr".split(" "));
 
@@ -56,13 +56,13 @@ record StripedObject(Striper striper, Bytes object) implements StoredObject {
 
     @Override
     public CompletableFuture<Void> writeFull(Bytes data) {
-        Requests.ifExists(() -> truncate(0));
+        RadosCalls.ifExists(() -> truncate(0));
         return write(0, data);
     }
 
     @Override
     public void append(Bytes data) {
-        Long size = Requests.orNull(() -> striper.size(object));
+        Long size = RadosCalls.orNull(() -> striper.size(object));
         striper.write(object, size == null ? 0 : size, data);
     }
 

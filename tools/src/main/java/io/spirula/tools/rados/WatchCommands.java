@@ -1,6 +1,6 @@
 package io.spirula.tools.rados;
 
-import static io.spirula.tools.rados.Session.fetch;
+import static io.spirula.tools.rados.RadosInvocation.fetch;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
@@ -21,14 +21,14 @@ import java.util.function.Supplier;
 /** The commands that watch objects, notify watchers and list them. */
 final class WatchCommands {
     /** The time that watchers have to reply to a notification. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(10);
 
     private WatchCommands() {}
 
-    static void watch(Session s) {
+    static void watch(RadosInvocation s) {
         PrintStream out = s.out();
         Bytes object = s.object();
-        Watch watch = call("watch", () -> s.io().watch(object, new Shown(out)));
+        Watch watch = call("watch", () -> s.io().watch(object, new NotificationPrinter(out)));
         synchronized (out) {
             out.println("press enter to exit...");
             out.flush();
@@ -44,14 +44,14 @@ final class WatchCommands {
     }
 
     /** Prints the notifications that a watcher receives, and replies to them. */
-    private record Shown(PrintStream out) implements WatchHandler {
+    private record NotificationPrinter(PrintStream out) implements WatchHandler {
         @Override
         public void notified(Notification notification) {
             synchronized (out) {
                 out.println("NOTIFY cookie " + Long.toUnsignedString(notification.cookie()) + " notify_id "
                         + Long.toUnsignedString(notification.id()) + " from "
                         + Long.toUnsignedString(notification.notifier()));
-                out.print(Texts.hexdump(notification.payload()));
+                out.print(OutputFormats.hexdump(notification.payload()));
                 out.flush();
             }
             notification.acknowledge(notification.payload());
@@ -60,20 +60,20 @@ final class WatchCommands {
         @Override
         public void lost(long cookie, RadosException why) {
             synchronized (out) {
-                out.println("ERROR cookie " + Long.toUnsignedString(cookie) + " err " + Texts.error(why));
+                out.println("ERROR cookie " + Long.toUnsignedString(cookie) + " err " + OutputFormats.error(why));
                 out.flush();
             }
         }
     }
 
-    static void notifyWatchers(Session s) {
+    static void notifyWatchers(RadosInvocation s) {
         Bytes message = new Encoder().bytes(Bytes.of(s.word(1))).toBytes();
-        NotifyReplies replies = call("notify", () -> s.io().notify(s.object(), message, PATIENCE));
+        NotifyReplies replies = call("notify", () -> s.io().notify(s.object(), message, NOTIFY_TIMEOUT));
         PrintStream out = s.out();
         for (NotifyReplies.Reply reply : replies.replies()) {
             out.println(
                     "reply " + who(reply.watcher()) + " : " + reply.payload().size() + " bytes");
-            out.print(Texts.hexdump(reply.payload()));
+            out.print(OutputFormats.hexdump(reply.payload()));
         }
         for (NotifyReplies.Watcher missed : replies.missed()) {
             out.println("timeout " + who(missed));
@@ -92,7 +92,7 @@ final class WatchCommands {
     }
 
     private static CommandFailed callFailed(String call, int errno) {
-        String error = Texts.error(errno);
+        String error = OutputFormats.error(errno);
         return new CommandFailed("error calling " + call + ": " + error + "\nerror " + errno + ": " + error);
     }
 
@@ -100,7 +100,7 @@ final class WatchCommands {
         return "client." + watcher.client() + " cookie " + Long.toUnsignedString(watcher.cookie());
     }
 
-    static void listWatchers(Session s) {
+    static void listWatchers(RadosInvocation s) {
         List<ListWatchersResponse.Watcher> watchers =
                 fetch("error listing watchers " + s.path(), () -> s.io().listWatchers(s.object()));
         for (ListWatchersResponse.Watcher w : watchers) {

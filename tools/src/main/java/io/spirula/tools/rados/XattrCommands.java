@@ -1,7 +1,7 @@
 package io.spirula.tools.rados;
 
-import static io.spirula.tools.rados.Session.attempt;
-import static io.spirula.tools.rados.Session.fetch;
+import static io.spirula.tools.rados.RadosInvocation.attempt;
+import static io.spirula.tools.rados.RadosInvocation.fetch;
 
 import io.spirula.common.encoding.Bytes;
 import java.util.List;
@@ -11,28 +11,28 @@ import java.util.Map;
 final class XattrCommands {
     private XattrCommands() {}
 
-    static void set(Session s) {
+    static void set(RadosInvocation s) {
         List<String> words = s.words(2);
-        Bytes value = words.size() > 2 ? Bytes.of(words.get(2)) : DataCommands.readAll(s.in());
+        Bytes value = words.size() > 2 ? Bytes.of(words.get(2)) : ObjectDataCommands.readAll(s.in());
         attempt("error setting xattr " + path(s), () -> s.stored().setXattr(words.get(1), value));
     }
 
-    static void get(Session s) {
+    static void get(RadosInvocation s) {
         Bytes value = fetch("error getting xattr " + path(s), () -> s.stored().xattr(s.word(1)));
         s.out().writeBytes(value.toArray());
     }
 
-    static void remove(Session s) {
+    static void remove(RadosInvocation s) {
         attempt("error removing xattr " + path(s), () -> s.stored().removeXattr(s.word(1)));
     }
 
-    static void list(Session s) {
+    static void list(RadosInvocation s) {
         Map<Bytes, Bytes> all =
                 fetch("error getting xattr set " + s.path(), () -> s.stored().xattrs());
         all.keySet().forEach(s.out()::println);
     }
 
-    private static String path(Session s) {
+    private static String path(RadosInvocation s) {
         return s.path() + "/" + s.word(1);
     }
 }

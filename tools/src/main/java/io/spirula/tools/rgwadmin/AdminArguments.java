@@ -36,8 +36,8 @@ record AdminArguments(List<String> words, AdminParameters parameters) {
     static AdminArguments parse(List<String> arguments) {
         List<String> words = new ArrayList<>();
         Map<String, String> values = new HashMap<>();
-        CommandLine line =
-                new CommandLine(arguments, word -> new Failure(1, "Option --" + name(word) + " requires an argument."));
+        CommandLine line = new CommandLine(
+                arguments, word -> new AdminCommandFailed(1, "Option --" + name(word) + " requires an argument."));
         while (line.hasNext()) {
             String word = line.next();
             if (!word.startsWith("-")) {
@@ -50,18 +50,18 @@ record AdminArguments(List<String> words, AdminParameters parameters) {
             } else if (VALUED.contains(name)) {
                 String value = line.value();
                 if (name.equals("uid") && value.isEmpty()) {
-                    throw new Failure(1, "no value for uid");
+                    throw new AdminCommandFailed(1, "no value for uid");
                 }
                 values.put(name.equals("secret") ? "secret-key" : name, value);
             } else {
-                throw Failure.invalid("ERROR: invalid flag " + word);
+                throw AdminCommandFailed.invalid("ERROR: invalid flag " + word);
             }
         }
         if (values.containsKey("access-key") && values.containsKey("gen-access-key")) {
-            throw Failure.invalid("ERROR: key parameter conflict, --access-key & --gen-access-key");
+            throw AdminCommandFailed.invalid("ERROR: key parameter conflict, --access-key & --gen-access-key");
         }
         if (values.containsKey("secret-key") && values.containsKey("gen-secret")) {
-            throw Failure.invalid("ERROR: key parameter conflict, --secret & --gen-secret");
+            throw AdminCommandFailed.invalid("ERROR: key parameter conflict, --secret & --gen-secret");
         }
         return new AdminArguments(words, new AdminParameters(values));
     }

@@ -5,7 +5,7 @@ import io.spirula.rgw.admin.GatewayBackup;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.zone.RealmMembership;
-import io.spirula.tools.monstore.BackupFile;
+import io.spirula.tools.monstore.ClusterBackupFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -14,52 +14,52 @@ import java.util.Map;
 final class BackupCommands {
     private BackupCommands() {}
 
-    static void addTo(Map<String, Command> commands) {
+    static void addTo(Map<String, AdminSubcommand> commands) {
         commands.put("user restore", BackupCommands::restoreUser);
         commands.put("metadata restore", BackupCommands::restoreAll);
     }
 
-    private static GatewayBackup read(Session session) {
+    private static GatewayBackup read(AdminInvocation session) {
         String file = session.required("infile");
         try {
-            return Failure.found(
-                    BackupFile.read(Path.of(file)).gateway(), "ERROR: " + file + " has only the monitors' data");
+            return AdminCommandFailed.found(
+                    ClusterBackupFile.read(Path.of(file)).gateway(), "ERROR: " + file + " has only the monitors' data");
         } catch (IOException e) {
-            throw new Failure(Errno.EIO, "ERROR: cannot read " + file + ": " + e);
+            throw new AdminCommandFailed(Errno.EIO, "ERROR: cannot read " + file + ": " + e);
         }
     }
 
-    private static void restoreUser(Session session) {
+    private static void restoreUser(AdminInvocation session) {
         session.required("uid");
         String id = session.parameters().user();
-        User user = Failure.found(read(session).user(id), "ERROR: the backup has no user " + id);
-        if (!Session.await(session.gateway().users().replace(null, user))) {
-            throw new Failure(
+        User user = AdminCommandFailed.found(read(session).user(id), "ERROR: the backup has no user " + id);
+        if (!AdminInvocation.await(session.gateway().users().replace(null, user))) {
+            throw new AdminCommandFailed(
                     Errno.EEXIST,
                     "ERROR: user " + id + " exists, or another user has one of its keys or its e-mail address");
         }
         session.out().println("restored user " + id);
     }
 
-    private static void restoreAll(Session session) {
+    private static void restoreAll(AdminInvocation session) {
         GatewayBackup backup = read(session);
         ObjectGateway gateway = session.gateway();
         if (!session.site().membership().isMaster()) {
-            throw Failure.invalid("ERROR: the master zone decides on users and buckets: restore them there");
+            throw AdminCommandFailed.invalid("ERROR: the master zone decides on users and buckets: restore them there");
         }
-        boolean isEmpty = Session.await(gateway.users().list("", 1)).isEmpty()
-                && Session.await(gateway.buckets().list("", "", 1)).isEmpty();
+        boolean isEmpty = AdminInvocation.await(gateway.users().list("", 1)).isEmpty()
+                && AdminInvocation.await(gateway.buckets().list("", "", 1)).isEmpty();
         if (!isEmpty && !session.isForced()) {
-            throw new Failure(
+            throw new AdminCommandFailed(
                     Errno.EEXIST,
                     "ERROR: the gateway has users or buckets;"
                             + " --yes-i-really-mean-it adds those that have been removed since the backup");
         }
-        if (!session.isForced() && Session.await(backup.isOfAnotherZone(gateway))) {
-            throw Failure.invalid("ERROR: the backup is of a zone whose objects this cluster does not have:"
+        if (!session.isForced() && AdminInvocation.await(backup.isOfAnotherZone(gateway))) {
+            throw AdminCommandFailed.invalid("ERROR: the backup is of a zone whose objects this cluster does not have:"
                     + " join the realm as a new zone. With --yes-i-really-mean-it, this cluster acts as that zone");
         }
-        session.out().println("restored " + Session.await(backup.restore(gateway)));
+        session.out().println("restored " + AdminInvocation.await(backup.restore(gateway)));
         RealmMembership restored = session.membership();
         if (!session.site().membership().isInRealm()
                 && restored.isMaster()

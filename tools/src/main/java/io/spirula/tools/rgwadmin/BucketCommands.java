@@ -2,7 +2,7 @@ package io.spirula.tools.rgwadmin;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.Times;
+import io.spirula.common.format.TimeFormats;
 import io.spirula.common.types.Errno;
 import io.spirula.rgw.admin.AdminError;
 import io.spirula.rgw.admin.AdminException;
@@ -30,7 +30,7 @@ final class BucketCommands {
 
     private BucketCommands() {}
 
-    static void addTo(Map<String, Command> commands) {
+    static void addTo(Map<String, AdminSubcommand> commands) {
         commands.put(
                 "bucket reshard",
                 s -> s.out()
@@ -52,7 +52,7 @@ final class BucketCommands {
                         "ERROR: object remove returned: ", () -> s.buckets().removeObject(s.parameters())));
     }
 
-    private static void list(Session session) {
+    private static void list(AdminInvocation session) {
         AdminParameters parameters = session.parameters();
         if (!parameters.text("bucket").isEmpty()) {
             listObjects(session);
@@ -60,18 +60,18 @@ final class BucketCommands {
         }
         Formatter out = session.formatter().openArray("buckets");
         try {
-            Session.await(session.buckets().each(parameters, bucket -> {
+            AdminInvocation.await(session.buckets().each(parameters, bucket -> {
                 out.put("bucket", BucketAdmin.name(bucket));
                 return CompletableFuture.completedFuture(null);
             }));
         } catch (AdminException e) {
-            throw new Failure(NOT_FOUND, "ERROR: " + e.getMessage());
+            throw new AdminCommandFailed(NOT_FOUND, "ERROR: " + e.getMessage());
         }
         session.print(out.close());
     }
 
     /** Lists the objects of a bucket, up to the option max-entries. */
-    private static void listObjects(Session session) {
+    private static void listObjects(AdminInvocation session) {
         Bucket bucket = session.bucket("could not get bucket info for bucket=" + session.text("bucket")
                 + "\nERROR: could not init bucket: (2) No such file or directory");
         long left = session.number("max-entries", PAGE);
@@ -79,10 +79,10 @@ final class BucketCommands {
         Formatter out = session.formatter().openArray("objects");
         boolean more = true;
         while (more && left > 0) {
-            ObjectListing page = Session.await(session.gateway()
+            ObjectListing page = AdminInvocation.await(session.gateway()
                     .objects(bucket)
-                    .list(new ObjectListing.Range(Bytes.EMPTY, Bytes.EMPTY, after, null, (int) Math.min(PAGE, left))));
-            OwnerDisplayNames owners = Session.await(OwnerDisplayNames.find(
+                    .list(new ObjectListing.Query(Bytes.EMPTY, Bytes.EMPTY, after, null, (int) Math.min(PAGE, left))));
+            OwnerDisplayNames owners = AdminInvocation.await(OwnerDisplayNames.find(
                     session.gateway().users(),
                     page.entries().stream().map(e -> e.version().owner()).toList()));
             page.entries().forEach(entry -> object(entry, owners, out));
@@ -104,7 +104,7 @@ final class BucketCommands {
                 .openObject("meta")
                 .put("category", 1)
                 .put("size", version.size())
-                .put("mtime", Times.utc(version.modified()))
+                .put("mtime", TimeFormats.utc(version.modified()))
                 .put("etag", version.etag())
                 .put("storage_class", version.storageClass().equals("STANDARD") ? "" : version.storageClass())
                 .put("owner", version.owner())
@@ -121,15 +121,16 @@ final class BucketCommands {
                 .close();
     }
 
-    private static void statistics(Session session) {
+    private static void statistics(AdminInvocation session) {
         BucketAdmin buckets = session.buckets();
         Formatter out = session.formatter();
         if (!session.text("bucket").isEmpty()) {
             AdminException missing = AdminError.NO_SUCH_BUCKET.exception("failure: (2002) Unknown error 2002: ");
             try {
-                Session.await(buckets.find(session.parameters(), missing).thenCompose(b -> buckets.statistics(b, out)));
+                AdminInvocation.await(
+                        buckets.find(session.parameters(), missing).thenCompose(b -> buckets.statistics(b, out)));
             } catch (AdminException e) {
-                throw new Failure(2002 & 0xff, String.valueOf(e.getMessage()));
+                throw new AdminCommandFailed(2002 & 0xff, String.valueOf(e.getMessage()));
             }
         } else {
             out.openArray("buckets");
@@ -140,10 +141,10 @@ final class BucketCommands {
     }
 
     /** Compares the counters of a bucket with its objects. Prints nothing if there is no such bucket, as Ceph. */
-    private static void check(Session session) {
+    private static void check(AdminInvocation session) {
         Formatter out = session.formatter();
         try {
-            Session.await(session.buckets()
+            AdminInvocation.await(session.buckets()
                     .find(session.parameters(), AdminError.NO_SUCH_BUCKET.exception(""))
                     .thenCompose(bucket -> session.buckets().check(bucket, out)));
             session.print(out);
@@ -156,14 +157,14 @@ final class BucketCommands {
      * Prints the number of objects in the buckets of each user. Buckets are divided when they grow, so none is ever
      * over a limit.
      */
-    private static void limitCheck(Session session) {
+    private static void limitCheck(AdminInvocation session) {
         AdminParameters parameters = session.parameters();
         Formatter out = session.formatter().openArray("users");
         String last = "";
         List<User> page;
         do {
             page = parameters.user().isEmpty()
-                    ? Session.await(session.gateway().users().list(last, PAGE))
+                    ? AdminInvocation.await(session.gateway().users().list(last, PAGE))
                     : List.of(new User(parameters.user(), ""));
             for (User user : page) {
                 last = user.id();
@@ -177,9 +178,9 @@ final class BucketCommands {
         session.print(out.close());
     }
 
-    private static void buckets(Session session, User user, Formatter out) {
+    private static void buckets(AdminInvocation session, User user, Formatter out) {
         BucketRegistry buckets = session.gateway().buckets();
-        Session.await(buckets.each(
+        AdminInvocation.await(buckets.each(
                 user,
                 bucket -> buckets.usage(bucket)
                         .thenAccept(usage -> out.openObject("bucket")
@@ -192,7 +193,7 @@ final class BucketCommands {
                                 .close())));
     }
 
-    private static void changeOwner(Session session) {
+    private static void changeOwner(AdminInvocation session) {
         session.required("bucket", "ERROR: bucket name not specified");
         long count = session.await(FAILURE, () -> session.buckets().changeOwner(session.parameters()));
         session.err().println(count + " objects processed in " + session.text("bucket"));
@@ -201,18 +202,19 @@ final class BucketCommands {
     /**
      * Removes a bucket. Succeeds if there is none, as Ceph. Fails if it has objects, which Ceph reports as a success.
      */
-    private static void remove(Session session) {
+    private static void remove(AdminInvocation session) {
         try {
-            Session.await(session.buckets().remove(session.parameters()));
+            AdminInvocation.await(session.buckets().remove(session.parameters()));
         } catch (AdminException e) {
             if (e.error() != AdminError.NO_SUCH_BUCKET) {
                 throw e;
             }
         } catch (S3Exception e) {
             if (e.error() != S3Error.BUCKET_NOT_EMPTY) {
-                throw new Failure(1, "ERROR: " + Objects.requireNonNullElse(e.getMessage(), ""));
+                throw new AdminCommandFailed(1, "ERROR: " + Objects.requireNonNullElse(e.getMessage(), ""));
             }
-            throw new Failure(Errno.ENOTEMPTY, "ERROR: could not remove non-empty bucket " + session.text("bucket"));
+            throw new AdminCommandFailed(
+                    Errno.ENOTEMPTY, "ERROR: could not remove non-empty bucket " + session.text("bucket"));
         }
     }
 }

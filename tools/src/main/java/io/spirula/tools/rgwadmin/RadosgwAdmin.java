@@ -17,7 +17,7 @@ import io.spirula.rgw.admin.AdminException;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.http.ZoneClient;
+import io.spirula.rgw.http.PeerZoneHttpClient;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.StoreException;
@@ -26,9 +26,9 @@ import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
-import io.spirula.tools.Tool;
-import io.spirula.tools.cli.Help;
-import io.spirula.tools.cli.Version;
+import io.spirula.tools.ToolSupport;
+import io.spirula.tools.cli.HelpHandler;
+import io.spirula.tools.cli.ProgramVersion;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,20 +50,20 @@ import java.util.regex.Pattern;
  * that does not run. Texts and exit codes follow Ceph's rgw_admin.cc.
  */
 public final class RadosgwAdmin {
-    private static final Help HELP = new Help("radosgw-admin", RadosgwAdmin.class);
-    static final Map<String, Command> COMMANDS = new TreeMap<>();
+    private static final HelpHandler HELP = new HelpHandler("radosgw-admin", RadosgwAdmin.class);
+    static final Map<String, AdminSubcommand> COMMANDS = new TreeMap<>();
 
     static {
         UserCommands.addTo(COMMANDS);
         BucketCommands.addTo(COMMANDS);
-        LimitCommands.addTo(COMMANDS);
-        OtherCommands.addTo(COMMANDS);
+        QuotaAndRateLimitCommands.addTo(COMMANDS);
+        MaintenanceCommands.addTo(COMMANDS);
         RealmCommands.addTo(COMMANDS);
-        GroupCommands.addTo(COMMANDS);
+        ZoneGroupCommands.addTo(COMMANDS);
         ZoneCommands.addTo(COMMANDS);
         BackupCommands.addTo(COMMANDS);
-        SyncCommands.addTo(COMMANDS);
-        PolicyCommands.addTo(COMMANDS);
+        SyncStatusCommands.addTo(COMMANDS);
+        SyncPolicyCommands.addTo(COMMANDS);
     }
 
     private static final Duration GARBAGE_DELAY = Duration.ofHours(2);
@@ -79,12 +79,12 @@ public final class RadosgwAdmin {
     private RadosgwAdmin() {}
 
     /** Opens the gateway's store while a command runs. */
-    interface Stores {
+    interface StoreOpener {
         void open(Config config, AdminArguments arguments, Consumer<MultisiteAgent> command);
     }
 
     public static void main(String[] args) {
-        Tool.exit(out -> run(List.of(args), System.getenv(), out, System.err));
+        ToolSupport.exit(out -> run(List.of(args), System.getenv(), out, System.err));
     }
 
     /** Runs the command and returns its exit code. */
@@ -93,37 +93,37 @@ public final class RadosgwAdmin {
     }
 
     static int run(
-            List<String> args, Map<String, String> environment, PrintStream out, PrintStream err, Stores stores) {
+            List<String> args, Map<String, String> environment, PrintStream out, PrintStream err, StoreOpener stores) {
         if (HELP.answer(args, environment, out)) {
             return 0;
         }
         try {
-            CommonOptions common = Tool.clientOptions(args, environment);
-            if (common.rest().isEmpty() || Tool.wantsHelp(common.rest())) {
+            CommonOptions common = ToolSupport.clientOptions(args, environment);
+            if (common.rest().isEmpty() || ToolSupport.wantsHelp(common.rest())) {
                 out.print(HELP.table().overview());
                 return common.rest().isEmpty() ? 1 : 0;
             }
             if (common.rest().contains("--version") || common.rest().contains("-v")) {
-                out.println(Version.cephLine());
+                out.println(ProgramVersion.cephLine());
                 return 0;
             }
             AdminArguments arguments = AdminArguments.parse(withZoneOptions(args, common));
             String format = arguments.parameters().text("format");
             if (!format.isEmpty() && !format.equals("json") && !format.equals("xml")) {
-                throw new Failure(1, "unrecognized format: " + format);
+                throw new AdminCommandFailed(1, "unrecognized format: " + format);
             }
-            Command command = find(arguments.words());
+            AdminSubcommand command = find(arguments.words());
             UserAdmin.UserDefaults defaults = UserAdmin.UserDefaults.of(common.config());
             stores.open(common.config(), arguments, site -> {
-                Session session =
-                        new Session(site, new UserAdmin(site.gateway(), defaults), arguments.parameters(), out, err);
+                AdminInvocation session = new AdminInvocation(
+                        site, new UserAdmin(site.gateway(), defaults), arguments.parameters(), out, err);
                 if (!OF_REALM.matcher(String.join(" ", arguments.words())).matches()) {
-                    Drafts.requireOwnZone(session);
+                    StagingPeriodLookup.requireOwnZone(session);
                 }
                 command.run(session);
             });
             return 0;
-        } catch (Failure e) {
+        } catch (AdminCommandFailed e) {
             String.valueOf(e.getMessage()).lines().forEach(err::println);
             return e.code();
         } catch (AdminException e) {
@@ -159,10 +159,10 @@ public final class RadosgwAdmin {
      * Finds a command by its words. The metadata commands take a key as their last word, and {@code sync verify} a
      * bucket.
      */
-    private static Command find(List<String> words) {
+    private static AdminSubcommand find(List<String> words) {
         for (int count = Math.min(4, words.size()); count > 0; count--) {
             String name = String.join(" ", words.subList(0, count));
-            Command command = COMMANDS.get(name);
+            AdminSubcommand command = COMMANDS.get(name);
             if (command != null) {
                 if (words.size() == count) {
                     return command;
@@ -173,24 +173,24 @@ public final class RadosgwAdmin {
                 if (words.size() == count + 1 && name.equals("sync verify")) {
                     return session -> command.run(session.withParameter("bucket", words.getLast()));
                 }
-                throw new Failure(1, "Command not found: " + String.join(" ", words));
+                throw new AdminCommandFailed(1, "Command not found: " + String.join(" ", words));
             }
         }
         if (OF_SYNC_LOGS.matcher(String.join(" ", words)).matches()) {
-            throw new Failure(
+            throw new AdminCommandFailed(
                     1,
                     "ERROR: the replication has nothing to start or trim here: 'sync status' shows what waits and why, and 'sync verify BUCKET' compares the zones");
         }
         Optional<String> suggestion = HELP.table().suggestion(words);
         if (suggestion.isPresent()) {
-            throw new Failure(1, "ERROR: no command '" + String.join(" ", words) + "'; " + suggestion.get());
+            throw new AdminCommandFailed(1, "ERROR: no command '" + String.join(" ", words) + "'; " + suggestion.get());
         }
         int known = 0;
         while (known < words.size() && !next(words.subList(0, known + 1)).isEmpty()) {
             known++;
         }
         String problem = known < words.size() ? "Unrecognized argument: '" + words.get(known) + "'" : "Unknown command";
-        throw new Failure(
+        throw new AdminCommandFailed(
                 1,
                 "ERROR: " + problem + "\nExpected one of the following:\n  "
                         + String.join("\n  ", next(words.subList(0, known))));
@@ -212,26 +212,26 @@ public final class RadosgwAdmin {
         NettyReactor reactor = NettyReactor.start("radosgw-admin");
         String name = arguments.parameters().get("standalone");
         if (name != null) {
-            Path folder = Path.of(name);
-            if (!Files.isDirectory(folder.resolve("blobs"))) {
-                throw new Failure(1, "radosgw-admin: there is no store of a gateway in '" + name + "'");
+            Path directory = Path.of(name);
+            if (!Files.isDirectory(directory.resolve("blobs"))) {
+                throw new AdminCommandFailed(1, "radosgw-admin: there is no store of a gateway in '" + name + "'");
             }
-            try (GatewayStore store = FileStore.open(folder, reactor, true)) {
+            try (GatewayStore store = FileStore.open(directory, reactor, true)) {
                 command.accept(open(store, reactor, config));
             }
         } else {
             RadosEnvironment environment = RadosEnvironment.on(reactor);
             try (Rados rados = RadosInternals.connect(config, environment);
                     GatewayStore store =
-                            Session.await(RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT))) {
+                            AdminInvocation.await(RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT))) {
                 command.accept(open(store, reactor, config));
             }
         }
     }
 
     private static MultisiteAgent open(GatewayStore store, NettyReactor reactor, Config config) {
-        ZoneClient otherZones = new ZoneClient(reactor, config.get(RGW_VERIFY_SSL));
-        return Session.await(ObjectGateway.open(
+        PeerZoneHttpClient otherZones = new PeerZoneHttpClient(reactor, config.get(RGW_VERIFY_SSL));
+        return AdminInvocation.await(ObjectGateway.open(
                         store, reactor.clock(), new SecureRandom(), GARBAGE_DELAY, EncryptionSettings.DEFAULT)
                 .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, otherZones, SyncLimits.DEFAULT)));
     }

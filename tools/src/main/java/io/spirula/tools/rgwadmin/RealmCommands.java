@@ -1,14 +1,14 @@
 package io.spirula.tools.rgwadmin;
 
-import static io.spirula.tools.rgwadmin.Drafts.NOT_FOUND;
-import static io.spirula.tools.rgwadmin.Drafts.NO_REALM;
-import static io.spirula.tools.rgwadmin.Drafts.current;
-import static io.spirula.tools.rgwadmin.Drafts.draft;
-import static io.spirula.tools.rgwadmin.Drafts.group;
-import static io.spirula.tools.rgwadmin.Drafts.realm;
-import static io.spirula.tools.rgwadmin.Drafts.save;
-import static io.spirula.tools.rgwadmin.Drafts.self;
-import static io.spirula.tools.rgwadmin.Drafts.zone;
+import static io.spirula.tools.rgwadmin.StagingPeriodLookup.NOT_FOUND;
+import static io.spirula.tools.rgwadmin.StagingPeriodLookup.NO_REALM;
+import static io.spirula.tools.rgwadmin.StagingPeriodLookup.current;
+import static io.spirula.tools.rgwadmin.StagingPeriodLookup.draft;
+import static io.spirula.tools.rgwadmin.StagingPeriodLookup.group;
+import static io.spirula.tools.rgwadmin.StagingPeriodLookup.realm;
+import static io.spirula.tools.rgwadmin.StagingPeriodLookup.save;
+import static io.spirula.tools.rgwadmin.StagingPeriodLookup.self;
+import static io.spirula.tools.rgwadmin.StagingPeriodLookup.zone;
 
 import io.spirula.common.format.Formatter;
 import io.spirula.common.types.Errno;
@@ -18,7 +18,7 @@ import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.sync.PeriodAdmin;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
-import io.spirula.rgw.zone.ZoneStore;
+import io.spirula.rgw.zone.ZoneConfigStore;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -31,13 +31,13 @@ final class RealmCommands {
 
     private RealmCommands() {}
 
-    static void addTo(Map<String, Command> commands) {
+    static void addTo(Map<String, AdminSubcommand> commands) {
         commands.put("realm create", RealmCommands::create);
         commands.put("realm get", RealmCommands::show);
         commands.put("realm get-default", RealmCommands::showDefault);
         commands.put(
                 "realm list",
-                s -> Drafts.list(
+                s -> StagingPeriodLookup.list(
                         s, current(s).realmId(), "realms", Stream.of(current(s).realmName())));
         commands.put("realm list-periods", RealmCommands::listHistory);
         commands.put("realm default", s -> realm(s, current(s), NO_REALM));
@@ -64,64 +64,66 @@ final class RealmCommands {
         commands.put("zone promote", RealmCommands::promote);
     }
 
-    private static void create(Session session) {
+    private static void create(AdminInvocation session) {
         PeriodAdmin periods = session.site().periods();
-        Period first =
-                Period.first(periods.newId(), Drafts.name(session, "rgw-realm", "missing realm name"), periods.newId());
-        Period now = Session.await(session.store().change(old -> old.realmId().isEmpty() ? first : old));
+        Period first = Period.first(
+                periods.newId(), StagingPeriodLookup.name(session, "rgw-realm", "missing realm name"), periods.newId());
+        Period now = AdminInvocation.await(
+                session.store().change(old -> old.realmId().isEmpty() ? first : old));
         if (!now.equals(first)) {
             String reason = now.realmName().equals(first.realmName())
                     ? "(17) File exists"
                     : "a cluster has one realm, and this one has " + now.realmName();
-            throw new Failure(Errno.EEXIST, "ERROR: couldn't create realm " + first.realmName() + ": " + reason);
+            throw new AdminCommandFailed(
+                    Errno.EEXIST, "ERROR: couldn't create realm " + first.realmName() + ": " + reason);
         }
         printRealm(session, first);
     }
 
-    private static void show(Session session) {
+    private static void show(AdminInvocation session) {
         if (current(session).realmId().isEmpty()
-                && Drafts.named(session, "realm").isEmpty()) {
-            throw Failure.notFound("missing realm name or id, or default realm not found");
+                && StagingPeriodLookup.named(session, "realm").isEmpty()) {
+            throw AdminCommandFailed.notFound("missing realm name or id, or default realm not found");
         }
         printRealm(session, realm(session, current(session), "realm.init failed: "));
     }
 
-    private static void showDefault(Session session) {
+    private static void showDefault(AdminInvocation session) {
         String id = current(session).realmId();
         session.out().println(id.isEmpty() ? "No default realm is set" : "default realm: " + id);
         if (id.isEmpty()) {
-            throw Failure.notFound("");
+            throw AdminCommandFailed.notFound("");
         }
     }
 
     /** Renames the realm in this cluster. The next period commit from this cluster passes the name to all zones. */
-    private static void rename(Session session) {
-        String name = Drafts.name(session, "realm-new-name", "missing realm new name");
+    private static void rename(AdminInvocation session) {
+        String name = StagingPeriodLookup.name(session, "realm-new-name", "missing realm new name");
         Period draft = realm(session, draft(session), "realm.init failed: ");
-        ZoneStore store = session.store();
+        ZoneConfigStore store = session.store();
         if (!draft.equals(current(session))) {
-            Session.await(store.put(ZoneStore.DRAFT, draft.withRealmName(name)));
+            AdminInvocation.await(store.put(ZoneConfigStore.DRAFT, draft.withRealmName(name)));
         }
-        Session.await(store.change(period -> period.withRealmName(name)));
+        AdminInvocation.await(store.change(period -> period.withRealmName(name)));
         session.out()
                 .println("Realm name updated. Note that this change only applies to the current cluster, so this"
                         + " command must be run separately on each of the realm's other clusters.");
     }
 
     /** Takes this cluster out of its realm. It keeps its users, buckets and objects. */
-    private static void delete(Session session) {
+    private static void delete(AdminInvocation session) {
         realm(session, current(session), "realm.init failed: ");
-        List<Period.Member> peers = session.membership().peers();
+        List<Period.Zone> peers = session.membership().peers();
         if (!peers.isEmpty() && !session.isForced()) {
-            throw new Failure(
+            throw new AdminCommandFailed(
                     Errno.EBUSY,
                     "ERROR: zone " + peers.getFirst().name() + " is in the realm, too, and would get no more changes:"
                             + " remove one of both from the period first, or give --yes-i-really-mean-it");
         }
-        Session.await(session.store().leave());
+        AdminInvocation.await(session.store().leave());
     }
 
-    private static void showPeriod(Session session) {
+    private static void showPeriod(AdminInvocation session) {
         AdminParameters options = session.parameters();
         Period current = realm(session, current(session), NO_PERIOD);
         String id = options.has("period") ? options.text("period") : current.id();
@@ -130,52 +132,54 @@ final class RealmCommands {
             return;
         }
         Period found = options.has("period") || options.has("epoch")
-                ? Session.await(session.store().find(ZoneStore.past(id, session.number("epoch", 0)), Period.class))
+                ? AdminInvocation.await(
+                        session.store().find(ZoneConfigStore.past(id, session.number("epoch", 0)), Period.class))
                 : current;
-        printPeriod(session, Failure.found(found, NO_PERIOD + NOT_FOUND), false);
+        printPeriod(session, AdminCommandFailed.found(found, NO_PERIOD + NOT_FOUND), false);
     }
 
     /**
      * Makes this zone the master, and commits the period. Earlier uncommitted changes of the staging period are
      * discarded.
      */
-    private static void promote(Session session) {
+    private static void promote(AdminInvocation session) {
         preparePromotion(session);
         Period period = realm(session, current(session), NO_REALM);
         String self = self(session).id();
-        Period.Member zone = period.zone(self);
+        Period.Zone zone = period.zone(self);
         if (zone == null) {
-            throw Failure.invalid(
+            throw AdminCommandFailed.invalid(
                     "ERROR: this cluster has no zone in the period: it joins with 'zone create' and a commit,"
                             + " or goes on alone after 'realm delete'");
         }
         if (!zone(session).id().equals(self)) {
-            throw Failure.invalid("ERROR: a zone of the period is promoted on its own cluster");
+            throw AdminCommandFailed.invalid("ERROR: a zone of the period is promoted on its own cluster");
         }
-        Period.Group group = period.groupOf(self)
-                .with(new Period.Member(
-                        self, zone.name(), zone.endpoints(), false, zone.syncFromAll(), zone.syncFrom()))
+        Period.ZoneGroup group = period.groupOf(self)
+                .with(new Period.Zone(self, zone.name(), zone.endpoints(), false, zone.syncFromAll(), zone.syncFrom()))
                 .withMaster(self);
         save(session, period.with(group).withMasterGroup(group));
         try {
             printPeriod(session, commit(session), false);
-        } catch (Failure refused) {
+        } catch (AdminCommandFailed refused) {
             // The next commit of any other change would make this zone the master.
-            Session.await(session.store().remove(ZoneStore.DRAFT));
+            AdminInvocation.await(session.store().remove(ZoneConfigStore.DRAFT));
             throw refused;
         }
     }
 
-    private static Period commit(Session session) {
-        return Drafts.await(
+    private static Period commit(AdminInvocation session) {
+        return StagingPeriodLookup.await(
                 "failed to commit period: ",
-                session.site().periods().commit(Drafts.endpoints(session, "url", List.of()), session.isForced()));
+                session.site()
+                        .periods()
+                        .commit(StagingPeriodLookup.endpoints(session, "url", List.of()), session.isForced()));
     }
 
     /**
      * Commits the staging period. After {@code zone modify --master}, first copies the old master's users and buckets.
      */
-    private static Period commitDraft(Session session) {
+    private static Period commitDraft(AdminInvocation session) {
         if (!session.membership().isMaster()
                 && draft(session).master().equals(self(session).id())) {
             preparePromotion(session);
@@ -183,40 +187,44 @@ final class RealmCommands {
         return commit(session);
     }
 
-    private static void preparePromotion(Session session) {
+    private static void preparePromotion(AdminInvocation session) {
         if (!session.isForced()) {
-            Drafts.await(
+            StagingPeriodLookup.await(
                     "failed to copy the master's users and buckets (--yes-i-really-mean-it skips that): ",
                     session.site().periods().preparePromotion());
         }
     }
 
     /** Fetches the period from the gateway that the option names, or from the master zone. */
-    private static Period pull(Session session) {
+    private static Period pull(AdminInvocation session) {
         Period period = current(session);
-        Period.Member master = period.zone(period.master());
-        List<String> urls = Drafts.endpoints(session, "url", master == null ? List.of() : master.endpoints());
-        RealmMembership.Self key = self(session);
+        Period.Zone master = period.zone(period.master());
+        List<String> urls =
+                StagingPeriodLookup.endpoints(session, "url", master == null ? List.of() : master.endpoints());
+        RealmMembership.ZoneIdentity key = self(session);
         if (session.has("access-key") || key.accessKey().isEmpty()) {
-            key = new RealmMembership.Self(key.id(), session.required("access-key"), session.required("secret-key"));
+            key = new RealmMembership.ZoneIdentity(
+                    key.id(), session.required("access-key"), session.required("secret-key"));
         }
         List<String> asked = urls.isEmpty() ? List.of(session.required("url")) : urls;
-        return Drafts.await(
+        return StagingPeriodLookup.await(
                 "request failed: ",
-                session.site().periods().pull(asked, Drafts.named(session, "realm"), key, session.isForced()));
+                session.site()
+                        .periods()
+                        .pull(asked, StagingPeriodLookup.named(session, "realm"), key, session.isForced()));
     }
 
-    private static void printRealm(Session session, Period period) {
+    private static void printRealm(AdminInvocation session, Period period) {
         session.show(out -> ZoneDocument.realm(out, period));
     }
 
-    private static void printPeriod(Session session, Period period, boolean isDraft) {
+    private static void printPeriod(AdminInvocation session, Period period, boolean isDraft) {
         Map<String, String> global =
-                Session.await(session.gateway().settings().list(ObjectGateway.GLOBAL, "", MAX_GLOBAL));
+                AdminInvocation.await(session.gateway().settings().list(ObjectGateway.GLOBAL, "", MAX_GLOBAL));
         session.show(out -> ZoneDocument.period(out, period, isDraft, global));
     }
 
-    private static void listHistory(Session session) {
+    private static void listHistory(AdminInvocation session) {
         Period period = realm(session, current(session), UNREADABLE);
         session.showObject("realm_periods_list", out -> periods(out.put("current_period", period.id()), period));
     }

@@ -1,6 +1,6 @@
 package io.spirula.tools.rgwadmin;
 
-import io.spirula.common.format.Times;
+import io.spirula.common.format.TimeFormats;
 import io.spirula.rgw.admin.AccountAdmin;
 import io.spirula.rgw.admin.AdminParameters;
 import io.spirula.rgw.admin.UserAdmin;
@@ -17,7 +17,7 @@ final class UserCommands {
 
     private UserCommands() {}
 
-    static void addTo(Map<String, Command> commands) {
+    static void addTo(Map<String, AdminSubcommand> commands) {
         commands.put("user create", ofUser("create user", UserAdmin::create));
         commands.put("user modify", ofUser("modify user", UserAdmin::modify));
         commands.put("user suspend", ofUser("modify user", (users, p) -> users.suspend(p, true)));
@@ -36,26 +36,26 @@ final class UserCommands {
         commands.put("caps add", ofUser("add caps", (users, p) -> users.changeCapabilities(p, true)));
         commands.put("caps rm", ofUser("remove caps", (users, p) -> users.changeCapabilities(p, false)));
         commands.put("user info", UserCommands::info);
-        commands.put("user list", s -> OtherCommands.listNames(s, "user", "ERROR: "));
+        commands.put("user list", s -> MaintenanceCommands.listNames(s, "user", "ERROR: "));
         commands.put(
                 "user rm",
                 s -> s.await("could not remove user: ", () -> s.users().remove(s.parameters())));
         commands.put("user stats", UserCommands::statistics);
         commands.put("account create", ofAccount("create", AccountAdmin::create));
         commands.put("account get", ofAccount("read", AccountAdmin::find));
-        commands.put("account list", s -> OtherCommands.listNames(s, "account", "ERROR: "));
+        commands.put("account list", s -> MaintenanceCommands.listNames(s, "account", "ERROR: "));
         commands.put(
                 "account rm",
                 s -> s.await(
                         "ERROR: failed to remove account: ", () -> accounts(s).remove(s.parameters())));
     }
 
-    private static AccountAdmin accounts(Session session) {
+    private static AccountAdmin accounts(AdminInvocation session) {
         return new AccountAdmin(session.gateway());
     }
 
     /** Returns a command that calls a function and prints the account. The verb names the function if it fails. */
-    private static Command ofAccount(
+    private static AdminSubcommand ofAccount(
             String verb, BiFunction<AccountAdmin, AdminParameters, CompletableFuture<User>> function) {
         return session -> {
             User account = session.await(
@@ -66,7 +66,7 @@ final class UserCommands {
     }
 
     /** Returns a command that calls a function and prints the user. The activity names the function if it fails. */
-    private static Command ofUser(
+    private static AdminSubcommand ofUser(
             String activity, BiFunction<UserAdmin, AdminParameters, CompletableFuture<User>> function) {
         return session -> {
             User user = session.await(
@@ -76,24 +76,24 @@ final class UserCommands {
         };
     }
 
-    private static void info(Session session) {
+    private static void info(AdminInvocation session) {
         if (session.parameters().user().isEmpty() && !session.has("access-key")) {
-            throw Failure.invalid("ERROR: --uid or --access-key required");
+            throw AdminCommandFailed.invalid("ERROR: --uid or --access-key required");
         }
         ofUser("fetch user info", UserAdmin::find).run(session);
     }
 
     /** Prints the sum over a user's buckets. It is computed now, so there is nothing to synchronize. */
-    private static void statistics(Session session) {
+    private static void statistics(AdminInvocation session) {
         AdminParameters parameters = session.parameters();
         if (parameters.user().isEmpty()) {
-            throw Failure.invalid("ERROR: uid not specified");
+            throw AdminCommandFailed.invalid("ERROR: uid not specified");
         }
-        User user = Failure.found(
-                Session.await(session.gateway().users().find(parameters.user())),
+        User user = AdminCommandFailed.found(
+                AdminInvocation.await(session.gateway().users().find(parameters.user())),
                 "User has not been initialized or user does not exist");
-        StorageUsage usage = Session.await(session.gateway().buckets().usage(user));
-        String now = Times.utc(session.gateway().clock().now());
+        StorageUsage usage = AdminInvocation.await(session.gateway().buckets().usage(user));
+        String now = TimeFormats.utc(session.gateway().clock().now());
         session.print(session.formatter()
                 .openObject("result")
                 .openObject("stats")

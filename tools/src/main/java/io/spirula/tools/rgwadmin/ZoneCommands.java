@@ -1,13 +1,13 @@
 package io.spirula.tools.rgwadmin;
 
-import static io.spirula.tools.rgwadmin.Drafts.NOT_FOUND;
-import static io.spirula.tools.rgwadmin.Drafts.NO_REALM;
-import static io.spirula.tools.rgwadmin.Drafts.draft;
-import static io.spirula.tools.rgwadmin.Drafts.group;
-import static io.spirula.tools.rgwadmin.Drafts.realm;
-import static io.spirula.tools.rgwadmin.Drafts.save;
-import static io.spirula.tools.rgwadmin.Drafts.self;
-import static io.spirula.tools.rgwadmin.Drafts.zone;
+import static io.spirula.tools.rgwadmin.StagingPeriodLookup.NOT_FOUND;
+import static io.spirula.tools.rgwadmin.StagingPeriodLookup.NO_REALM;
+import static io.spirula.tools.rgwadmin.StagingPeriodLookup.draft;
+import static io.spirula.tools.rgwadmin.StagingPeriodLookup.group;
+import static io.spirula.tools.rgwadmin.StagingPeriodLookup.realm;
+import static io.spirula.tools.rgwadmin.StagingPeriodLookup.save;
+import static io.spirula.tools.rgwadmin.StagingPeriodLookup.self;
+import static io.spirula.tools.rgwadmin.StagingPeriodLookup.zone;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spirula.common.types.Errno;
@@ -16,7 +16,7 @@ import io.spirula.rgw.admin.ZoneDocument;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
-import io.spirula.rgw.zone.ZoneStore;
+import io.spirula.rgw.zone.ZoneConfigStore;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,10 +26,12 @@ import java.util.TreeSet;
 final class ZoneCommands {
     private ZoneCommands() {}
 
-    static void addTo(Map<String, Command> commands) {
-        commands.put("zone create", s -> print(s, create(s, Drafts.name(s, "rgw-zone", "zone name not provided"))));
+    static void addTo(Map<String, AdminSubcommand> commands) {
+        commands.put(
+                "zone create",
+                s -> print(s, create(s, StagingPeriodLookup.name(s, "rgw-zone", "zone name not provided"))));
         commands.put("zone modify", s -> {
-            Period.Member zone = zone(s, "failed to init zone: ");
+            Period.Zone zone = zone(s, "failed to init zone: ");
             print(s, change(s, draft(s).groupOf(zone.id()), zone, zone.name()));
         });
         commands.put("zonegroup add", ZoneCommands::addToGroup);
@@ -39,15 +41,15 @@ final class ZoneCommands {
         commands.put("zone rm", ZoneCommands::delete);
         commands.put("zone get", s -> print(s, own(s)));
         commands.put("zone default", s -> {
-            if (Drafts.named(s, "zone").isEmpty()) {
-                throw Failure.invalid("no zone name or id provided");
+            if (StagingPeriodLookup.named(s, "zone").isEmpty()) {
+                throw AdminCommandFailed.invalid("no zone name or id provided");
             }
             zone(s);
         });
         commands.put(
                 "zone list",
-                s -> Drafts.list(
-                        s, self(s).id(), "zones", draft(s).zones().stream().map(Period.Member::name)));
+                s -> StagingPeriodLookup.list(
+                        s, self(s).id(), "zones", draft(s).zones().stream().map(Period.Zone::name)));
         commands.put(
                 "zone placement list",
                 s -> s.show(out -> ZoneDocument.placementPools(out, s.gateway().placement())));
@@ -57,27 +59,27 @@ final class ZoneCommands {
     /**
      * Returns the pools of the storage classes. Fails unless {@code --placement-id} names the only placement target.
      */
-    static StorageClassPlacement placement(Session session) {
+    static StorageClassPlacement placement(AdminInvocation session) {
         if (!session.text("placement-id").equals(ZoneDocument.PLACEMENT)) {
-            throw Failure.invalid("ERROR: --placement-id must be " + ZoneDocument.PLACEMENT);
+            throw AdminCommandFailed.invalid("ERROR: --placement-id must be " + ZoneDocument.PLACEMENT);
         }
         return session.gateway().placement();
     }
 
     /** Returns this zone. Fails if the options name another one. */
-    private static Period.Member own(Session session) {
-        Period.Member zone = zone(session);
+    private static Period.Zone own(AdminInvocation session) {
+        Period.Zone zone = zone(session);
         if (!zone.id().equals(self(session).id())) {
-            throw Failure.notFound("unable to initialize zone: " + NOT_FOUND);
+            throw AdminCommandFailed.notFound("unable to initialize zone: " + NOT_FOUND);
         }
         return zone;
     }
 
-    private static Period.Member create(Session session, String name) {
+    private static Period.Zone create(AdminInvocation session, String name) {
         Period draft = realm(session, draft(session), NO_REALM);
-        Period.Group group =
-                group(session, "unable to initialize zonegroup " + Drafts.named(session, "zonegroup") + ": ");
-        Period.Member own = draft.zone(self(session).id());
+        Period.ZoneGroup group = group(
+                session, "unable to initialize zonegroup " + StagingPeriodLookup.named(session, "zonegroup") + ": ");
+        Period.Zone own = draft.zone(self(session).id());
         if (own != null || draft.zone(name) != null) {
             if (own == null) {
                 session.err()
@@ -87,61 +89,63 @@ final class ZoneCommands {
             String reason = own == null || own.name().equals(name)
                     ? "(17) File exists"
                     : "a cluster has one zone, and this one is " + own.name();
-            throw new Failure(Errno.EEXIST, "failed to create zone " + name + ": " + reason);
+            throw new AdminCommandFailed(Errno.EEXIST, "failed to create zone " + name + ": " + reason);
         }
-        Drafts.await("failed to create zone: ", session.site().periods().prepareJoin());
-        return change(session, group, new Period.Member(session.site().periods().newId(), name, List.of()), name);
+        StagingPeriodLookup.await(
+                "failed to create zone: ", session.site().periods().prepareJoin());
+        return change(session, group, new Period.Zone(session.site().periods().newId(), name, List.of()), name);
     }
 
     /**
      * Runs {@code zonegroup add}, which only modifies a zone: a zone is in its zone group from its creation on, and
      * cannot move.
      */
-    private static void addToGroup(Session session) {
-        Period.Group group = group(session);
-        Period.Member zone = zone(session);
+    private static void addToGroup(AdminInvocation session) {
+        Period.ZoneGroup group = group(session);
+        Period.Zone zone = zone(session);
         if (group.zone(zone.id()) == null) {
-            throw new Failure(
+            throw new AdminCommandFailed(
                     Errno.EOPNOTSUPP,
                     "ERROR: zone " + zone.name() + " has the objects of another zone group, and cannot move");
         }
         change(session, group, zone, zone.name());
-        GroupCommands.print(session, group(session));
+        ZoneGroupCommands.print(session, group(session));
     }
 
-    private static void rename(Session session) {
-        String name = Drafts.name(session, "zone-new-name", " missing zone new name");
-        if (Drafts.namesFormerDefault(session, "zone") && self(session).id().equals(Period.DEFAULT_NAME)) {
+    private static void rename(AdminInvocation session) {
+        String name = StagingPeriodLookup.name(session, "zone-new-name", " missing zone new name");
+        if (StagingPeriodLookup.namesFormerDefault(session, "zone")
+                && self(session).id().equals(Period.DEFAULT_NAME)) {
             create(session, name);
             return;
         }
-        Period.Member zone = zone(session);
+        Period.Zone zone = zone(session);
         change(session, draft(session).groupOf(zone.id()), zone, name);
     }
 
     /** Runs {@code zone set}, which takes the system key from an edited copy of the output of {@code zone get}. */
-    private static void set(Session session) {
-        Period.Member zone = own(session);
-        EditedDocument edited = EditedDocument.read(session);
+    private static void set(AdminInvocation session) {
+        Period.Zone zone = own(session);
+        JsonInput edited = JsonInput.read(session);
         JsonNode key = edited.root().path("system_key");
-        RealmMembership.Self old = self(session);
-        RealmMembership.Self self = new RealmMembership.Self(
+        RealmMembership.ZoneIdentity old = self(session);
+        RealmMembership.ZoneIdentity self = new RealmMembership.ZoneIdentity(
                 old.id(),
                 key.path("access_key").asText(old.accessKey()),
                 key.path("secret_key").asText(old.secretKey()));
         edited.requireSame(out -> ZoneDocument.zone(out, session.gateway().placement(), draft(session), self));
-        Session.await(session.store().put(ZoneStore.SELF, self));
+        AdminInvocation.await(session.store().put(ZoneConfigStore.SELF, self));
         print(session, zone);
     }
 
-    private static void delete(Session session) {
-        if (Drafts.namesFormerDefault(session, "zone")) {
+    private static void delete(AdminInvocation session) {
+        if (StagingPeriodLookup.namesFormerDefault(session, "zone")) {
             // The next step of Ceph's guides is to delete these pools.
             session.err()
                     .println(
                             "NOTE: do not delete the pools default.rgw.*: they have the realm, the users and the objects of this cluster, whatever its zone is called");
         } else {
-            GroupCommands.remove(session, zone(session));
+            ZoneGroupCommands.remove(session, zone(session));
         }
     }
 
@@ -149,44 +153,44 @@ final class ZoneCommands {
      * Applies the command's options to a zone in the staging period. A zone that the period lacks becomes this
      * cluster's zone.
      */
-    private static Period.Member change(Session session, Period.Group group, Period.Member old, String name) {
+    private static Period.Zone change(AdminInvocation session, Period.ZoneGroup group, Period.Zone old, String name) {
         AdminParameters options = session.parameters();
         Period draft = draft(session);
-        RealmMembership.Self self = self(session);
+        RealmMembership.ZoneIdentity self = self(session);
         boolean isOwn = old.id().equals(self.id()) || draft.zone(old.id()) == null;
-        Period.Member namesake = draft.zone(name);
+        Period.Zone namesake = draft.zone(name);
         if (namesake != null && !namesake.id().equals(old.id())) {
-            throw new Failure(Errno.EEXIST, "ERROR: the realm has a zone " + name + " already");
+            throw new AdminCommandFailed(Errno.EEXIST, "ERROR: the realm has a zone " + name + " already");
         }
         if (name.equals(Period.DEFAULT_NAME) && !old.id().equals(name)) {
             // A cluster that joins would take that zone for its own.
-            throw Failure.invalid("ERROR: a zone of a realm cannot have the name " + name);
+            throw AdminCommandFailed.invalid("ERROR: a zone of a realm cannot have the name " + name);
         }
         if (!List.of("", "rgw").contains(options.text("tier-type"))) {
-            throw new Failure(
+            throw new AdminCommandFailed(
                     Errno.EOPNOTSUPP, "ERROR: there are no zones of the tier type " + options.text("tier-type"));
         }
         boolean hasKey = options.has("access-key") || options.has("secret-key");
         if (hasKey && !isOwn) {
-            throw Failure.invalid("ERROR: the key of zone " + name + " is set on its own cluster");
+            throw AdminCommandFailed.invalid("ERROR: the key of zone " + name + " is set on its own cluster");
         }
-        RealmMembership.Self next = new RealmMembership.Self(
+        RealmMembership.ZoneIdentity next = new RealmMembership.ZoneIdentity(
                 old.id(),
                 hasKey ? session.required("access-key") : self.accessKey(),
                 hasKey ? session.required("secret-key") : self.secretKey());
         Set<String> sources = new TreeSet<>(old.syncFrom());
         sources.addAll(session.list("sync-from"));
         session.list("sync-from-rm").forEach(sources::remove);
-        Period.Member zone = new Period.Member(
+        Period.Zone zone = new Period.Zone(
                 old.id(),
                 name,
-                Drafts.endpoints(session, "endpoints", old.endpoints()),
+                StagingPeriodLookup.endpoints(session, "endpoints", old.endpoints()),
                 options.isOn("read-only", old.readOnly()),
                 options.isOn("sync-from-all", old.syncFromAll()),
                 List.copyOf(sources));
         save(session, draft.with(withMaster(session, group.with(zone), zone)));
         if (isOwn) {
-            Session.await(session.store().put(ZoneStore.SELF, next));
+            AdminInvocation.await(session.store().put(ZoneConfigStore.SELF, next));
         }
         return zone;
     }
@@ -195,25 +199,26 @@ final class ZoneCommands {
      * Applies {@code --master} to a zone group. With {@code --master=false}, the master zone of the committed period
      * becomes the master again.
      */
-    private static Period.Group withMaster(Session session, Period.Group group, Period.Member zone) {
+    private static Period.ZoneGroup withMaster(AdminInvocation session, Period.ZoneGroup group, Period.Zone zone) {
         if (session.parameters().isOn("master")) {
             return group.withMaster(zone.id());
         }
-        String committed = Drafts.current(session).group(group.id()).master();
+        String committed =
+                StagingPeriodLookup.current(session).group(group.id()).master();
         boolean resigns = session.has("master") && group.master().equals(zone.id());
         return resigns && group.zone(committed) != null ? group.withMaster(committed) : group;
     }
 
     /** Prints this cluster's zone. For another zone, whose pools and key are not known here, prints its zone group. */
-    private static void print(Session session, Period.Member zone) {
+    private static void print(AdminInvocation session, Period.Zone zone) {
         if (zone.id().equals(self(session).id())) {
             printZone(session, session.gateway().placement());
         } else {
-            GroupCommands.print(session, draft(session).groupOf(zone.id()));
+            ZoneGroupCommands.print(session, draft(session).groupOf(zone.id()));
         }
     }
 
-    static void printZone(Session session, StorageClassPlacement placement) {
+    static void printZone(AdminInvocation session, StorageClassPlacement placement) {
         session.show(out -> ZoneDocument.zone(out, placement, draft(session), self(session)));
     }
 }

@@ -19,33 +19,33 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Creates the directory of a new cluster, with its configuration, its keys and the stores of all daemons. */
-record ClusterCreation(ClusterFolder folder, ClusterPlan plan) {
+record ClusterCreation(ClusterDirectory clusterDir, ClusterSpec plan) {
     private static final long MKFS_SECONDS = 60;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /** Creates the cluster. After a failure, nothing of it is left, so that the command can be repeated. */
     void make() throws IOException {
-        folder.requireUsable();
+        clusterDir.requireUsable();
         for (int i = 0; i < plan.monitors(); i++) {
             FreePorts.requireFree(plan.port() + i, "--port");
         }
         if (plan.gatewayPort() > 0) {
             FreePorts.requireFree(plan.gatewayPort(), "--rgw");
         }
-        folder.claim();
+        clusterDir.claim();
         try {
             fill();
         } catch (IOException | RuntimeException e) {
-            folder.clear();
+            clusterDir.clear();
             throw e;
         }
     }
 
     private void fill() throws IOException {
-        folder.createFolders(plan);
-        folder.writeConf(plan, Uuid.random(RANDOM).toString());
+        clusterDir.createDirectories(plan);
+        clusterDir.writeConf(plan, Uuid.random(RANDOM).toString());
         if (plan.gatewayPort() > 0) {
-            folder.writeGatewayConf(plan.gatewayPort(), secret(10), secret(20));
+            clusterDir.writeGatewayConf(plan.gatewayPort(), secret(10), secret(20));
         }
         writeKeyrings();
         // An exception would end the stream while other threads still write to the directory.
@@ -76,8 +76,8 @@ record ClusterCreation(ClusterFolder folder, ClusterPlan plan) {
                 all = all.with(EntityName.parse(daemon), new EntityAuth(key, capsOf(daemon)));
             }
         }
-        folder.writePrivately(folder.keyring(), admin.print());
-        folder.writePrivately(folder.daemonsKeyring(), all.print());
+        clusterDir.writePrivately(clusterDir.keyring(), admin.print());
+        clusterDir.writePrivately(clusterDir.daemonsKeyring(), all.print());
     }
 
     private static Map<String, String> capsOf(String daemon) {
@@ -92,7 +92,7 @@ record ClusterCreation(ClusterFolder folder, ClusterPlan plan) {
     /** Runs a daemon's {@code --mkfs} in this process, because starting a JVM takes longer. Returns the exit code. */
     private int makeStore(String daemon) {
         EntityName name = EntityName.parse(daemon);
-        List<String> args = List.of("-i", name.id(), "-c", folder.conf().toString(), "--mkfs");
+        List<String> args = List.of("-i", name.id(), "-c", clusterDir.conf().toString(), "--mkfs");
         return switch (name.type()) {
             case MON -> MonCommand.run(args, DaemonLog.NONE);
             case OSD -> OsdMain.run(args, DaemonLog.NONE);

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 
 /** Waits until the started daemons have joined the cluster and the cluster is healthy. */
-record ClusterProbe(ClusterFolder folder, List<DaemonProcess> daemons) {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+record ClusterProbe(ClusterDirectory clusterDir, List<DaemonProcess> daemons) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** The time without changes after which the cluster's remaining problems are considered permanent. */
     private static final Duration STEADY = Duration.ofSeconds(10);
 
@@ -31,16 +31,16 @@ record ClusterProbe(ClusterFolder folder, List<DaemonProcess> daemons) {
      */
     List<String> await(List<DaemonProcess> chosen) throws InterruptedException {
         List<String> troubles = awaitCluster(chosen);
-        if (chosen.stream().anyMatch(d -> d.name().equals(ClusterPlan.GATEWAY))) {
+        if (chosen.stream().anyMatch(d -> d.name().equals(ClusterSpec.GATEWAY))) {
             awaitGateway(chosen);
         }
         return troubles;
     }
 
     private void awaitGateway(List<DaemonProcess> chosen) throws InterruptedException {
-        if (!awaitListener(folder.gatewayPort(), PATIENCE, () -> requireRunning(chosen))) {
-            throw new VstartException("vstart: the S3 gateway does not listen after " + PATIENCE.toSeconds()
-                    + " s: see " + folder.log(ClusterPlan.GATEWAY));
+        if (!awaitListener(clusterDir.gatewayPort(), TIMEOUT, () -> requireRunning(chosen))) {
+            throw new VstartException("vstart: the S3 gateway does not listen after " + TIMEOUT.toSeconds() + " s: see "
+                    + clusterDir.log(ClusterSpec.GATEWAY));
         }
     }
 
@@ -49,8 +49,8 @@ record ClusterProbe(ClusterFolder folder, List<DaemonProcess> daemons) {
      *
      * @param check called before every attempt; throws an exception to stop waiting
      */
-    static boolean awaitListener(int port, Duration patience, Runnable check) throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+    static boolean awaitListener(int port, Duration timeout, Runnable check) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (System.nanoTime() - deadline < 0) {
             check.run();
             try {
@@ -64,7 +64,7 @@ record ClusterProbe(ClusterFolder folder, List<DaemonProcess> daemons) {
     }
 
     private List<String> awaitCluster(List<DaemonProcess> chosen) throws InterruptedException {
-        Wait wait = new Wait(chosen);
+        StartupWait wait = new StartupWait(chosen);
         while (wait.hasTime()) {
             requireRunning(chosen);
             long monitors = daemons.stream().filter(ClusterProbe::isMonitor).count();
@@ -92,21 +92,21 @@ record ClusterProbe(ClusterFolder folder, List<DaemonProcess> daemons) {
         }
         if (!wait.missing.isEmpty()) {
             throw new VstartException(
-                    "vstart: not started within " + PATIENCE.toSeconds() + " s: " + String.join(", ", wait.missing)
-                            + "\nlogs: " + folder.root().resolve("log"));
+                    "vstart: not started within " + TIMEOUT.toSeconds() + " s: " + String.join(", ", wait.missing)
+                            + "\nlogs: " + clusterDir.root().resolve("log"));
         }
         return wait.troubles;
     }
 
-    private final class Wait {
+    private final class StartupWait {
         private final List<String> names;
         private final boolean whole;
-        private final long deadline = System.nanoTime() + PATIENCE.toNanos();
+        private final long deadline = System.nanoTime() + TIMEOUT.toNanos();
         private long changed = System.nanoTime();
         private List<String> missing = List.of("no monitor answers");
         private List<String> troubles = List.of();
 
-        Wait(List<DaemonProcess> chosen) {
+        StartupWait(List<DaemonProcess> chosen) {
             names = chosen.stream().map(DaemonProcess::name).toList();
             whole = chosen.size() == daemons.size();
         }
@@ -140,23 +140,23 @@ record ClusterProbe(ClusterFolder folder, List<DaemonProcess> daemons) {
         }
     }
 
-    Rados connect(Duration patience) {
-        long seconds = patience.toSeconds();
-        Config config = Config.of(EntityName.client("admin"), CephConf.load(folder.conf()))
+    Rados connect(Duration timeout) {
+        long seconds = timeout.toSeconds();
+        Config config = Config.of(EntityName.client("admin"), CephConf.load(clusterDir.conf()))
                 .with(Map.of(
                         "client_mount_timeout",
                         "" + seconds,
                         "rados_mon_op_timeout",
                         "" + Math.max(10, seconds),
                         "rados_osd_op_timeout",
-                        "" + PATIENCE.toSeconds()));
+                        "" + TIMEOUT.toSeconds()));
         return RadosInternals.connect(config);
     }
 
     private static void requireRunning(List<DaemonProcess> wanted) {
         for (DaemonProcess daemon : wanted) {
             if (daemon.running().isEmpty()) {
-                throw new VstartException("vstart: " + daemon.name() + " ended: " + daemon.lastWords());
+                throw new VstartException("vstart: " + daemon.name() + " ended: " + daemon.lastLogLines());
             }
         }
     }

@@ -23,7 +23,7 @@ import java.util.concurrent.locks.LockSupport;
  * The process of one daemon. It is identified by its pid file and by its command line, which contains the cluster's
  * directory.
  */
-record DaemonProcess(ClusterFolder folder, String name, Path bin) {
+record DaemonProcess(ClusterDirectory clusterDir, String name, Path bin) {
     /**
      * Starts a command, whose process first writes its id to the file {@code $0}, and prints a line then. The process
      * is no child of this one, because a JVM with children takes 300 ms longer to end. If a signal ends the outer
@@ -32,20 +32,20 @@ record DaemonProcess(ClusterFolder folder, String name, Path bin) {
     private static final String DETACH =
             "setsid -f sh -c 'echo $$ > \"$0\" && echo && exec \"$@\" >&2' \"$0\" \"$@\" | cat";
 
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(15);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
     private static final int REASON_LINES = 5;
-    private static final int LOOKS = 20;
-    private static final long LOOK_AGAIN_NANOS = 5_000_000;
+    private static final int MAX_ATTEMPTS = 20;
+    private static final long RETRY_DELAY_NANOS = 5_000_000;
     private static final long PF_KTHREAD = 0x0020_0000;
 
     /** Returns the running process, if the process with the id in the pid file is still this daemon. */
     Optional<ProcessHandle> running() {
         try {
-            long pid = Long.parseLong(Files.readString(folder.pidFile(name)).strip());
+            long pid = Long.parseLong(Files.readString(clusterDir.pidFile(name)).strip());
             String commandLine = commandLine(pid);
             boolean ours = isIncomplete(commandLine)
                     ? canRunAProgram(pid) // The process is still executing another program, so it may be this daemon.
-                    : commandLine.contains(folder.conf().toString()) && commandLine.contains(" " + id() + " ");
+                    : commandLine.contains(clusterDir.conf().toString()) && commandLine.contains(" " + id() + " ");
             return ours ? ProcessHandle.of(pid) : Optional.empty();
         } catch (IOException | NumberFormatException e) {
             return Optional.empty();
@@ -58,9 +58,9 @@ record DaemonProcess(ClusterFolder folder, String name, Path bin) {
      */
     private static String commandLine(long pid) throws IOException {
         String line = "";
-        for (int look = 0; isIncomplete(line) && look < LOOKS; look++) {
-            if (look > 0) {
-                LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+        for (int attempt = 0; isIncomplete(line) && attempt < MAX_ATTEMPTS; attempt++) {
+            if (attempt > 0) {
+                LockSupport.parkNanos(RETRY_DELAY_NANOS);
             }
             byte[] words = Files.readAllBytes(Path.of("/proc", Long.toString(pid), "cmdline"));
             line = new String(words, StandardCharsets.UTF_8).replace('\0', ' ');
@@ -89,22 +89,22 @@ record DaemonProcess(ClusterFolder folder, String name, Path bin) {
      * Starts the daemon in a separate session, so that it continues after this command ends and the terminal is closed.
      */
     void start() throws IOException {
-        List<String> command =
-                new ArrayList<>(List.of("sh", "-c", DETACH, folder.pidFile(name).toString()));
+        List<String> command = new ArrayList<>(
+                List.of("sh", "-c", DETACH, clusterDir.pidFile(name).toString()));
         command.add(bin.resolve(program()).toString());
         command.addAll(arguments());
         ProcessBuilder builder = new ProcessBuilder(command);
-        builder.redirectError(ProcessBuilder.Redirect.to(folder.output(name).toFile()))
+        builder.redirectError(ProcessBuilder.Redirect.to(clusterDir.output(name).toFile()))
                 .redirectInput(ProcessBuilder.Redirect.from(new java.io.File("/dev/null")));
-        if (name.equals(ClusterPlan.GATEWAY)) { // All users of the host can read a command line.
-            ClusterFolder.GatewayKeys keys = folder.gatewayKeys();
+        if (name.equals(ClusterSpec.GATEWAY)) { // All users of the host can read a command line.
+            ClusterDirectory.GatewayKeys keys = clusterDir.gatewayKeys();
             String words = "--access-key " + keys.accessKey() + " --secret-key " + keys.secretKey();
             builder.environment().merge("CEPH_ARGS", words, (given, own) -> own + " " + given);
         }
         Process process = builder.start();
         try (BufferedReader output = process.inputReader()) {
             if (output.readLine() == null) {
-                throw new VstartException("vstart: cannot start " + name + ": " + lastWords());
+                throw new VstartException("vstart: cannot start " + name + ": " + lastLogLines());
             }
         }
     }
@@ -115,11 +115,11 @@ record DaemonProcess(ClusterFolder folder, String name, Path bin) {
      */
     List<String> arguments() {
         List<String> arguments =
-                new ArrayList<>(List.of("-i", id(), "-c", folder.conf().toString(), "-f"));
-        Path own = folder.data(name).resolve("keyring");
-        Config config = Config.of(EntityName.parse(name), CephConf.load(folder.conf()));
-        List<String> ofCluster =
-                List.of(folder.keyring().toString(), folder.daemonsKeyring().toString());
+                new ArrayList<>(List.of("-i", id(), "-c", clusterDir.conf().toString(), "-f"));
+        Path own = clusterDir.data(name).resolve("keyring");
+        Config config = Config.of(EntityName.parse(name), CephConf.load(clusterDir.conf()));
+        List<String> ofCluster = List.of(
+                clusterDir.keyring().toString(), clusterDir.daemonsKeyring().toString());
         if (Files.exists(own) && ofCluster.contains(config.get(KEYRING))) {
             arguments.addAll(List.of("-k", own.toString()));
         }
@@ -129,7 +129,7 @@ record DaemonProcess(ClusterFolder folder, String name, Path bin) {
     /** Returns whether the daemon runs, and was started before the distribution was built. */
     boolean runsAnOlderBuild() {
         return running().isPresent()
-                && folder.pidFile(name).toFile().lastModified()
+                && clusterDir.pidFile(name).toFile().lastModified()
                         < bin.resolve(program()).toFile().lastModified();
     }
 
@@ -151,7 +151,7 @@ record DaemonProcess(ClusterFolder folder, String name, Path bin) {
     private void stop() {
         running().ifPresent(process -> {
             process.destroy();
-            if (!endsWithin(process, STOP_PATIENCE)) {
+            if (!endsWithin(process, STOP_TIMEOUT)) {
                 process.destroyForcibly();
                 if (!endsWithin(process, Duration.ofSeconds(10))) {
                     throw new VstartException("process " + process.pid() + " does not end, not even when killed");
@@ -168,8 +168,8 @@ record DaemonProcess(ClusterFolder folder, String name, Path bin) {
     }
 
     /** Returns the last lines of the daemon's output or log, which usually contain the reason why it ended. */
-    String lastWords() {
-        for (Path file : List.of(folder.output(name), folder.log(name))) {
+    String lastLogLines() {
+        for (Path file : List.of(clusterDir.output(name), clusterDir.log(name))) {
             try {
                 List<String> lines = Files.readAllLines(file).stream()
                         .filter(l -> !l.isBlank())
@@ -185,7 +185,7 @@ record DaemonProcess(ClusterFolder folder, String name, Path bin) {
     }
 
     String program() {
-        return name.equals(ClusterPlan.GATEWAY) ? "radosgw" : "ceph-" + name.substring(0, name.indexOf('.'));
+        return name.equals(ClusterSpec.GATEWAY) ? "radosgw" : "ceph-" + name.substring(0, name.indexOf('.'));
     }
 
     String id() {

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  * The command {@code vstart demo}, which {@code ./quickstart} runs. Starts a cluster, stores a file through RADOS and
  * S3, and prints how to use the cluster.
  */
-record Demo(ClusterFolder folder, Path bin, PrintStream out) {
+record Demo(ClusterDirectory clusterDir, Path bin, PrintStream out) {
     /** The name of the pool and of the bucket. */
     private static final String FILES = "files";
 
@@ -47,7 +47,7 @@ record Demo(ClusterFolder folder, Path bin, PrintStream out) {
                 Duration.between(began, Instant.now()).toSeconds());
         String dashboard;
         try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-                DemoCluster cluster = new DemoCluster(folder, bin, out)) {
+                DemoCluster cluster = new DemoCluster(clusterDir, bin, out)) {
             // Closing the timer ends this task, which only prints.
             var _ = timer.scheduleAtFixedRate(progress, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
             try {
@@ -63,14 +63,14 @@ record Demo(ClusterFolder folder, Path bin, PrintStream out) {
     /** Starts the cluster and its dashboard, and stores the file. Returns the dashboard's address and login. */
     private String demonstrate(DemoCluster cluster, Path file) throws IOException, InterruptedException {
         List<DaemonProcess> daemons = cluster.start();
-        ClusterProbe probe = new ClusterProbe(folder, daemons);
+        ClusterProbe probe = new ClusterProbe(clusterDir, daemons);
         probe.await(daemons.subList(0, 1));
         try (Rados rados = probe.connect(Duration.ofSeconds(30))) {
-            DemoDashboard dashboard = DemoDashboard.enable(rados, folder, cluster.dashboardPort());
+            DemoDashboard dashboard = DemoDashboard.enable(rados, clusterDir, cluster.dashboardPort());
             probe.await(daemons);
             store(rados, file);
             dashboard.await();
-            folder.writePrivately(folder.environment(), environment());
+            clusterDir.writePrivately(clusterDir.environment(), environment());
             List<String> complaints = probe.await(daemons);
             out.println("Health: " + probe.health() + (complaints.isEmpty() ? "" : " " + complaints));
             return dashboard.describe();
@@ -88,8 +88,8 @@ record Demo(ClusterFolder folder, Path bin, PrintStream out) {
         pool.writeFull(name, data.toArray());
         compare("RADOS:  stored " + name + " in the pool", data, Bytes.wrap(pool.read(name)));
 
-        ClusterFolder.GatewayKeys keys = folder.gatewayKeys();
-        S3Client s3 = new S3Client(URI.create(folder.gatewayUrl()), keys.accessKey(), keys.secretKey());
+        ClusterDirectory.GatewayKeys keys = clusterDir.gatewayKeys();
+        S3Client s3 = new S3Client(URI.create(clusterDir.gatewayUrl()), keys.accessKey(), keys.secretKey());
         s3.createBucket(FILES);
         s3.put(FILES, name, data);
         compare("S3:     stored " + name + " in the bucket", data, s3.get(FILES, name));
@@ -113,7 +113,7 @@ record Demo(ClusterFolder folder, Path bin, PrintStream out) {
     }
 
     private String environment() {
-        ClusterFolder.GatewayKeys keys = folder.gatewayKeys();
+        ClusterDirectory.GatewayKeys keys = clusterDir.gatewayKeys();
         return """
             # Source this file to use the cluster with Spirula's programs, those of upstream Ceph, and S3 clients.
             export PATH=%s:"$PATH"
@@ -128,8 +128,8 @@ record Demo(ClusterFolder folder, Path bin, PrintStream out) {
             fi
             """.formatted(
                         shellWord(bin.toString()),
-                        shellWord(folder.conf().toString()),
-                        folder.gatewayUrl(),
+                        shellWord(clusterDir.conf().toString()),
+                        clusterDir.gatewayUrl(),
                         keys.accessKey(),
                         keys.secretKey(),
                         shellWord(bin.resolveSibling("share/bash-completion/completions")
@@ -137,7 +137,7 @@ record Demo(ClusterFolder folder, Path bin, PrintStream out) {
     }
 
     private void printUsage(String dashboard) {
-        ClusterFolder.GatewayKeys keys = folder.gatewayKeys();
+        ClusterDirectory.GatewayKeys keys = clusterDir.gatewayKeys();
         out.printf(
                 """
 
@@ -152,10 +152,10 @@ record Demo(ClusterFolder folder, Path bin, PrintStream out) {
               rados -p files ls    # lists the objects
               vstart stop          # stops it; 'vstart destroy' also deletes it
             """,
-                folder.gatewayUrl(),
+                clusterDir.gatewayUrl(),
                 keys.accessKey(),
                 keys.secretKey(),
                 dashboard,
-                shellWord(folder.environment().toString()));
+                shellWord(clusterDir.environment().toString()));
     }
 }

@@ -29,15 +29,15 @@ final class DemoCluster implements AutoCloseable {
     private static final long NEW_CLUSTER_MIB = 1024;
     private static final long RUNNING_CLUSTER_MIB = 200;
 
-    private final ClusterFolder folder;
+    private final ClusterDirectory clusterDir;
     private final Path bin;
     private final PrintStream out;
     private final FreePorts ports = new FreePorts();
     private final List<DaemonProcess> started = new ArrayList<>();
     private OptionalInt dashboardPort = OptionalInt.empty();
 
-    DemoCluster(ClusterFolder folder, Path bin, PrintStream out) {
-        this.folder = folder;
+    DemoCluster(ClusterDirectory clusterDir, Path bin, PrintStream out) {
+        this.clusterDir = clusterDir;
         this.bin = bin;
         this.out = out;
     }
@@ -45,14 +45,15 @@ final class DemoCluster implements AutoCloseable {
     /** Creates the cluster unless it exists, and starts the daemons that do not run. Returns all, the monitor first. */
     synchronized List<DaemonProcess> start() throws IOException {
         Runtime.getRuntime().addShutdownHook(new Thread(this::interrupt));
-        requireSpace(folder.exists() ? RUNNING_CLUSTER_MIB : NEW_CLUSTER_MIB);
-        if (folder.exists()) {
-            out.println("Reusing the cluster in " + folder.root());
+        requireSpace(clusterDir.exists() ? RUNNING_CLUSTER_MIB : NEW_CLUSTER_MIB);
+        if (clusterDir.exists()) {
+            out.println("Reusing the cluster in " + clusterDir.root());
             prepareReuse();
         } else {
-            out.println("Starting a monitor, " + OSDS + " OSDs and an S3 gateway in " + folder.root());
+            out.println("Starting a monitor, " + OSDS + " OSDs and an S3 gateway in " + clusterDir.root());
             int gatewayPort = ports.reserveFrom(GATEWAY_PORT);
-            new ClusterCreation(folder, new ClusterPlan(1, OSDS, 0, "cephx", ports.reserve(1), "rocks", gatewayPort))
+            new ClusterCreation(
+                            clusterDir, new ClusterSpec(1, OSDS, 0, "cephx", ports.reserve(1), "rocks", gatewayPort))
                     .make();
         }
         List<DaemonProcess> daemons = daemons();
@@ -69,23 +70,23 @@ final class DemoCluster implements AutoCloseable {
     }
 
     private List<DaemonProcess> daemons() {
-        return folder.daemons().stream()
-                .map(name -> new DaemonProcess(folder, name, bin))
+        return clusterDir.daemons().stream()
+                .map(name -> new DaemonProcess(clusterDir, name, bin))
                 .toList();
     }
 
     /** Stops the daemons of an older build, and replaces the ports that other programs have taken meanwhile. */
     private void prepareReuse() throws IOException {
-        List<String> names = folder.daemons();
-        if (folder.wasMoved()) {
+        List<String> names = clusterDir.daemons();
+        if (clusterDir.wasMoved()) {
             throw new VstartException(
-                    "vstart: " + folder.conf() + " names another directory: move the cluster back there,"
+                    "vstart: " + clusterDir.conf() + " names another directory: move the cluster back there,"
                             + " or remove this copy to get a new one");
         }
-        if (names.contains("mon.b") || !names.contains(ClusterPlan.GATEWAY)) {
+        if (names.contains("mon.b") || !names.contains(ClusterSpec.GATEWAY)) {
             throw new VstartException("vstart: this cluster has no S3 gateway or several monitors: keep using it with "
                     + shellWord(bin + "/vstart") + " restart --dir "
-                    + shellWord(folder.root().toString())
+                    + shellWord(clusterDir.root().toString())
                     + ", or delete it with 'destroy' in place of 'restart' to get a new one");
         }
         List<DaemonProcess> daemons = daemons();
@@ -93,30 +94,30 @@ final class DemoCluster implements AutoCloseable {
             out.println("Restarting the daemons with the new build");
             DaemonProcess.stopAll(daemons);
         }
-        if (daemons.getFirst().running().isEmpty() && !ports.reserveIfFree(folder.monitorPort())) {
+        if (daemons.getFirst().running().isEmpty() && !ports.reserveIfFree(clusterDir.monitorPort())) {
             DaemonProcess.stopAll(daemons); // They know only the old address.
             moveMonitor(ports.reserve(1));
         }
-        if (daemons.getLast().running().isEmpty() && !ports.reserveIfFree(folder.gatewayPort())) {
-            folder.replacePort(folder.gatewayPort(), ports.reserveFrom(GATEWAY_PORT));
+        if (daemons.getLast().running().isEmpty() && !ports.reserveIfFree(clusterDir.gatewayPort())) {
+            clusterDir.replacePort(clusterDir.gatewayPort(), ports.reserveFrom(GATEWAY_PORT));
         }
     }
 
     /** Changes the address in the monitor's store and in ceph.conf, as docs/operate/monitors-lost.md describes it. */
     private void moveMonitor(int port) throws IOException {
-        out.println("Port " + folder.monitorPort() + " is taken: moving the monitor to port " + port);
-        String map = folder.root().resolve("run/monmap").toString();
+        out.println("Port " + clusterDir.monitorPort() + " is taken: moving the monitor to port " + port);
+        String map = clusterDir.root().resolve("run/monmap").toString();
         if (!(runMonitor("--extract-monmap", map)
                 && editMap("--rm", "a", map)
                 && editMap("--addv", "a", "[v2:127.0.0.1:" + port + "]", map)
                 && runMonitor("--inject-monmap", map))) {
-            throw new VstartException("vstart: cannot move the monitor: free port " + folder.monitorPort());
+            throw new VstartException("vstart: cannot move the monitor: free port " + clusterDir.monitorPort());
         }
-        folder.replacePort(folder.monitorPort(), port);
+        clusterDir.replacePort(clusterDir.monitorPort(), port);
     }
 
     private boolean runMonitor(String option, String map) {
-        return MonCommand.run(List.of("-i", "a", "-c", folder.conf().toString(), option, map), DaemonLog.NONE) == 0;
+        return MonCommand.run(List.of("-i", "a", "-c", clusterDir.conf().toString(), option, map), DaemonLog.NONE) == 0;
     }
 
     private static boolean editMap(String... words) {
@@ -126,9 +127,9 @@ final class DemoCluster implements AutoCloseable {
 
     private void requireSpace(long neededMiB) throws IOException {
         long availableMiB =
-                Files.getFileStore(Files.createDirectories(folder.root())).getUsableSpace() >> 20;
+                Files.getFileStore(Files.createDirectories(clusterDir.root())).getUsableSpace() >> 20;
         if (availableMiB < neededMiB) {
-            throw new VstartException("vstart: the disk of " + folder.root() + " is too full (" + availableMiB
+            throw new VstartException("vstart: the disk of " + clusterDir.root() + " is too full (" + availableMiB
                     + " MiB available): free 2 GiB and try again");
         }
     }
@@ -146,7 +147,7 @@ final class DemoCluster implements AutoCloseable {
     synchronized VstartException explain(Exception failure) throws IOException {
         requireSpace(RUNNING_CLUSTER_MIB);
         String line = (failure instanceof VstartException ? failure.getMessage() : "vstart: " + failure) + "";
-        String logs = started.isEmpty() ? "" : " (logs: " + folder.root().resolve("log") + ")";
+        String logs = started.isEmpty() ? "" : " (logs: " + clusterDir.root().resolve("log") + ")";
         return new VstartException(line.replace("\n", "; ") + logs);
     }
 

@@ -14,17 +14,17 @@ record DemoDashboard(URI address, String password) {
     static final int PORT = 8480;
 
     private static final String USER = "admin";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /**
      * Enables the dashboard, and creates its administrator unless that exists.
      *
      * @param port a free port; empty to leave a dashboard where it runs
      */
-    static DemoDashboard enable(Rados rados, ClusterFolder folder, OptionalInt port) throws IOException {
-        Path passwordFile = folder.root().resolve("dashboard.password");
+    static DemoDashboard enable(Rados rados, ClusterDirectory clusterDir, OptionalInt port) throws IOException {
+        Path passwordFile = clusterDir.root().resolve("dashboard.password");
         if (!Files.exists(passwordFile)) {
-            folder.writePrivately(passwordFile, ClusterCreation.secret(8) + "\n");
+            clusterDir.writePrivately(passwordFile, ClusterCreation.secret(8) + "\n");
         }
         String password = Files.readString(passwordFile).strip();
         Json account = Json.object().put("username", USER).put("rolename", "administrator");
@@ -58,7 +58,7 @@ record DemoDashboard(URI address, String password) {
      * @throws VstartException if the dashboard does not listen within a minute
      */
     void await() throws InterruptedException {
-        if (!ClusterProbe.awaitListener(address.getPort(), PATIENCE, () -> {})) {
+        if (!ClusterProbe.awaitListener(address.getPort(), TIMEOUT, () -> {})) {
             throw new VstartException("vstart: the dashboard does not listen at " + address);
         }
     }

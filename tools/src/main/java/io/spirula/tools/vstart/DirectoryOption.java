@@ -19,12 +19,12 @@ final class DirectoryOption {
      *
      * @throws VstartException if there is no cluster
      */
-    ClusterFolder existing(Map<String, String> environment) throws IOException {
-        ClusterFolder folder = resolve(environment);
-        if (!folder.exists()) {
-            throw new VstartException("vstart: no cluster in " + folder.root());
+    ClusterDirectory existing(Map<String, String> environment) throws IOException {
+        ClusterDirectory clusterDir = resolve(environment);
+        if (!clusterDir.exists()) {
+            throw new VstartException("vstart: no cluster in " + clusterDir.root());
         }
-        return folder;
+        return clusterDir;
     }
 
     /**
@@ -32,7 +32,7 @@ final class DirectoryOption {
      *
      * @throws VstartException if the option is absent and {@code CEPH_CONF} may belong to another cluster
      */
-    ClusterFolder resolve(Map<String, String> environment) throws IOException {
+    ClusterDirectory resolve(Map<String, String> environment) throws IOException {
         if (dir != null) {
             return at(dir);
         }
@@ -40,24 +40,25 @@ final class DirectoryOption {
         if (conf.isEmpty()) {
             throw new VstartException("vstart: name the cluster's directory with --dir, or set CEPH_CONF");
         }
-        ClusterFolder folder = at(Path.of(conf).resolveSibling("."));
-        if (!Path.of(conf).endsWith("ceph.conf") || !(folder.exists() ? folder.isOwn() : isVacant(folder))) {
+        ClusterDirectory clusterDir = at(Path.of(conf).resolveSibling("."));
+        if (!Path.of(conf).endsWith("ceph.conf")
+                || !(clusterDir.exists() ? clusterDir.isOwn() : isVacant(clusterDir))) {
             throw new VstartException(
                     "vstart: CEPH_CONF (" + conf + ") names no cluster of vstart: name a directory with --dir");
         }
-        return folder;
+        return clusterDir;
     }
 
     /** Returns whether a directory is absent or empty, and is not part of the system's configuration. */
-    private static boolean isVacant(ClusterFolder folder) throws IOException {
-        return (Files.notExists(folder.root())
-                        || ClusterFolder.contents(folder.root()).isEmpty())
-                && !folder.root().endsWith("etc/ceph")
-                && !folder.root().startsWith(at(Path.of("/etc")).root());
+    private static boolean isVacant(ClusterDirectory clusterDir) throws IOException {
+        return (Files.notExists(clusterDir.root())
+                        || ClusterDirectory.contents(clusterDir.root()).isEmpty())
+                && !clusterDir.root().endsWith("etc/ceph")
+                && !clusterDir.root().startsWith(at(Path.of("/etc")).root());
     }
 
-    private static ClusterFolder at(Path directory) throws IOException {
-        return new ClusterFolder(realDirectory(directory.toAbsolutePath().normalize()));
+    private static ClusterDirectory at(Path directory) throws IOException {
+        return new ClusterDirectory(realDirectory(directory.toAbsolutePath().normalize()));
     }
 
     /**

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class Vstart {
     /** The arguments that restrict a subcommand to some daemons. */
-    static final class Daemons {
+    static final class DaemonNames {
         @Parameters(paramLabel = "NAME", description = "Daemons such as mon.a or osd.0 (default: all).")
         List<String> names = List.of();
     }
@@ -89,48 +89,49 @@ public final class Vstart {
     @Command(
             description = "Start the daemons. Create the cluster first if the directory has none.",
             footer = "vstart start --dir /tmp/c --osds 3 --rgw 7480")
-    void start(@Mixin DirectoryOption directory, @Mixin PlanOptions options, @Mixin Daemons daemons)
+    void start(@Mixin DirectoryOption directory, @Mixin NewClusterOptions options, @Mixin DaemonNames daemons)
             throws IOException, InterruptedException {
         long began = System.nanoTime();
-        ClusterFolder folder = directory.resolve(environment);
+        ClusterDirectory clusterDir = directory.resolve(environment);
         try (FreePorts ports = new FreePorts()) {
-            if (!folder.exists()) {
+            if (!clusterDir.exists()) {
                 if (!daemons.names.isEmpty()) {
                     throw new VstartException(
-                            "vstart: no cluster in " + folder.root() + " yet: start the whole cluster first");
+                            "vstart: no cluster in " + clusterDir.root() + " yet: start the whole cluster first");
                 }
-                new ClusterCreation(folder, options.plan(ports::reserve)).make();
+                new ClusterCreation(clusterDir, options.plan(ports::reserve)).make();
             } else if (!options.isEmpty()) {
-                throw new VstartException("vstart: " + folder.root()
+                throw new VstartException("vstart: " + clusterDir.root()
                         + " already contains a cluster, whose size and options cannot be changed: use only --dir");
             }
-            launch(folder, daemons, began);
+            launch(clusterDir, daemons, began);
         }
     }
 
     @Command(description = "Stop the daemons.", footer = "vstart stop --dir /tmp/c osd.0")
-    void stop(@Mixin DirectoryOption directory, @Mixin Daemons daemons) throws IOException, InterruptedException {
+    void stop(@Mixin DirectoryOption directory, @Mixin DaemonNames daemons) throws IOException, InterruptedException {
         DaemonProcess.stopAll(chosen(directory.existing(environment), daemons));
     }
 
     @Command(description = "Stop the daemons and start them again.", footer = "vstart restart --dir /tmp/c mon.a")
-    void restart(@Mixin DirectoryOption directory, @Mixin Daemons daemons) throws IOException, InterruptedException {
+    void restart(@Mixin DirectoryOption directory, @Mixin DaemonNames daemons)
+            throws IOException, InterruptedException {
         stop(directory, daemons);
-        start(directory, new PlanOptions(), daemons);
+        start(directory, new NewClusterOptions(), daemons);
     }
 
     @Command(
             description = "Show the daemons and the cluster's health. Exit with 1 if a daemon is not running.",
             footer = "vstart status --dir /tmp/c")
-    int status(@Mixin DirectoryOption directory, @Mixin Daemons daemons) throws IOException {
-        ClusterFolder folder = directory.existing(environment);
+    int status(@Mixin DirectoryOption directory, @Mixin DaemonNames daemons) throws IOException {
+        ClusterDirectory clusterDir = directory.existing(environment);
         boolean allRun = true;
-        for (DaemonProcess daemon : chosen(folder, daemons)) {
+        for (DaemonProcess daemon : chosen(clusterDir, daemons)) {
             String state = daemon.running().map(p -> "running, pid " + p.pid()).orElse("not running");
             allRun &= daemon.running().isPresent();
             out.println(daemon.name() + ": " + state);
         }
-        out.println(new ClusterProbe(folder, processes(folder, folder.daemons())).health());
+        out.println(new ClusterProbe(clusterDir, processes(clusterDir, clusterDir.daemons())).health());
         return allRun ? 0 : 1;
     }
 
@@ -138,9 +139,9 @@ public final class Vstart {
             description = "Stop the cluster and delete its directory, except for your own files in it.",
             footer = "vstart destroy --dir /tmp/c")
     void destroy(@Mixin DirectoryOption directory) throws IOException, InterruptedException {
-        ClusterFolder folder = directory.existing(environment);
-        DaemonProcess.stopAll(processes(folder, folder.daemons()));
-        folder.delete();
+        ClusterDirectory clusterDir = directory.existing(environment);
+        DaemonProcess.stopAll(processes(clusterDir, clusterDir.daemons()));
+        clusterDir.delete();
     }
 
     @Command(
@@ -151,24 +152,25 @@ public final class Vstart {
         new Demo(directory.resolve(environment), bin, out).run(file.path);
     }
 
-    private void launch(ClusterFolder folder, Daemons daemons, long beganNanos)
+    private void launch(ClusterDirectory clusterDir, DaemonNames daemons, long beganNanos)
             throws IOException, InterruptedException {
         boolean all = daemons.names.isEmpty();
-        List<DaemonProcess> chosen = chosen(folder, daemons);
+        List<DaemonProcess> chosen = chosen(clusterDir, daemons);
         for (DaemonProcess daemon : chosen) {
             if (daemon.running().isEmpty()) {
                 daemon.start();
             }
         }
-        List<String> complaints = new ClusterProbe(folder, processes(folder, folder.daemons())).await(chosen);
+        List<String> complaints =
+                new ClusterProbe(clusterDir, processes(clusterDir, clusterDir.daemons())).await(chosen);
         String seconds = String.format(Locale.ROOT, "%.1f", (System.nanoTime() - beganNanos) / 1e9);
         out.println((all && complaints.isEmpty() ? "healthy after " : "started after ") + seconds + " s"
                 + (complaints.isEmpty() ? "" : " (" + String.join(", ", complaints) + ")") + ": ceph -c "
-                + shellWord(folder.conf().toString())
+                + shellWord(clusterDir.conf().toString())
                 + " -s");
-        if (chosen.stream().anyMatch(d -> d.name().equals(ClusterPlan.GATEWAY))) {
-            ClusterFolder.GatewayKeys keys = folder.gatewayKeys();
-            out.println("S3: " + folder.gatewayUrl() + ", access key " + keys.accessKey() + ", secret key "
+        if (chosen.stream().anyMatch(d -> d.name().equals(ClusterSpec.GATEWAY))) {
+            ClusterDirectory.GatewayKeys keys = clusterDir.gatewayKeys();
+            out.println("S3: " + clusterDir.gatewayUrl() + ", access key " + keys.accessKey() + ", secret key "
                     + keys.secretKey());
         }
     }
@@ -178,17 +180,17 @@ public final class Vstart {
         return path.matches("[\\w/.-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
     }
 
-    private List<DaemonProcess> chosen(ClusterFolder folder, Daemons daemons) {
-        List<String> known = folder.daemons();
+    private List<DaemonProcess> chosen(ClusterDirectory clusterDir, DaemonNames daemons) {
+        List<String> known = clusterDir.daemons();
         for (String name : daemons.names) {
             if (!known.contains(name)) {
                 throw new VstartException("vstart: no daemon " + name + " here; there are " + String.join(" ", known));
             }
         }
-        return processes(folder, daemons.names.isEmpty() ? known : daemons.names);
+        return processes(clusterDir, daemons.names.isEmpty() ? known : daemons.names);
     }
 
-    private List<DaemonProcess> processes(ClusterFolder folder, List<String> names) {
-        return names.stream().map(n -> new DaemonProcess(folder, n, bin)).toList();
+    private List<DaemonProcess> processes(ClusterDirectory clusterDir, List<String> names) {
+        return names.stream().map(n -> new DaemonProcess(clusterDir, n, bin)).toList();
     }
 }

@@ -14,6 +14,6 @@ class ArgumentTypeTest {
     }
 
     private static Object osd(String word) throws ArgumentError {
-        return ArgumentType.OSD_NAME.value(word, Argument.prefix(""), false);
+        return ArgumentType.OSD_NAME.value(word, ArgumentDescriptor.prefix(""), false);
     }
 }

@@ -31,7 +31,7 @@ class CommandHelpTest {
                     assertThat(text.toString(UTF_8))
                             .startsWith("usage: ceph " + command.name())
                             .contains("Example:\n  ceph " + example);
-                    assertThat(CommandMatcher.match(command, Interpreter.words(example)))
+                    assertThat(CommandMatcher.match(command, InteractiveShell.words(example)))
                             .containsKey("prefix");
                 });
     }
@@ -44,7 +44,7 @@ class CommandHelpTest {
         "helth detail, health"
     })
     void aTypoGetsTheNearestCommand(String line, String nearest) {
-        assertThat(new CommandSearch(BuiltInCommands.ALL, out).find(Interpreter.words(line)))
+        assertThat(new CommandSearch(BuiltInCommands.ALL, out).find(InteractiveShell.words(line)))
                 .isNull();
         assertThat(text.toString(UTF_8)).isEqualTo("no valid command found; did you mean '" + nearest + "'?\n");
     }
@@ -78,7 +78,7 @@ class CommandHelpTest {
                 "osd stat --bogus"
             })
     void otherLinesGetNoSuggestion(String line) {
-        assertThat(CommandSearch.suggestion(BuiltInCommands.ALL, Interpreter.words(line)))
+        assertThat(CommandSearch.suggestion(BuiltInCommands.ALL, InteractiveShell.words(line)))
                 .isEmpty();
     }
 }

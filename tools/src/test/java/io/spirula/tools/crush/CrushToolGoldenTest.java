@@ -39,7 +39,7 @@ class CrushToolGoldenTest {
 
     @ParameterizedTest
     @MethodSource("commands")
-    void aCommandDoesWhatStocksDoes(String line) throws IOException {
+    void aCommandBehavesAsUpstream(String line) throws IOException {
         List<String> words = Arrays.asList(line.split("\t"));
         for (String file : List.of("a.bin", "b.bin", "c.bin", "d.bin", "e.bin", "f.bin", "a.txt")) {
             Files.write(directory.resolve(file), resource(file + ".gz"));
@@ -67,8 +67,8 @@ class CrushToolGoldenTest {
     void anOptionWithoutItsNumberDoesNotTakeThatOfAnother() throws IOException {
         String noAction = Base64.getEncoder()
                 .encodeToString("no action specified; -h for help\n".getBytes(StandardCharsets.UTF_8));
-        aCommandDoesWhatStocksDoes("0 - - - -i file:a.bin --num-rep 3 --check".replace(' ', '\t'));
-        aCommandDoesWhatStocksDoes(("1 - " + noAction + " - -i file:a.bin --x 2 --show-location").replace(' ', '\t'));
+        aCommandBehavesAsUpstream("0 - - - -i file:a.bin --num-rep 3 --check".replace(' ', '\t'));
+        aCommandBehavesAsUpstream(("1 - " + noAction + " - -i file:a.bin --x 2 --show-location").replace(' ', '\t'));
     }
 
     private static String text(ByteArrayOutputStream bytes) {

@@ -30,7 +30,7 @@ class DaemonSignalsTest {
     private static final String REOPENED = "received SIGHUP";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path log;
     private final List<Process> started = new ArrayList<>();
@@ -41,13 +41,13 @@ class DaemonSignalsTest {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
-        log = folder.resolve("daemon.log");
-        Path keyring = folder.resolve("keyring");
+        log = directory.resolve("daemon.log");
+        Path keyring = directory.resolve("keyring");
         EntityAuth key =
                 new EntityAuth(CryptoKey.generate(new SecureRandom(), Instant.EPOCH), Map.of("mon", "allow *"));
         Files.writeString(
                 keyring, Keyring.EMPTY.with(EntityName.parse("mon."), key).print());
-        Files.writeString(folder.resolve("ceph.conf"), """
+        Files.writeString(directory.resolve("ceph.conf"), """
                 [global]
                 fsid = 11111111-2222-3333-4444-555555555555
                 mon initial members = a
@@ -60,7 +60,7 @@ class DaemonSignalsTest {
                 mon data = %s
                 osd data = %s
                 """.formatted(
-                        port, keyring, log, folder.resolve("mon"), folder.resolve("osd")));
+                        port, keyring, log, directory.resolve("mon"), directory.resolve("osd")));
     }
 
     @AfterEach
@@ -78,17 +78,17 @@ class DaemonSignalsTest {
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
                 "-XX:TieredStopAtLevel=1",
-                "-Dspirula.home=" + folder,
+                "-Dspirula.home=" + directory,
                 "-cp",
                 System.getProperty("java.class.path"),
                 program.getName(),
                 "-c",
-                folder.resolve("ceph.conf").toString(),
+                directory.resolve("ceph.conf").toString(),
                 "-i",
                 id));
         command.addAll(List.of(more));
         Process process = new ProcessBuilder(command)
-                .redirectOutput(folder.resolve("out").toFile())
+                .redirectOutput(directory.resolve("out").toFile())
                 .start();
         started.add(process);
         return process;
@@ -115,7 +115,7 @@ class DaemonSignalsTest {
     void aDaemonOpensItsLogAgainAtSighupAndEndsInOrderWhenTold(String main, String id, String name, String end)
             throws Exception {
         Class<?> program = Class.forName(DaemonSignalsTest.class.getPackageName() + "." + main);
-        Files.createDirectories(folder.resolve("mon"));
+        Files.createDirectories(directory.resolve("mon"));
         Process mkfs = start(program, id, "--mkfs");
         assertThat(mkfs.waitFor()).isZero();
         Process daemon = start(program, id, "-f");
@@ -123,7 +123,7 @@ class DaemonSignalsTest {
         daemon.getErrorStream().close(); // Simulates a closed terminal: further output causes a broken pipe.
 
         for (int rotation = 1; rotation <= 2; rotation++) {
-            Path old = folder.resolve("daemon.log." + rotation);
+            Path old = directory.resolve("daemon.log." + rotation);
             if (Files.exists(log)) {
                 Files.move(log, old);
             }
@@ -135,7 +135,7 @@ class DaemonSignalsTest {
         assertThat(daemon.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(daemon.exitValue()).isZero();
         assertThat(Files.readString(log)).contains("stopping on request");
-        assertThat(Files.readString(folder.resolve("daemon.log.2"))).contains(REOPENED);
+        assertThat(Files.readString(directory.resolve("daemon.log.2"))).contains(REOPENED);
     }
 
     /** Waits until the process has its own name. From then on it handles signals, and log rotation finds it. */

@@ -12,24 +12,26 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LogTargetsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private LogTargets targets(String... lines) {
-        String text = "[global]\nlog file = " + folder + "/$name.log\n" + String.join("\n", lines) + "\n";
+        String text = "[global]\nlog file = " + directory + "/$name.log\n" + String.join("\n", lines) + "\n";
         return LogTargets.of(Config.of(EntityName.parse("osd.0"), CephConf.parse(text, "ceph.conf")));
     }
 
     @Test
     void aNamedFileTakesTheLogAlone() {
-        assertThat(targets()).isEqualTo(new LogTargets(folder + "/osd.0.log", Level.OFF, ""));
-        assertThat(targets("err to stderr = true")).isEqualTo(new LogTargets(folder + "/osd.0.log", Level.ERROR, ""));
+        assertThat(targets()).isEqualTo(new LogTargets(directory + "/osd.0.log", Level.OFF, ""));
+        assertThat(targets("err to stderr = true"))
+                .isEqualTo(new LogTargets(directory + "/osd.0.log", Level.ERROR, ""));
     }
 
     @Test
     void aContainersDaemonLogsToStandardErrorWithAPrefix() {
         assertThat(targets("log to file = false", "log to stderr = true", "log stderr prefix = \"debug\""))
                 .isEqualTo(new LogTargets(null, Level.TRACE, "debug"));
-        assertThat(targets("log to stderr = true")).isEqualTo(new LogTargets(folder + "/osd.0.log", Level.TRACE, ""));
+        assertThat(targets("log to stderr = true"))
+                .isEqualTo(new LogTargets(directory + "/osd.0.log", Level.TRACE, ""));
     }
 
     @Test

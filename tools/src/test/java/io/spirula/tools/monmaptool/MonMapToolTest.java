@@ -23,7 +23,7 @@ class MonMapToolTest {
     private static final String FSID = "2b3c9b1e-90a1-4f47-9c9e-0a35c1d6d001";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private String conf = "/dev/null";
 
@@ -32,9 +32,9 @@ class MonMapToolTest {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
         List<String> all = new ArrayList<>(List.of(words));
-        all.add(folder.resolve("map").toString());
+        all.add(directory.resolve("map").toString());
         int code = MonMapTool.run(all, Map.of("CEPH_CONF", conf), Instant.EPOCH, new Random(1), out, out);
-        return code + "\n" + printed.toString(StandardCharsets.UTF_8).replace(folder + "/", "");
+        return code + "\n" + printed.toString(StandardCharsets.UTF_8).replace(directory + "/", "");
     }
 
     @Test
@@ -86,12 +86,12 @@ class MonMapToolTest {
     @Test
     void aMapKeepsItsFsidUnlessAnotherIsAskedFor() throws IOException {
         run("--create", "--fsid", FSID, "--addv", "a", "v2:10.0.0.1:3300");
-        byte[] before = Files.readAllBytes(folder.resolve("map"));
+        byte[] before = Files.readAllBytes(directory.resolve("map"));
         String other = "11111111-2222-3333-4444-555555555555";
-        conf = Files.writeString(folder.resolve("conf"), "[global]\nfsid = " + other + "\n")
+        conf = Files.writeString(directory.resolve("conf"), "[global]\nfsid = " + other + "\n")
                 .toString();
         assertThat(run("--print")).contains("\nfsid " + FSID + "\n").doesNotContain("writing");
-        assertThat(folder.resolve("map")).hasBinaryContent(before);
+        assertThat(directory.resolve("map")).hasBinaryContent(before);
         assertThat(run("--add", "b", "10.0.0.2")).doesNotContain("set fsid");
         assertThat(run("--fsid", other)).contains("set fsid to " + other);
         assertThat(run("--print")).contains("\nfsid " + other + "\n");

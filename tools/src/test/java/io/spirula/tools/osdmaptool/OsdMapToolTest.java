@@ -36,7 +36,7 @@ class OsdMapToolTest {
     private static final int CRC_SIZE = 4;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeAll
     static void load() throws IOException {
@@ -66,40 +66,40 @@ class OsdMapToolTest {
 
     /** Returns the output without the path of the test's directory. */
     private String relative(ByteArrayOutputStream text) {
-        return text.toString(StandardCharsets.UTF_8).replace(folder + "/", "");
+        return text.toString(StandardCharsets.UTF_8).replace(directory + "/", "");
     }
 
     private void layOut() throws IOException {
         for (Map.Entry<String, byte[]> e : GOLDEN.entrySet()) {
             if (e.getKey().startsWith("in/")) {
-                Files.write(folder.resolve(e.getKey().substring(3)), e.getValue());
+                Files.write(directory.resolve(e.getKey().substring(3)), e.getValue());
             }
         }
-        Files.deleteIfExists(folder.resolve("new"));
-        Files.deleteIfExists(folder.resolve("out"));
+        Files.deleteIfExists(directory.resolve("new"));
+        Files.deleteIfExists(directory.resolve("out"));
     }
 
-    private String[] inFolder(String line) {
+    private String[] inDirectory(String line) {
         return Arrays.stream(line.split(" "))
                 .map(word -> word.matches("(no|in|map|crush|new|out|odd|garbage).*")
-                        ? folder.resolve(word).toString()
+                        ? directory.resolve(word).toString()
                         : word)
                 .toArray(String[]::new);
     }
 
     @Test
-    void everyCommandLineDoesWhatStockDid() throws IOException {
+    void everyCommandLineBehavesAsUpstream() throws IOException {
         String[] lines = text("cases").strip().split("\n");
         for (int i = 0; i < lines.length; i++) {
             layOut();
-            Result result = run(inFolder(lines[i]));
+            Result result = run(inDirectory(lines[i]));
             assertThat(result.out).as(lines[i]).isEqualTo(text(i + ".out"));
             assertThat(result.err).as(lines[i]).isEqualTo(text(i + ".err"));
             assertThat(result.code).as(lines[i]).isEqualTo(Integer.parseInt(text(i + ".rc")));
             for (String file : new String[] {"new", "out", "map"}) {
                 byte[] expected = GOLDEN.get(i + ".file." + file);
                 if (expected != null) {
-                    assertThat(Files.readAllBytes(folder.resolve(file)))
+                    assertThat(Files.readAllBytes(directory.resolve(file)))
                             .as("%s: %s", lines[i], file)
                             .isEqualTo(lines[i].contains("--create") ? withTimesOf(file, expected) : expected);
                 }
@@ -112,7 +112,7 @@ class OsdMapToolTest {
     }
 
     private byte[] withTimesOf(String file, byte[] map) throws IOException {
-        byte[] ours = Files.readAllBytes(folder.resolve(file));
+        byte[] ours = Files.readAllBytes(directory.resolve(file));
         byte[] adjusted = map.clone();
         System.arraycopy(ours, TIMES_AT, adjusted, TIMES_AT, TIMES_SIZE);
         System.arraycopy(ours, ours.length - CRC_SIZE, adjusted, adjusted.length - CRC_SIZE, CRC_SIZE);
@@ -122,25 +122,25 @@ class OsdMapToolTest {
     @Test
     void anIncrementalIsApplied() throws IOException {
         layOut();
-        Result result = run(inFolder("map49 --apply-incremental inc50 -o out"));
+        Result result = run(inDirectory("map49 --apply-incremental inc50 -o out"));
         assertThat(result)
                 .isEqualTo(new Result(0, "osdmaptool: writing epoch 50 to out\n", "osdmaptool: osdmap file 'map49'\n"));
-        assertThat(folder.resolve("out")).hasSameBinaryContentAs(folder.resolve("map50"));
+        assertThat(directory.resolve("out")).hasSameBinaryContentAs(directory.resolve("map50"));
     }
 
     @Test
     void anIncrementalOfAnotherEpochIsRefused() throws IOException {
         layOut();
-        Result result = run(inFolder("map50 --apply-incremental inc50 -o out"));
+        Result result = run(inDirectory("map50 --apply-incremental inc50 -o out"));
         assertThat(result.code).isEqualTo(1);
         assertThat(result.err.toLowerCase(Locale.ROOT)).contains("epoch 50 does not follow 50");
-        assertThat(folder.resolve("out")).doesNotExist();
+        assertThat(directory.resolve("out")).doesNotExist();
     }
 
     @Test
     void anIncrementalThatIsNoneIsRefused() throws IOException {
         layOut();
-        Result result = run(inFolder("map49 --apply-incremental garbage -o out"));
+        Result result = run(inDirectory("map49 --apply-incremental garbage -o out"));
         assertThat(result.code).isEqualTo(1);
         assertThat(result.err).contains("error decoding incremental 'garbage'");
     }
@@ -148,8 +148,8 @@ class OsdMapToolTest {
     @Test
     void groupsArePlacedAtRandomToCompareCrushWith() throws IOException {
         layOut();
-        String byCrush = run(inFolder("map --test-map-pgs-dump --pool 5")).out;
-        Result random = run(inFolder("map --test-random --test-map-pgs-dump --pool 5"));
+        String byCrush = run(inDirectory("map --test-map-pgs-dump --pool 5")).out;
+        Result random = run(inDirectory("map --test-random --test-map-pgs-dump --pool 5"));
         assertThat(random.code).isZero();
         assertThat(random.out).isNotEqualTo(byCrush).endsWith("size 3\t32\n");
         assertThat(random.out.lines().filter(l -> l.matches("5\\.[0-9a-f]+\t\\[[0-6],[0-6],[0-6]]\t[0-6]")))
@@ -174,7 +174,7 @@ class OsdMapToolTest {
         layOut();
         ClosedPipe pipe = new ClosedPipe();
         OsdMapTool.run(
-                inFolder("map --test-crush"),
+                inDirectory("map --test-crush"),
                 new PrintStream(pipe, true),
                 new PrintStream(OutputStream.nullOutputStream()));
         assertThat(pipe.taken.toString(StandardCharsets.UTF_8))
@@ -185,13 +185,13 @@ class OsdMapToolTest {
     @Test
     void theMapsOfARangeAreRead() throws IOException {
         layOut();
-        Path range = Files.createDirectory(folder.resolve("inrange"));
-        Files.copy(folder.resolve("map49"), range.resolve("49"));
-        Files.copy(folder.resolve("map50"), range.resolve("50"));
-        assertThat(run(inFolder("inrange --range-first 49 --range-last 50")))
+        Path range = Files.createDirectory(directory.resolve("inrange"));
+        Files.copy(directory.resolve("map49"), range.resolve("49"));
+        Files.copy(directory.resolve("map50"), range.resolve("50"));
+        assertThat(run(inDirectory("inrange --range-first 49 --range-last 50")))
                 .isEqualTo(new Result(0, "inrange/49 got 6804 bytes\ninrange/50 got 6804 bytes\n", ""));
-        Files.copy(folder.resolve("garbage"), range.resolve("51"));
-        Result damaged = run(inFolder("inrange --range-first 51 --range-last 51"));
+        Files.copy(directory.resolve("garbage"), range.resolve("51"));
+        Result damaged = run(inDirectory("inrange --range-first 51 --range-last 51"));
         assertThat(damaged.code).isEqualTo(1);
         assertThat(damaged.err).isEqualTo("osdmaptool: error decoding osdmap 'inrange/51'\n");
     }
@@ -204,10 +204,10 @@ class OsdMapToolTest {
                 "--osd_crush_chooseleaf_type=50  | there is no such type of bucket",
             })
     void aSettingThatNoMapCanHaveIsAnErrorInOneLine(String option, String complaint) throws IOException {
-        Result result = run(inFolder("new --createsimple 3 --with-default-pool " + option));
+        Result result = run(inDirectory("new --createsimple 3 --with-default-pool " + option));
         assertThat(result.code).isEqualTo(1);
         assertThat(result.err).contains(complaint);
-        assertThat(folder.resolve("new")).doesNotExist();
+        assertThat(directory.resolve("new")).doesNotExist();
     }
 
     @Test

@@ -47,7 +47,7 @@ class RadosCommandTest {
     }
 
     @Test
-    void anUnknownOptionIsAWordAsForStock() {
+    void anUnknownOptionIsAWordAsUpstream() {
         assertThat(run("--frob", "ls")).isEqualTo(1);
         assertThat(err).hasToString("unrecognized command --frob; -h or --help for usage\n");
     }
@@ -95,7 +95,7 @@ class RadosCommandTest {
     }
 
     @Test
-    void benchObjectsAreStocks() {
+    void benchObjectsMatchUpstream() {
         BenchObjects objects = BenchObjects.of(Bytes.ofHex("0040000000000000bd010000691800000020000000000000"), "vm");
         assertThat(objects).isEqualTo(new BenchObjects("benchmark_data_vm_6249", 16384, 445, 6249, 8192));
         assertThat(objects.objectOf(3)).isEqualTo(Bytes.of("benchmark_data_vm_6249_object1"));

@@ -2,14 +2,14 @@ package io.spirula.tools.rgwadmin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.spirula.tools.cli.Help;
+import io.spirula.tools.cli.HelpHandler;
 import io.spirula.tools.cli.HelpTable;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AdminHelpTest {
     private final List<HelpTable.Subcommand> described =
-            new Help("radosgw-admin", RadosgwAdmin.class).table().subcommands();
+            new HelpHandler("radosgw-admin", RadosgwAdmin.class).table().subcommands();
 
     @Test
     void theHelpDescribesExactlyTheCommandsThatExist() {

@@ -15,10 +15,10 @@ import io.spirula.rgw.stream.ByteAccumulator;
 import io.spirula.rgw.stream.ByteSource;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
-import io.spirula.rgw.sync.Transport;
+import io.spirula.rgw.sync.ZoneTransport;
 import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncStatus;
-import io.spirula.rgw.zone.ZoneStore;
+import io.spirula.rgw.zone.ZoneConfigStore;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.ConnectException;
@@ -92,7 +92,7 @@ class TwoZonesTest {
         run(west, "user create --uid=sync --display-name=Sync --system" + KEY, PULL, CREATE, COMMIT);
         open(west)
                 .store()
-                .put(ZoneStore.COPIED, open(west).membership().period().id())
+                .put(ZoneConfigStore.COPIED, open(west).membership().period().id())
                 .join();
     }
 
@@ -110,16 +110,16 @@ class TwoZonesTest {
                 .join();
     }
 
-    private CompletableFuture<Transport.Reply> post(String endpoint, String authorization, Bytes body) {
+    private CompletableFuture<ZoneTransport.Reply> post(String endpoint, String authorization, Bytes body) {
         ObjectGateway zone = reachable.get(endpoint);
         if (zone == null) {
             return CompletableFuture.failedFuture(new ConnectException("Connection refused"));
         }
         Headers headers = new Headers().set("authorization", authorization);
         return open(zone)
-                .handle(new Request("POST", Transport.PATH, "", headers, ByteSource.of(body), "192.0.2.7", false))
+                .handle(new Request("POST", ZoneTransport.PATH, "", headers, ByteSource.of(body), "192.0.2.7", false))
                 .thenCompose(response -> ByteAccumulator.all(response.body(), size -> {})
-                        .thenApply(all -> new Transport.Reply(response.status(), all)));
+                        .thenApply(all -> new ZoneTransport.Reply(response.status(), all)));
     }
 
     /** Returns a command's output, followed by an equals sign and its exit code. */
@@ -203,7 +203,7 @@ class TwoZonesTest {
                 new SyncStatus.Peer(open(west).membership().self().id(), "no answer", "", "", 0, 0, none);
         open(east)
                 .store()
-                .put(ZoneStore.STATUS, new SyncStatus("g", nowMs, nowMs, new TreeMap<>(), List.of(peer)))
+                .put(ZoneConfigStore.STATUS, new SyncStatus("g", nowMs, nowMs, new TreeMap<>(), List.of(peer)))
                 .join();
         assertThat(answer(east, "sync status")).contains("to west: nothing to send", "no answer");
     }

@@ -24,7 +24,7 @@ class ClusterStateTest {
                 json("{'health':{'checks':{'" + code + "':{'summary':{'message':'" + message + "'}}}}}"), json("{}"));
     }
 
-    private static ClusterState withGroups(String state) {
+    private static ClusterState withPgs(String state) {
         return new ClusterState(
                 json("{'pgmap':{'pgs_by_state':[{'state_name':'" + state + "','count':2}]}}"), json("{}"));
     }
@@ -66,7 +66,7 @@ class ClusterStateTest {
         "unknown,                      true,  true",
     })
     void groupsThatAreOnTheirWayAreToldFromThoseThatStayAsTheyAre(String name, boolean settling, boolean trouble) {
-        ClusterState state = withGroups(name);
+        ClusterState state = withPgs(name);
         assertThat(state.isSettling()).isEqualTo(settling);
         assertThat(state.troubles()).isEqualTo(trouble ? List.of("2 placement groups are " + name) : List.of());
     }

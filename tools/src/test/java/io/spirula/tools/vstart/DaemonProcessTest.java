@@ -16,7 +16,7 @@ class DaemonProcessTest {
 
     private List<String> arguments(String more) throws IOException {
         Files.writeString(root.resolve("ceph.conf"), "[global]\nkeyring = " + root + "/keyring\n" + more);
-        return new DaemonProcess(new ClusterFolder(root), "osd.1", Path.of("bin")).arguments();
+        return new DaemonProcess(new ClusterDirectory(root), "osd.1", Path.of("bin")).arguments();
     }
 
     @Test
@@ -34,25 +34,26 @@ class DaemonProcessTest {
     void aKernelThreadIsNoDaemon() throws IOException {
         Path name = Path.of("/proc/2/comm");
         assumeTrue(Files.exists(name) && Files.readString(name).equals("kthreadd\n"), "kernel threads are hidden");
-        ClusterFolder folder = new ClusterFolder(root);
-        Files.createDirectories(folder.pidFile("osd.1").getParent());
-        Files.writeString(folder.pidFile("osd.1"), "2\n");
-        assertThat(new DaemonProcess(folder, "osd.1", Path.of("bin")).running()).isEmpty();
+        ClusterDirectory clusterDir = new ClusterDirectory(root);
+        Files.createDirectories(clusterDir.pidFile("osd.1").getParent());
+        Files.writeString(clusterDir.pidFile("osd.1"), "2\n");
+        assertThat(new DaemonProcess(clusterDir, "osd.1", Path.of("bin")).running())
+                .isEmpty();
     }
 
     /** The daemons' start scripts execute other programs, and Linux shows incomplete command lines meanwhile. */
     @Test
     void aProcessThatStartsAnotherProgramIsRunning() throws Exception {
-        ClusterFolder folder = new ClusterFolder(root);
+        ClusterDirectory clusterDir = new ClusterDirectory(root);
         Path script = root.resolve("script");
         Files.writeString(
-                script, "[ $1 = 0 ] && exec sleep 60\nexec sh $0 $(($1 - 1)) -i 1 -c " + folder.conf() + "\n");
+                script, "[ $1 = 0 ] && exec sleep 60\nexec sh $0 $(($1 - 1)) -i 1 -c " + clusterDir.conf() + "\n");
         Process process =
-                new ProcessBuilder("sh", script.toString(), "400", "-i", "1", "-c", "" + folder.conf()).start();
+                new ProcessBuilder("sh", script.toString(), "400", "-i", "1", "-c", "" + clusterDir.conf()).start();
         try {
-            Files.createDirectories(folder.pidFile("osd.1").getParent());
-            Files.writeString(folder.pidFile("osd.1"), process.pid() + "\n");
-            DaemonProcess daemon = new DaemonProcess(folder, "osd.1", Path.of("bin"));
+            Files.createDirectories(clusterDir.pidFile("osd.1").getParent());
+            Files.writeString(clusterDir.pidFile("osd.1"), process.pid() + "\n");
+            DaemonProcess daemon = new DaemonProcess(clusterDir, "osd.1", Path.of("bin"));
             Path commandLine = Path.of("/proc", Long.toString(process.pid()), "cmdline");
             int looks = 0;
             while (!Files.readString(commandLine).startsWith("sleep")) {

@@ -28,7 +28,7 @@ public interface AuthClient {
         Bytes replyMore(Bytes payload);
 
         /** Handles the server's AUTH_DONE, which accepts this client. Ceph: handle_auth_done. */
-        Outcome done(long globalId, ConnectionMode mode, Bytes payload);
+        SessionSecrets done(long globalId, ConnectionMode mode, Bytes payload);
 
         /**
          * Handles the server's refusal of the authentication method or of this client's credentials. Returns the next
@@ -50,7 +50,7 @@ public interface AuthClient {
      * @param sessionKey the key that signs the handshake; empty for the method {@code none}
      * @param connectionSecret the keys of the secure mode; empty for other modes
      */
-    record Outcome(Bytes sessionKey, Bytes connectionSecret) {
-        public static final Outcome NOTHING = new Outcome(Bytes.EMPTY, Bytes.EMPTY);
+    record SessionSecrets(Bytes sessionKey, Bytes connectionSecret) {
+        public static final SessionSecrets NOTHING = new SessionSecrets(Bytes.EMPTY, Bytes.EMPTY);
     }
 }

@@ -1,7 +1,7 @@
 package io.spirula.common.auth;
 
-import io.spirula.common.auth.AuthClient.Outcome;
 import io.spirula.common.auth.AuthClient.Request;
+import io.spirula.common.auth.AuthClient.SessionSecrets;
 import io.spirula.common.auth.AuthServer.Reply;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -20,7 +20,8 @@ record AuthNone(EntityName name, long globalId, List<ConnectionMode> modes) impl
         Decoder in = new Decoder(authorizer);
         in.u8();
         EntityName name = in.get(EntityName.CODEC);
-        return new Reply.Done(new AuthenticatedPeer(name, in.u64(), AuthCaps.ALLOW_ALL), Bytes.EMPTY, Outcome.NOTHING);
+        return new Reply.Done(
+                new AuthenticatedPeer(name, in.u64(), AuthCaps.ALLOW_ALL), Bytes.EMPTY, SessionSecrets.NOTHING);
     }
 
     @Override
@@ -39,8 +40,8 @@ record AuthNone(EntityName name, long globalId, List<ConnectionMode> modes) impl
     }
 
     @Override
-    public Outcome done(long id, ConnectionMode mode, Bytes payload) {
-        return Outcome.NOTHING;
+    public SessionSecrets done(long id, ConnectionMode mode, Bytes payload) {
+        return SessionSecrets.NOTHING;
     }
 
     @Override

@@ -28,7 +28,7 @@ public interface AuthServer {
         /** Asks the peer for more authentication data, such as the response to a challenge (AUTH_REPLY_MORE). */
         record More(Bytes payload) implements Reply {}
 
-        record Done(AuthenticatedPeer peer, Bytes payload, AuthClient.Outcome secrets) implements Reply {}
+        record Done(AuthenticatedPeer peer, Bytes payload, AuthClient.SessionSecrets secrets) implements Reply {}
 
         /**
          * Denies the peer's authentication.

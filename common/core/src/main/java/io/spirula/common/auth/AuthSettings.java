@@ -32,14 +32,15 @@ public record AuthSettings(
         List<AuthMethod> clusterMethods,
         List<AuthMethod> serviceMethods,
         List<AuthMethod> clientMethods,
-        Modes ordinary,
-        Modes withMonitors,
+        ConnectionModes ordinary,
+        ConnectionModes withMonitors,
         boolean unsealedTickets) {
 
     /**
      * The allowed connection modes (crc, secure): between daemons, of a daemon towards its clients, and of a client.
      */
-    public record Modes(List<ConnectionMode> cluster, List<ConnectionMode> service, List<ConnectionMode> client) {}
+    public record ConnectionModes(
+            List<ConnectionMode> cluster, List<ConnectionMode> service, List<ConnectionMode> client) {}
 
     /** Returns the default authentication settings of Ceph's release pacific. */
     public static AuthSettings defaults(EntityType self) {
@@ -63,8 +64,8 @@ public record AuthSettings(
                 AuthMethod.parseList(cluster),
                 AuthMethod.parseList(service),
                 AuthMethod.parseList(client),
-                new Modes(crcFirst, crcFirst, crcFirst),
-                new Modes(secureFirst, secureFirst, secureFirst),
+                new ConnectionModes(crcFirst, crcFirst, crcFirst),
+                new ConnectionModes(secureFirst, secureFirst, secureFirst),
                 false);
     }
 
@@ -95,7 +96,7 @@ public record AuthSettings(
      */
     public AuthSettings withModes(
             List<ConnectionMode> cluster, List<ConnectionMode> service, List<ConnectionMode> client) {
-        Modes modes = new Modes(cluster, service, client);
+        ConnectionModes modes = new ConnectionModes(cluster, service, client);
         return new AuthSettings(
                 self, clusterMethods, serviceMethods, clientMethods, modes, withMonitors, unsealedTickets);
     }
@@ -106,7 +107,7 @@ public record AuthSettings(
      */
     public AuthSettings withMonModes(
             List<ConnectionMode> cluster, List<ConnectionMode> service, List<ConnectionMode> client) {
-        Modes modes = new Modes(cluster, service, client);
+        ConnectionModes modes = new ConnectionModes(cluster, service, client);
         return new AuthSettings(self, clusterMethods, serviceMethods, clientMethods, ordinary, modes, unsealedTickets);
     }
 

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 public record AuthenticatedPeer(
         EntityName name,
         long globalId,
-        Claim claim,
+        GlobalIdStatus claim,
         Bytes caps,
         long serverChallenge,
         @Nullable Instant expires,
         @Nullable EntityAuth login) {
     /** The way in which a client got its global id. Ceph: global_id_status_t. */
-    public enum Claim {
+    public enum GlobalIdStatus {
         NONE,
         /** The client logged in and was assigned a new global id. */
         NEW_OK,
@@ -43,6 +43,6 @@ public record AuthenticatedPeer(
     }
 
     public AuthenticatedPeer(EntityName name, long globalId, Bytes caps) {
-        this(name, globalId, Claim.NONE, caps, 0, null, null);
+        this(name, globalId, GlobalIdStatus.NONE, caps, 0, null, null);
     }
 }

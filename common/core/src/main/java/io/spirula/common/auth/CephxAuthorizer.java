@@ -1,7 +1,7 @@
 package io.spirula.common.auth;
 
-import io.spirula.common.auth.AuthClient.Outcome;
 import io.spirula.common.auth.AuthClient.Request;
+import io.spirula.common.auth.AuthClient.SessionSecrets;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
@@ -65,14 +65,14 @@ final class CephxAuthorizer implements AuthClient.Exchange {
     }
 
     @Override
-    public Outcome done(long globalId, ConnectionMode mode, Bytes payload) {
+    public SessionSecrets done(long globalId, ConnectionMode mode, Bytes payload) {
         return sessionKey.open(KeyUsage.AUTHORIZE_REPLY, new Decoder(payload).bytes(), in -> {
             int version = in.u8();
             if (in.u64() != nonce + 1) {
                 throw new AuthException(Errno.EACCES, "the service's reply does not match the nonce");
             }
             Bytes secret = version >= 2 ? in.bytes().compact() : Bytes.EMPTY;
-            return new Outcome(sessionKey.secret(), secret);
+            return new SessionSecrets(sessionKey.secret(), secret);
         });
     }
 

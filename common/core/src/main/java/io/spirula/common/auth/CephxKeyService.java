@@ -1,7 +1,7 @@
 package io.spirula.common.auth;
 
 import io.spirula.common.auth.AuthServer.Reply;
-import io.spirula.common.auth.KeyServer.Issued;
+import io.spirula.common.auth.KeyServer.IssuedTicket;
 import io.spirula.common.auth.MonAuthServer.RenewalReply;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -93,7 +93,7 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
             return new Reply.Denied(Errno.EACCES, login.name + " presented a wrong key");
         }
         CryptoKey oldSessionKey = null;
-        AuthenticatedPeer.Claim claim = AuthenticatedPeer.Claim.NEW_OK;
+        AuthenticatedPeer.GlobalIdStatus claim = AuthenticatedPeer.GlobalIdStatus.NEW_OK;
         if (login.newId) {
             if (!request.oldTicket.blob().isEmpty()) {
                 return new Reply.Denied(Errno.EINVAL, login.name + " presents a ticket for a new global id");
@@ -106,14 +106,14 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
                         login.name + " claims global id " + login.globalId + " without a valid ticket for it");
             }
             claim = oldSessionKey == null
-                    ? AuthenticatedPeer.Claim.RECLAIM_INSECURE
-                    : AuthenticatedPeer.Claim.RECLAIM_OK;
+                    ? AuthenticatedPeer.GlobalIdStatus.RECLAIM_INSECURE
+                    : AuthenticatedPeer.GlobalIdStatus.RECLAIM_OK;
         }
         String monCaps = auth.caps().getOrDefault("mon", "");
         if (monCaps.isEmpty()) {
             return new Reply.Denied(Errno.EACCES, login.name + " has no mon capabilities");
         }
-        Issued main = keyServer.issue(EntityType.AUTH, login.name, login.globalId, auth);
+        IssuedTicket main = keyServer.issue(EntityType.AUTH, login.name, login.globalId, auth);
         if (main == null) {
             return new Reply.Denied(Errno.EIO, "the monitors have no rotating secret to issue tickets with yet");
         }
@@ -126,7 +126,7 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
                 new AuthenticatedPeer(
                         login.name, login.globalId, claim, AuthCaps.encode(monCaps), login.serverChallenge, null, auth),
                 out.toBytes(),
-                new AuthClient.Outcome(
+                new AuthClient.SessionSecrets(
                         main.sessionKey().secret(), connectionSecret == null ? Bytes.EMPTY : connectionSecret));
     }
 
@@ -142,7 +142,7 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
             out.sized(o -> o.bytes(sessionKey.seal(KeyUsage.CONNECTION_SECRET, random, body -> body.bytes(secret))));
         }
         // The client already has its new ticket for AUTH, perhaps encrypted with the old session key.
-        List<Issued> extra = issue(otherKeys & ~EntityType.AUTH.code(), login.name, login.globalId, auth);
+        List<IssuedTicket> extra = issue(otherKeys & ~EntityType.AUTH.code(), login.name, login.globalId, auth);
         Encoder tickets = new Encoder(512);
         if (!extra.isEmpty()) {
             writeTickets(tickets, extra, sessionKey, null);
@@ -170,7 +170,8 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
     }
 
     private RenewalReply serviceTickets(AuthenticatedPeer peer, Decoder in) {
-        CephxAuthorizerCheck.Contents shown = CephxAuthorizerCheck.read(in, keyServer, EntityType.AUTH, false);
+        CephxAuthorizerVerifier.DecodedAuthorizer shown =
+                CephxAuthorizerVerifier.read(in, keyServer, EntityType.AUTH, false);
         // A ticket alone does not entitle to service tickets: its holder must have proved its key in this session.
         if (shown == null
                 || peer.serverChallenge() == 0
@@ -184,17 +185,17 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
         if (auth == null) {
             return new RenewalReply(-Errno.EPERM, Bytes.EMPTY);
         }
-        List<Issued> issued = issue(keys, ticket.name(), ticket.globalId(), auth);
+        List<IssuedTicket> issued = issue(keys, ticket.name(), ticket.globalId(), auth);
         int result = issued.isEmpty() && keys != 0 ? -Errno.ENOENT : 0;
         Encoder out = header(Cephx.GET_PRINCIPAL_SESSION_KEY, result);
         writeTickets(out, issued, shown.info().sessionKey(), null);
         return new RenewalReply(result, out.toBytes());
     }
 
-    private List<Issued> issue(int keys, EntityName name, long globalId, EntityAuth auth) {
-        List<Issued> issued = new ArrayList<>();
+    private List<IssuedTicket> issue(int keys, EntityName name, long globalId, EntityAuth auth) {
+        List<IssuedTicket> issued = new ArrayList<>();
         for (EntityType service : RotatingKeys.SERVICES) {
-            Issued ticket = (keys & service.code()) != 0 ? keyServer.issue(service, name, globalId, auth) : null;
+            IssuedTicket ticket = (keys & service.code()) != 0 ? keyServer.issue(service, name, globalId, auth) : null;
             if (ticket != null) {
                 issued.add(ticket);
             }
@@ -208,7 +209,7 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
 
     /** Writes tickets in the form of Ceph's cephx_build_service_ticket_reply. */
     private void writeTickets(
-            Encoder out, List<Issued> tickets, CryptoKey principalKey, @Nullable CryptoKey ticketKey) {
+            Encoder out, List<IssuedTicket> tickets, CryptoKey principalKey, @Nullable CryptoKey ticketKey) {
         out.u8(1);
         out.list(tickets, (issued, o) -> {
             o.u32(issued.service().code());

@@ -191,7 +191,7 @@ public final class ClientAuth implements AuthClient {
     private CryptoKey requireKey() {
         CryptoKey key = keyring.key(name);
         if (key == null) {
-            throw new AuthException(Errno.ENOENT, keyring.complaint(name));
+            throw new AuthException(Errno.ENOENT, keyring.missingKeyMessage(name));
         }
         return key;
     }
@@ -209,7 +209,8 @@ public final class ClientAuth implements AuthClient {
                 methods.stream().filter(m -> m != AuthMethod.CEPHX).toList();
         if (keyless.isEmpty()) {
             // Upstream Ceph distinguishes a missing keyring from a keyring without this key.
-            throw new AuthException(keyring.entries().isEmpty() ? Errno.ENOENT : Errno.EACCES, keyring.complaint(name));
+            throw new AuthException(
+                    keyring.entries().isEmpty() ? Errno.ENOENT : Errno.EACCES, keyring.missingKeyMessage(name));
         }
         return keyless;
     }
@@ -277,17 +278,17 @@ public final class ClientAuth implements AuthClient {
         }
 
         @Override
-        public Outcome done(long id, ConnectionMode mode, Bytes payload) {
+        public SessionSecrets done(long id, ConnectionMode mode, Bytes payload) {
             if (globalId != 0 && id != globalId) {
                 throw new AuthException(Errno.EAGAIN, "another monitor has already accepted this client");
             }
-            Outcome outcome = trying == AuthMethod.CEPHX ? cephxDone(payload) : Outcome.NOTHING;
+            SessionSecrets outcome = trying == AuthMethod.CEPHX ? cephxDone(payload) : SessionSecrets.NOTHING;
             globalId = id;
             method = trying;
             return outcome;
         }
 
-        private Outcome cephxDone(Bytes payload) {
+        private SessionSecrets cephxDone(Bytes payload) {
             Decoder in = new Decoder(payload);
             int type = in.u16();
             int status = in.i32();
@@ -296,7 +297,7 @@ public final class ClientAuth implements AuthClient {
             }
             Bytes secret = readLogin(in, offered);
             serverChallenge = challenge;
-            return new Outcome(tickets.sessionKey(EntityType.AUTH).secret(), secret);
+            return new SessionSecrets(tickets.sessionKey(EntityType.AUTH).secret(), secret);
         }
 
         @Override
@@ -331,7 +332,7 @@ public final class ClientAuth implements AuthClient {
                 return new AuthException(
                         Errno.EACCES,
                         "the monitors allow authentication by " + allowed + ", this client by " + ours + ": "
-                                + (lacksKey ? keyring.complaint(name) : "check auth_client_required"));
+                                + (lacksKey ? keyring.missingKeyMessage(name) : "check auth_client_required"));
             }
             return switch (-result) {
                 case Errno.EACCES, Errno.EPERM, Errno.ENOENT, Errno.EINVAL ->

@@ -94,7 +94,9 @@ public record CryptoKey(KeyType type, Instant created, Bytes secret) {
     /** Encrypts a structure behind a version and a magic number. Ceph: encode_encrypt_enc_bl. */
     Bytes seal(KeyUsage usage, RandomGenerator random, Consumer<Encoder> body) {
         Bytes plain = withMagic(body);
-        return type == KeyType.AES ? encryptAes(plain) : new Aes256k(secret, usage.number()).encrypt(plain, random);
+        return type == KeyType.AES
+                ? encryptAes(plain)
+                : new Aes256kCipher(secret, usage.number()).encrypt(plain, random);
     }
 
     static Bytes withMagic(Consumer<Encoder> body) {
@@ -111,7 +113,7 @@ public record CryptoKey(KeyType type, Instant created, Bytes secret) {
      */
     <T> T open(KeyUsage usage, Bytes sealed, Function<Decoder, T> body) {
         Decoder in = new Decoder(
-                type == KeyType.AES ? decryptAes(sealed) : new Aes256k(secret, usage.number()).decrypt(sealed));
+                type == KeyType.AES ? decryptAes(sealed) : new Aes256kCipher(secret, usage.number()).decrypt(sealed));
         in.u8();
         if (in.u64() != MAGIC) {
             throw new MalformedInput("encrypted with another key");

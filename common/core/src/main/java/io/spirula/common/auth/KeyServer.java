@@ -23,8 +23,8 @@ public final class KeyServer implements ServiceKeys {
     private static final EntityName MON_KEY = new EntityName(EntityType.MON, "");
 
     private final Function<EntityName, @Nullable EntityAuth> entities;
-    private final Supplier<TicketTimes> times;
-    private final Supplier<KeyPolicy> policy;
+    private final Supplier<TicketLifetimes> times;
+    private final Supplier<KeyTypePolicy> policy;
     private final RandomGenerator random;
     private final Clock clock;
     private RotatingKeys rotating = RotatingKeys.EMPTY;
@@ -38,8 +38,8 @@ public final class KeyServer implements ServiceKeys {
      */
     public KeyServer(
             Function<EntityName, @Nullable EntityAuth> entities,
-            Supplier<TicketTimes> times,
-            Supplier<KeyPolicy> policy,
+            Supplier<TicketLifetimes> times,
+            Supplier<KeyTypePolicy> policy,
             RandomGenerator random,
             Clock clock) {
         this.entities = entities;
@@ -51,7 +51,7 @@ public final class KeyServer implements ServiceKeys {
 
     /** Creates a key server with pacific's times to live: 72 hours for monitors and one hour for services. */
     public KeyServer(Function<EntityName, @Nullable EntityAuth> entities, RandomGenerator random, Clock clock) {
-        this(entities, () -> TicketTimes.DEFAULT, () -> KeyPolicy.DEFAULT, random, clock);
+        this(entities, () -> TicketLifetimes.DEFAULT, () -> KeyTypePolicy.DEFAULT, random, clock);
     }
 
     /** Returns the rotating secrets to commit now, or null if no rotation is due. */
@@ -115,11 +115,11 @@ public final class KeyServer implements ServiceKeys {
     }
 
     /** A new ticket, and the session key that its holder shares with the service. Ceph: CephXSessionAuthInfo. */
-    record Issued(EntityType service, CryptoKey sessionKey, Duration validity, TicketBlob blob) {}
+    record IssuedTicket(EntityType service, CryptoKey sessionKey, Duration validity, TicketBlob blob) {}
 
     /** Issues a cephx ticket for a service, or returns null if the service has no rotating secret yet. */
     @Nullable
-    Issued issue(EntityType service, EntityName holder, long globalId, EntityAuth auth) {
+    IssuedTicket issue(EntityType service, EntityName holder, long globalId, EntityAuth auth) {
         if (rotating.of(service).secrets().isEmpty()) {
             return null;
         }
@@ -139,14 +139,14 @@ public final class KeyServer implements ServiceKeys {
      * key is missing.
      */
     @Nullable
-    Issued issueForMonitors(EntityName holder) {
+    IssuedTicket issueForMonitors(EntityName holder) {
         EntityAuth mon = find(MON_KEY);
         return mon == null
                 ? null
                 : issue(EntityType.MON, holder, 0, Bytes.EMPTY, mon.key().type(), TicketBlob.MON_KEY, mon.key());
     }
 
-    private Issued issue(
+    private IssuedTicket issue(
             EntityType service,
             EntityName holder,
             long globalId,
@@ -161,6 +161,6 @@ public final class KeyServer implements ServiceKeys {
         AuthTicket ticket = new AuthTicket(holder, globalId, now, now.plus(ttl), false, caps);
         CryptoKey sessionKey = CryptoKey.generate(sessionKeyType, random, now);
         Bytes blob = new ServiceTicketInfo(ticket, sessionKey).seal(serviceSecret, random);
-        return new Issued(service, sessionKey, ttl, new TicketBlob(secretId, blob));
+        return new IssuedTicket(service, sessionKey, ttl, new TicketBlob(secretId, blob));
     }
 }

@@ -123,7 +123,7 @@ public record Keyring(
     }
 
     /** Returns upstream Ceph's error message for an entity without a key. */
-    public String complaint(EntityName name) {
+    public String missingKeyMessage(EntityName name) {
         return missing.isEmpty()
                 ? "no key for " + name + " in the keyring: name one with --keyring"
                 : "unable to find a keyring on " + missing + ": (2) No such file or directory";
@@ -144,7 +144,8 @@ public record Keyring(
     /** Returns this keyring with a random key for an entity: of type aes for a client, and else aes256k. */
     public Keyring withNewKey(EntityName name, Map<String, String> caps, RandomGenerator random, Instant now) {
         return with(
-                name, new EntityAuth(CryptoKey.generate(KeyPolicy.DEFAULT.ofNewKey(name.type()), random, now), caps));
+                name,
+                new EntityAuth(CryptoKey.generate(KeyTypePolicy.DEFAULT.ofNewKey(name.type()), random, now), caps));
     }
 
     /** Returns the text of the keyring file, as {@code ceph auth get} and ceph-authtool print it. */

@@ -26,7 +26,7 @@ public record MonAuthClient(AuthSettings settings, EntityName name, KeyServer ke
         if (method == AuthMethod.NONE) {
             return new AuthNone(name, 0, modes);
         }
-        KeyServer.Issued ticket = keyServer.issueForMonitors(name);
+        KeyServer.IssuedTicket ticket = keyServer.issueForMonitors(name);
         if (ticket == null) {
             throw new AuthException(Errno.ENOENT, "no key for mon. to talk to other monitors with");
         }

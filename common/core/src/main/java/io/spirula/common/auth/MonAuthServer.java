@@ -19,7 +19,7 @@ public final class MonAuthServer implements AuthServer {
     private final AuthSettings settings;
     private final CephxKeyService cephx;
     private final KeyServer keyServer;
-    private final GlobalIds globalIds;
+    private final GlobalIdAllocator globalIds;
     private final RandomGenerator random;
 
     /**
@@ -31,7 +31,7 @@ public final class MonAuthServer implements AuthServer {
     public MonAuthServer(
             AuthSettings settings,
             KeyServer keyServer,
-            GlobalIds globalIds,
+            GlobalIdAllocator globalIds,
             BooleanSupplier allowInsecureReclaim,
             RandomGenerator random) {
         this.settings = settings;
@@ -69,7 +69,7 @@ public final class MonAuthServer implements AuthServer {
 
     private final class MonExchange implements Exchange {
         private ConnectionMode mode = ConnectionMode.CRC;
-        private final Exchange authorizer = new CephxAuthorizerCheck(EntityType.MON, keyServer, false, random);
+        private final Exchange authorizer = new CephxAuthorizerVerifier(EntityType.MON, keyServer, false, random);
         private CephxKeyService.@Nullable Login login;
 
         @Override
@@ -93,7 +93,7 @@ public final class MonAuthServer implements AuthServer {
                 return new Reply.Done(
                         new AuthenticatedPeer(name, globalId, AuthCaps.ALLOW_ALL),
                         Bytes.EMPTY,
-                        AuthClient.Outcome.NOTHING);
+                        AuthClient.SessionSecrets.NOTHING);
             }
             long challenge = nonZero();
             login = new CephxKeyService.Login(name, globalId, claimed == 0, challenge);

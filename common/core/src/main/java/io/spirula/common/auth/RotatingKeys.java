@@ -3,7 +3,7 @@ package io.spirula.common.auth;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.types.EntityType;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +31,8 @@ public record RotatingKeys(SortedMap<EntityType, RotatingSecrets> services) {
     }
 
     private static RotatingKeys decode(Decoder in) {
-        return new RotatingKeys(Sorted.map(in, 1, d -> EntityType.of(d.i32()), RotatingSecrets.CODEC::decode));
+        return new RotatingKeys(
+                SortedCollections.map(in, 1, d -> EntityType.of(d.i32()), RotatingSecrets.CODEC::decode));
     }
 
     public RotatingSecrets of(EntityType service) {
@@ -42,7 +43,7 @@ public record RotatingKeys(SortedMap<EntityType, RotatingSecrets> services) {
      * Rotates the secrets of all services that are due, and returns the result, or this object if none is due. Each new
      * secret expires one TTL after the previous one.
      */
-    public RotatingKeys rotated(Instant now, TicketTimes times, KeyPolicy policy, RandomGenerator random) {
+    public RotatingKeys rotated(Instant now, TicketLifetimes times, KeyTypePolicy policy, RandomGenerator random) {
         TreeMap<EntityType, RotatingSecrets> next = new TreeMap<>(services);
         boolean changed = false;
         for (EntityType service : SERVICES) {

@@ -10,6 +10,6 @@ import java.util.random.RandomGenerator;
 public record ServiceAuthServer(AuthSettings settings, ServiceKeys keys, RandomGenerator random) implements AuthServer {
     @Override
     public Exchange begin(EntityType peerType) {
-        return new CephxAuthorizerCheck(settings.self(), keys, settings.unsealedTickets(), random);
+        return new CephxAuthorizerVerifier(settings.self(), keys, settings.unsealedTickets(), random);
     }
 }

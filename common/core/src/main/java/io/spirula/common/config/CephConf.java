@@ -92,14 +92,14 @@ public final class CephConf {
      * suggested fix.
      */
     public List<String> mistakes() {
-        return new ConfMistakes(source, true).of(lines, section -> true);
+        return new ConfLinter(source, true).of(lines, section -> true);
     }
 
     /** Returns an error message for each line of the file whose unsupported value prevents a daemon from starting. */
     public List<String> refusals() {
         List<String> messages = new ArrayList<>();
         for (var line : lines) {
-            String refusal = OptionCheck.refusal(line.key(), line.value());
+            String refusal = OptionSupportCheck.refusal(line.key(), line.value());
             if (refusal != null) {
                 messages.add(source + ":" + line.number() + ": " + refusal);
             }
@@ -112,7 +112,7 @@ public final class CephConf {
      * options that other programs may know.
      */
     List<String> mistakesIn(List<String> names) {
-        return new ConfMistakes(source, false).of(lines, names::contains);
+        return new ConfLinter(source, false).of(lines, names::contains);
     }
 
     /**

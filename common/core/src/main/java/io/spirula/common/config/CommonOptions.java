@@ -21,7 +21,7 @@ public record CommonOptions(Config config, List<String> rest) {
     private static final String END_OF_OPTIONS = "--";
 
     /** The kinds of programs, which differ in the meaning of {@code -i}. */
-    public enum Kind {
+    public enum ProgramKind {
         /** A client program, in which {@code -i} names an input file. */
         CLIENT,
         /** A daemon, in which {@code -i} sets the daemon's id. */
@@ -34,7 +34,7 @@ public record CommonOptions(Config config, List<String> rest) {
      * @throws ConfigException if they are invalid; the message is meant for the user
      */
     public static CommonOptions parse(
-            List<String> arguments, EntityType defaultType, Kind kind, Map<String, String> environment) {
+            List<String> arguments, EntityType defaultType, ProgramKind kind, Map<String, String> environment) {
         List<String> all = new ArrayList<>();
         for (String word : environment.getOrDefault("CEPH_ARGS", "").strip().split("\\s+")) {
             if (word.equals(END_OF_OPTIONS)) {
@@ -50,7 +50,7 @@ public record CommonOptions(Config config, List<String> rest) {
 
     private static final class Parser {
         private final ArgumentReader words;
-        private final Kind kind;
+        private final ProgramKind kind;
         private final ConfigArguments options;
         private final List<String> rest = new ArrayList<>();
         private EntityType type;
@@ -58,7 +58,7 @@ public record CommonOptions(Config config, List<String> rest) {
         private String conf = "";
         private String cluster = "";
 
-        Parser(ArgumentReader words, EntityType type, Kind kind) {
+        Parser(ArgumentReader words, EntityType type, ProgramKind kind) {
             this.words = words;
             this.type = type;
             this.kind = kind;
@@ -80,7 +80,7 @@ public record CommonOptions(Config config, List<String> rest) {
             }
             String keyring = environment.get("CEPH_KEYRING");
             Map<String, String> variables = keyring == null ? Map.of() : Map.of("keyring", keyring);
-            ConfFiles.Found found = ConfFiles.find(conf, cluster, environment);
+            ConfFileLocator.LocatedFile found = ConfFileLocator.find(conf, cluster, environment);
             Config config = new Config(
                     new EntityName(type, id),
                     found.cluster(),
@@ -88,7 +88,7 @@ public record CommonOptions(Config config, List<String> rest) {
                     options.defaults,
                     variables,
                     options.overrides,
-                    Surroundings.of(environment));
+                    ProcessMetavariables.of(environment));
             return new CommonOptions(config, List.copyOf(rest));
         }
 
@@ -114,9 +114,9 @@ public record CommonOptions(Config config, List<String> rest) {
                 // The monitors' options always apply, unless local ones override them.
                 case "--no-mon-config", "--no_mon_config", "--mon-config", "--mon_config" -> {}
                 default -> {
-                    if (kind == Kind.DAEMON && word.equals("-i")) {
+                    if (kind == ProgramKind.DAEMON && word.equals("-i")) {
                         id = words.value(word, null);
-                    } else if (kind == Kind.DAEMON && word.equals("-M")) {
+                    } else if (kind == ProgramKind.DAEMON && word.equals("-M")) {
                         options.overrides.put("monmap", words.value(word, null));
                     } else if (!options.take(word, inline)) {
                         rest.add(argument);

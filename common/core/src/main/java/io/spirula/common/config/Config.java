@@ -37,12 +37,12 @@ public final class Config {
     private final EntityName name;
     private final String cluster;
     private final CephConf file;
-    private final FileOptions fileValues;
+    private final ConfFileOptions fileValues;
     private final Map<String, String> defaults;
     private final Map<String, String> overrides;
     private final Map<String, String> surroundings;
     private final Map<String, String> environment;
-    private final OptionVariables names;
+    private final MetavariableExpander names;
     private final List<Observer> observers = new CopyOnWriteArrayList<>();
     private volatile Map<String, String> monitors = Map.of();
     private volatile Map<String, String> ignored = Map.of();
@@ -115,12 +115,12 @@ public final class Config {
         this.name = name;
         this.cluster = cluster;
         this.file = file;
-        fileValues = new FileOptions(name, file);
+        fileValues = new ConfFileOptions(name, file);
         this.defaults = Map.copyOf(defaults);
         this.environment = Map.copyOf(environment);
         this.overrides = Map.copyOf(overrides);
         this.surroundings = Map.copyOf(surroundings);
-        names = new OptionVariables(name, cluster, this.surroundings, this::written);
+        names = new MetavariableExpander(name, cluster, this.surroundings, this::written);
     }
 
     /** Creates the configuration of an entity from a file alone. */
@@ -167,13 +167,13 @@ public final class Config {
     }
 
     /** Returns warnings about the entries of the configuration file that have no effect. */
-    public List<String> complaints() {
-        return fileValues.complaints();
+    public List<String> warnings() {
+        return fileValues.warnings();
     }
 
     /**
-     * Runs {@code task} whenever the value of any option changes. Use {@link Live} for objects that are created from
-     * options.
+     * Runs {@code task} whenever the value of any option changes. Use {@link LiveSettings} for objects that are created
+     * from options.
      */
     void observe(Runnable task) {
         observers.add(new Observer(Set.of(), task));
@@ -224,7 +224,7 @@ public final class Config {
     private static boolean isValid(Option option, String value) {
         try {
             return !option.cannotUse(option.normalized(value));
-        } catch (InvalidValue e) {
+        } catch (InvalidOptionValue e) {
             return false;
         }
     }
@@ -240,16 +240,16 @@ public final class Config {
     /**
      * Returns the normalized form of a value for an option. Source: md_config_t::_set_val.
      *
-     * @throws InvalidValue if the value is invalid or refused, or the option cannot be changed at runtime
+     * @throws InvalidOptionValue if the value is invalid or refused, or the option cannot be changed at runtime
      */
     public String settable(Option option, String value) {
         String normalized = option.normalized(value);
-        String refusal = OptionCheck.refusal(option.name(), normalized);
+        String refusal = OptionSupportCheck.refusal(option.name(), normalized);
         if (refusal != null) {
-            throw new InvalidValue(Errno.EOPNOTSUPP, refusal);
+            throw new InvalidOptionValue(Errno.EOPNOTSUPP, refusal);
         }
         if (!option.canUpdateAtRuntime() && !normalized.equals(value(option))) {
-            throw new InvalidValue(
+            throw new InvalidOptionValue(
                     Errno.EPERM, "Configuration option '" + option.name() + "' may not be modified at runtime");
         }
         return normalized;
@@ -349,7 +349,7 @@ public final class Config {
         }
         try {
             return option.type().normalized(set);
-        } catch (InvalidValue e) {
+        } catch (InvalidOptionValue e) {
             return set; // Values from a file may be invalid.
         }
     }

@@ -78,7 +78,7 @@ final class ConfigArguments {
     private static String checked(Option option, String value) {
         try {
             return option.unambiguous(value);
-        } catch (InvalidValue e) {
+        } catch (InvalidOptionValue e) {
             throw refused(option.name(), value, String.valueOf(e.getMessage()));
         }
     }

@@ -28,7 +28,7 @@ public final class ConfigReport {
     }
 
     /** Returns all encoded options if any has changed since the last report to the manager, else empty bytes. */
-    public Bytes news() {
+    public Bytes changes() {
         return config.version() == reported ? Bytes.EMPTY : whole();
     }
 }

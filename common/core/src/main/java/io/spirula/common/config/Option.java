@@ -50,15 +50,15 @@ public record Option(
         /** The option applies to upstream Ceph's clients, not to Spirula's daemons. */
         CLIENT,
         /**
-         * The option requests a guarantee about security, durability or data placement. {@link OptionCheck} rejects the
-         * values that Spirula cannot honor.
+         * The option requests a guarantee about security, durability or data placement. {@link OptionSupportCheck}
+         * rejects the values that Spirula cannot honor.
          */
         PROMISE
     }
 
     /** Returns whether this option is read only from local sources, so that a value from the monitors is ignored. */
     public boolean isLocal() {
-        return effect == Effect.LOCAL || isKeptByNobody();
+        return effect == Effect.LOCAL || isNoMonUpdate();
     }
 
     /** Returns whether a daemon must restart to apply a new value of this option from the monitors. */
@@ -79,26 +79,26 @@ public record Option(
     /**
      * Returns the normalized form of a value.
      *
-     * @throws InvalidValue if it does not fit the type or the bounds
+     * @throws InvalidOptionValue if it does not fit the type or the bounds
      */
     public String normalized(String text) {
         String value = type.normalized(text);
         if (!permitted.isEmpty() && !permitted.contains(value)) {
-            throw new InvalidValue(
+            throw new InvalidOptionValue(
                     "'" + value + "' is not one of the permitted values: " + String.join(", ", permitted));
         }
         if (name.startsWith("ms_") && name.endsWith("_mode") && !value.matches("\\s*((crc|secure)([,;\\s]+|$)){1,2}")) {
-            throw new InvalidValue("'" + value + "' is not a list of the modes crc and secure");
+            throw new InvalidOptionValue("'" + value + "' is not a list of the modes crc and secure");
         }
         if (value.endsWith("nan") || value.endsWith("inf") || min.isEmpty() && max.isEmpty()) {
             return value;
         }
         BigDecimal number = number(value);
         if (!min.isEmpty() && number.compareTo(new BigDecimal(min)) < 0) {
-            throw new InvalidValue("Value '" + value + "' is below minimum " + normalizedBound(min));
+            throw new InvalidOptionValue("Value '" + value + "' is below minimum " + normalizedBound(min));
         }
         if (!max.isEmpty() && number.compareTo(new BigDecimal(max)) > 0) {
-            throw new InvalidValue("Value '" + value + "' exceeds maximum " + normalizedBound(max));
+            throw new InvalidOptionValue("Value '" + value + "' exceeds maximum " + normalizedBound(max));
         }
         return value;
     }
@@ -108,7 +108,7 @@ public record Option(
      * the units' meaning depends on the option: {@code 4K} is 4000 for a count and 4096 for a size. Other values remain
      * as written.
      *
-     * @throws InvalidValue if a number is required and the value is not one
+     * @throws InvalidOptionValue if a number is required and the value is not one
      */
     String unambiguous(String text) {
         if (!type.isNumber() && type != OptionType.LEVELS) {
@@ -139,7 +139,7 @@ public record Option(
      * Returns whether the monitors must not store the option, because processes need it before they can connect to
      * them.
      */
-    public boolean isKeptByNobody() {
+    public boolean isNoMonUpdate() {
         return flags.contains("no_mon_update");
     }
 
@@ -148,7 +148,7 @@ public record Option(
         String text = daemon && !daemonDefault.isEmpty() ? daemonDefault : defaultValue;
         try {
             return type.normalized(text);
-        } catch (InvalidValue e) {
+        } catch (InvalidOptionValue e) {
             return text;
         }
     }

@@ -23,11 +23,11 @@ public final class OptionTable {
 
     private OptionTable() {}
 
-    private static final class Text {
+    private static final class TsvHolder {
         static final String LINES = read("options.tsv");
     }
 
-    private static final class Loaded {
+    private static final class OptionsByNameHolder {
         static final Map<String, Option> BY_NAME = Collections.unmodifiableMap(load());
     }
 
@@ -60,18 +60,18 @@ public final class OptionTable {
         if (known != null || name.isEmpty() || name.indexOf('\n') >= 0 || name.indexOf('\t') >= 0) {
             return known;
         }
-        int line = Text.LINES.indexOf("\n" + name + "\t");
+        int line = TsvHolder.LINES.indexOf("\n" + name + "\t");
         if (line < 0) {
             return null;
         }
-        Option option = option(Text.LINES.substring(line + 1, Text.LINES.indexOf('\n', line + 1)));
+        Option option = option(TsvHolder.LINES.substring(line + 1, TsvHolder.LINES.indexOf('\n', line + 1)));
         FOUND.put(name, option);
         return option;
     }
 
     /** Returns all options, beginning with the options that Spirula reads. */
     public static Collection<Option> all() {
-        return Loaded.BY_NAME.values();
+        return OptionsByNameHolder.BY_NAME.values();
     }
 
     /** Returns all options in the order of their names. */
@@ -93,7 +93,7 @@ public final class OptionTable {
     private static Map<String, Option> load() {
         Map<String, Option> all = new LinkedHashMap<>(4096);
         GROUPS.forEach(group -> group.options.forEach(option -> all.put(option.name(), option)));
-        Text.LINES.lines().filter(line -> !line.startsWith("#")).forEach(line -> {
+        TsvHolder.LINES.lines().filter(line -> !line.startsWith("#")).forEach(line -> {
             Option option = option(line);
             all.put(option.name(), option);
         });

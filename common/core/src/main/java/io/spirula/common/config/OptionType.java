@@ -40,7 +40,7 @@ public enum OptionType {
     /**
      * Returns the normalized form of an option's value.
      *
-     * @throws InvalidValue if it is invalid
+     * @throws InvalidOptionValue if it is invalid
      */
     public String normalized(String text) {
         return switch (this) {
@@ -75,7 +75,7 @@ public enum OptionType {
 
     private static String milliseconds(String text) {
         if (!text.matches("[+-]?\\d{1,19}")) {
-            throw new InvalidValue("bad lexical cast: source type value could not be interpreted as target");
+            throw new InvalidOptionValue("bad lexical cast: source type value could not be interpreted as target");
         }
         return new BigInteger(text).mod(BigInteger.ONE.shiftLeft(64)).toString();
     }
@@ -84,19 +84,19 @@ public enum OptionType {
         try {
             return Uuid.parse(text).toString();
         } catch (IllegalArgumentException e) {
-            throw new InvalidValue("");
+            throw new InvalidOptionValue("");
         }
     }
 
     private static String levels(String text) {
         Matcher m = LEVEL.matcher(text);
         if (!m.find()) {
-            throw new InvalidValue("value must take the form N or N/M, where N and M are integers");
+            throw new InvalidOptionValue("value must take the form N or N/M, where N and M are integers");
         }
         long log = Long.parseLong(m.group(1));
         long gather = m.group(2) == null ? log : Long.parseLong(m.group(2));
         if (log < 0 || log > 99 || gather < 0 || gather > 99) {
-            throw new InvalidValue(Errno.ERANGE, "value must be in range [0, 99]");
+            throw new InvalidOptionValue(Errno.ERANGE, "value must be in range [0, 99]");
         }
         return log + "/" + gather;
     }
@@ -104,32 +104,33 @@ public enum OptionType {
     private static BigInteger whole(String text) {
         String digits = text.stripLeading();
         if (!digits.matches("[+-]?\\d+")) {
-            throw new InvalidValue("Expected option value to be integer, got '" + text + "'");
+            throw new InvalidOptionValue("Expected option value to be integer, got '" + text + "'");
         }
         BigInteger value = new BigInteger(digits);
         if (value.bitLength() > 63) {
-            throw new InvalidValue("The option value '" + text + "' seems to be invalid");
+            throw new InvalidOptionValue("The option value '" + text + "' seems to be invalid");
         }
         return value;
     }
 
     private static BigInteger positive(String parser, BigInteger value) {
         if (value.signum() < 0) {
-            throw new InvalidValue(parser + ": value should not be negative");
+            throw new InvalidOptionValue(parser + ": value should not be negative");
         }
         return value;
     }
 
     private static BigInteger inRange(String parser, BigInteger value) {
         if (value.bitLength() > 63) {
-            throw new InvalidValue(parser + ": value seems to be too " + (value.signum() < 0 ? "small" : "large"));
+            throw new InvalidOptionValue(
+                    parser + ": value seems to be too " + (value.signum() < 0 ? "small" : "large"));
         }
         return value;
     }
 
     private static BigInteger si(String text) {
         if (text.isEmpty()) {
-            throw new InvalidValue("strict_sistrtoll: value not specified");
+            throw new InvalidOptionValue("strict_sistrtoll: value not specified");
         }
         int end = unitStart(text);
         String unit = text.substring(end);
@@ -138,26 +139,26 @@ public enum OptionType {
         }
         int power = unit.length() == 1 ? SI.indexOf(unit) : -1;
         if (power < 0) {
-            throw new InvalidValue("strict_si_cast: unit prefix not recognized");
+            throw new InvalidOptionValue("strict_si_cast: unit prefix not recognized");
         }
         return inRange("strict_sistrtoll", whole(text.substring(0, end)).multiply(BigInteger.TEN.pow(3 * (power + 1))));
     }
 
     private static BigInteger iec(String text) {
         if (text.isEmpty()) {
-            throw new InvalidValue("strict_iecstrtoll: value not specified");
+            throw new InvalidOptionValue("strict_iecstrtoll: value not specified");
         }
         int end = unitStart(text);
         String unit = text.substring(end);
         if (unit.equals("Bi")) {
-            throw new InvalidValue("strict_iecstrtoll: illegal prefix \"Bi\"");
+            throw new InvalidOptionValue("strict_iecstrtoll: illegal prefix \"Bi\"");
         }
         if (unit.length() > 2) {
-            throw new InvalidValue("strict_iecstrtoll: illegal prefix (length > 2)");
+            throw new InvalidOptionValue("strict_iecstrtoll: illegal prefix (length > 2)");
         }
         int power = unit.isEmpty() || unit.startsWith("B") ? 0 : SI.indexOf(unit.charAt(0)) + 1;
         if (power == 0 && !unit.isEmpty() && !unit.startsWith("B")) {
-            throw new InvalidValue("strict_iecstrtoll: unit prefix not recognized");
+            throw new InvalidOptionValue("strict_iecstrtoll: unit prefix not recognized");
         }
         return inRange("strict_iecstrtoll", whole(text.substring(0, end)).shiftLeft(10 * power));
     }
@@ -171,10 +172,10 @@ public enum OptionType {
         Matcher m = Pattern.compile("[+-]?(?:0[xX][\\da-fA-F]+|(?:\\d+\\.?\\d*|\\.\\d+)(?:[eE][+-]?\\d+)?|nan|inf)")
                 .matcher(bare);
         if (!m.lookingAt()) {
-            throw new InvalidValue("strict_strtod: expected double, got: '" + text + "'");
+            throw new InvalidOptionValue("strict_strtod: expected double, got: '" + text + "'");
         }
         if (m.end() < bare.length()) {
-            throw new InvalidValue("strict_strtod: garbage at end of string. got: '" + text + "'");
+            throw new InvalidOptionValue("strict_strtod: garbage at end of string. got: '" + text + "'");
         }
         if (bare.endsWith("nan") || bare.endsWith("inf")) {
             return bare;
@@ -182,7 +183,7 @@ public enum OptionType {
         boolean hex = bare.toLowerCase(Locale.ROOT).contains("0x");
         double value = hex ? Double.parseDouble(bare + "p0") : Double.parseDouble(bare);
         if (Double.isInfinite(value)) {
-            throw new InvalidValue("strict_strtod: floating point overflow parsing '" + text + "'");
+            throw new InvalidOptionValue("strict_strtod: floating point overflow parsing '" + text + "'");
         }
         return fixed(value);
     }
@@ -203,14 +204,14 @@ public enum OptionType {
             int from = at;
             at = skip(text, from, Character::isDigit);
             if (at == from) {
-                throw new InvalidValue("expected digit");
+                throw new InvalidOptionValue("expected digit");
             }
             long number = whole(text.substring(from, at)).longValue();
             int unitFrom = skip(text, at, Character::isWhitespace);
             at = skip(text, unitFrom, Character::isLetter);
             String unit = text.substring(unitFrom, at);
             if (unit.isEmpty() && at < text.length() && !Character.isDigit(text.charAt(at))) {
-                throw new InvalidValue("unexpected trailing '" + text.substring(at) + "'");
+                throw new InvalidOptionValue("unexpected trailing '" + text.substring(at) + "'");
             }
             total += number * seconds(unit);
         }
@@ -233,7 +234,7 @@ public enum OptionType {
             case "w", "wk", "week", "weeks" -> 604_800;
             case "mo", "month", "months" -> 2_592_000;
             case "y", "yr", "year", "years" -> 31_536_000;
-            default -> throw new InvalidValue("unrecogized unit '" + unit + "'");
+            default -> throw new InvalidOptionValue("unrecogized unit '" + unit + "'");
         };
     }
 
@@ -253,7 +254,7 @@ public enum OptionType {
         Matcher m = Pattern.compile("(\\d{1,3}(?:\\.\\d{1,3}){3}|\\[[0-9a-fA-F:.]+])(?::(\\d{1,5}))?(?:/(\\d{1,10}))?")
                 .matcher(bare);
         if (!m.matches()) {
-            throw new InvalidValue("");
+            throw new InvalidOptionValue("");
         }
         int port = m.group(2) == null ? 0 : Integer.parseInt(m.group(2));
         long nonce = m.group(3) == null ? 0 : Long.parseLong(m.group(3));

@@ -33,15 +33,15 @@ public final class Setting<T> {
     T parse(String text) {
         Object value = text;
         if (type == Boolean.class) {
-            value = ConfigValues.bool(name(), text);
+            value = ConfigValueParser.bool(name(), text);
         } else if (type == Long.class) {
-            value = ConfigValues.size(name(), text);
+            value = ConfigValueParser.size(name(), text);
         } else if (type == Double.class) {
-            value = ConfigValues.real(name(), text);
+            value = ConfigValueParser.real(name(), text);
         } else if (type == Duration.class) {
             value = option.type() == OptionType.FLOAT
-                    ? seconds(ConfigValues.real(name(), text))
-                    : ConfigValues.span(name(), text);
+                    ? seconds(ConfigValueParser.real(name(), text))
+                    : ConfigValueParser.span(name(), text);
         }
         return type.cast(value);
     }

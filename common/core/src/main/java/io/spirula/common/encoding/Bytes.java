@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * An immutable sequence of bytes: a message's segment, an object's data, or a name that need not be text.
  *
  * <p>A slice shares the array of the bytes that it is a part of. Data therefore moves from the socket to the store
- * without a copy, and no memory has to be released. Only in daemons, large data may be in a {@link LentBuffer}, which
+ * without a copy, and no memory has to be released. Only in daemons, large data may be in a {@link PooledBuffer}, which
  * must be retained for as long as it is needed. A small slice that outlives its message should be
  * {@linkplain #compact() compacted}; otherwise it keeps the whole message in memory. Order and equality are those of
  * unsigned bytes, which is how Ceph sorts names.
@@ -24,7 +24,7 @@ public final class Bytes implements Comparable<Bytes> {
     /**
      * The size in bytes of the blocks whose CRC32Cs are cached. It equals the checksum block size of the OSD's store.
      */
-    public static final int SUMMED = 4096;
+    public static final int CRC_BLOCK_BYTES = 4096;
 
     /** The size in bytes up to which recomputing a CRC32C is cheaper than caching it. */
     private static final int SHORT = 16384;
@@ -38,7 +38,7 @@ public final class Bytes implements Comparable<Bytes> {
     private final int offset;
     private final int size;
     private int hash;
-    /** The CRC32C of each block of {@link #SUMMED} bytes, with seed -1; null until it is first needed. */
+    /** The CRC32C of each block of {@link #CRC_BLOCK_BYTES} bytes, with seed -1; null until it is first needed. */
     private int @Nullable [] sums;
 
     private Bytes(byte[] array, int offset, int size) {
@@ -70,7 +70,8 @@ public final class Bytes implements Comparable<Bytes> {
     /**
      * Wraps an array whose checksums are known.
      *
-     * @param sums the CRC32C, from seed -1, of each block of {@link #SUMMED} bytes; the last block may be shorter
+     * @param sums the CRC32C, from seed -1, of each block of {@link #CRC_BLOCK_BYTES} bytes; the last block may be
+     *     shorter
      */
     public static Bytes wrap(byte[] array, int[] sums) {
         Bytes bytes = wrap(array);
@@ -151,12 +152,13 @@ public final class Bytes implements Comparable<Bytes> {
         if (length == size || length == 0) {
             return length == 0 ? EMPTY : this;
         }
-        Bytes slice = indirect instanceof LentBuffer
+        Bytes slice = indirect instanceof PooledBuffer
                 ? new Bytes(indirect, offset + from, length, null)
                 : new Bytes(array(), offset + from, length);
         int[] known = sums;
-        if (known != null && from % SUMMED == 0 && (length % SUMMED == 0 || from + length == size)) {
-            slice.sums = Arrays.copyOfRange(known, from / SUMMED, (from + length + SUMMED - 1) / SUMMED);
+        if (known != null && from % CRC_BLOCK_BYTES == 0 && (length % CRC_BLOCK_BYTES == 0 || from + length == size)) {
+            slice.sums = Arrays.copyOfRange(
+                    known, from / CRC_BLOCK_BYTES, (from + length + CRC_BLOCK_BYTES - 1) / CRC_BLOCK_BYTES);
         }
         return slice;
     }
@@ -228,8 +230,8 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /**
-     * Returns the CRC32C, from seed -1, of each block of {@link #SUMMED} bytes; the last block may be shorter. Callers
-     * must not modify the array.
+     * Returns the CRC32C, from seed -1, of each block of {@link #CRC_BLOCK_BYTES} bytes; the last block may be shorter.
+     * Callers must not modify the array.
      */
     public int[] sums() {
         int[] known = sums;

@@ -30,8 +30,8 @@ public final class Crc32c {
      */
     static int join(int seed, int[] sums, int length) {
         int crc = seed;
-        for (int i = 0, left = length; i < sums.length; i++, left -= Bytes.SUMMED) {
-            int size = Math.min(Bytes.SUMMED, left);
+        for (int i = 0, left = length; i < sums.length; i++, left -= Bytes.CRC_BLOCK_BYTES) {
+            int size = Math.min(Bytes.CRC_BLOCK_BYTES, left);
             crc = zeros(crc ^ -1, size) ^ sums[i];
         }
         return crc;

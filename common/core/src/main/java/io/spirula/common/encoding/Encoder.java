@@ -38,7 +38,7 @@ public class Encoder {
     }
 
     public Encoder u8(int value) {
-        int at = room(1); // Encode first, because encoding may replace the array.
+        int at = reserve(1); // Encode first, because encoding may replace the array.
         array[at] = (byte) value;
         return this;
     }
@@ -48,14 +48,14 @@ public class Encoder {
     }
 
     public Encoder u16(int value) {
-        int at = room(2);
+        int at = reserve(2);
         U16.set(array, at, (short) value);
         return this;
     }
 
     /** Writes a signed 32-bit value, or the bits of an unsigned one. */
     public Encoder u32(int value) {
-        int at = room(4);
+        int at = reserve(4);
         U32.set(array, at, value);
         return this;
     }
@@ -66,13 +66,13 @@ public class Encoder {
     }
 
     public Encoder u64(long value) {
-        int at = room(8);
+        int at = reserve(8);
         U64.set(array, at, value);
         return this;
     }
 
     public Encoder f64(double value) {
-        int at = room(8);
+        int at = reserve(8);
         F64.set(array, at, value);
         return this;
     }
@@ -97,19 +97,19 @@ public class Encoder {
 
     /** Writes bytes without a length. */
     public Encoder raw(Bytes value) {
-        int at = room(value.size());
+        int at = reserve(value.size());
         value.copyTo(array, at);
         return this;
     }
 
     public Encoder raw(byte[] value) {
-        int at = room(value.length);
+        int at = reserve(value.length);
         System.arraycopy(value, 0, array, at, value.length);
         return this;
     }
 
     public Encoder zeros(int count) {
-        int at = room(count);
+        int at = reserve(count);
         Arrays.fill(array, at, at + count, (byte) 0);
         return this;
     }
@@ -159,7 +159,7 @@ public class Encoder {
 
     /** Writes the header of a versioned structure, and returns the argument for {@link #endStruct}. */
     int beginStruct(int version, int compat) {
-        int at = room(6);
+        int at = reserve(6);
         array[at] = (byte) version;
         array[at + 1] = (byte) compat;
         return at + 2;
@@ -171,7 +171,7 @@ public class Encoder {
 
     /** Writes the 32-bit length of a body, then the body. */
     public Encoder sized(Consumer<Encoder> body) {
-        int at = room(4);
+        int at = reserve(4);
         body.accept(this);
         endStruct(at);
         return this;
@@ -197,7 +197,7 @@ public class Encoder {
         return Bytes.wrap(array.length - size > 1024 + size / 32 ? Arrays.copyOf(array, size) : array, 0, size);
     }
 
-    private int room(int count) {
+    private int reserve(int count) {
         int at = size;
         if (count > array.length - at) {
             grow(count);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScatteredBytes extends IndirectBytes {
     /**
-     * Receives one range of a scatter-gather list as a part of a {@linkplain LentBuffer#view view}. The visitor may
+     * Receives one range of a scatter-gather list as a part of a {@linkplain PooledBuffer#view view}. The visitor may
      * change the view's position and limit.
      */
     public interface Visitor {
@@ -22,7 +22,7 @@ public final class ScatteredBytes extends IndirectBytes {
     }
 
     /** Receives the location of each range of a scatter-gather list. */
-    public interface Place {
+    public interface RangeConsumer {
         /**
          * Receives the offset and length of one range.
          *
@@ -34,20 +34,20 @@ public final class ScatteredBytes extends IndirectBytes {
     /**
      * Enumerates the ranges of a scatter-gather list in order. Every call must yield the same ranges, on any thread.
      */
-    public interface Pieces {
-        void tellAll(Place place);
+    public interface RangeList {
+        void forEachRange(RangeConsumer consumer);
     }
 
     private final int size;
     private final List<Bytes> sources;
-    private final Pieces pieces;
+    private final RangeList pieces;
 
     /** The parts that {@link #join} concatenated; empty if this list was not created by a join. */
     final List<Bytes> parts;
 
     private volatile byte @Nullable [] joined;
 
-    private ScatteredBytes(int size, List<Bytes> sources, Pieces pieces, List<Bytes> parts) {
+    private ScatteredBytes(int size, List<Bytes> sources, RangeList pieces, List<Bytes> parts) {
         this.parts = parts;
         this.size = size;
         this.sources = sources;
@@ -58,7 +58,7 @@ public final class ScatteredBytes extends IndirectBytes {
      * Returns a scatter-gather view of ranges of {@code sources}. The lengths of the ranges must add up to
      * {@code size}.
      */
-    public static Bytes of(int size, List<Bytes> sources, Pieces pieces) {
+    public static Bytes of(int size, List<Bytes> sources, RangeList pieces) {
         return new ScatteredBytes(size, sources, pieces, List.of()).toBytes();
     }
 
@@ -72,22 +72,25 @@ public final class ScatteredBytes extends IndirectBytes {
             return parts.get(0);
         }
         List<Bytes> sources = new ArrayList<>();
-        List<Pieces> all = new ArrayList<>();
+        List<RangeList> all = new ArrayList<>();
         int size = 0;
         for (Bytes part : parts) {
             int first = sources.size();
             if (part.indirect() instanceof ScatteredBytes scattered) {
                 sources.addAll(scattered.sources);
-                all.add(place ->
-                        scattered.pieces.tellAll((source, from, length) -> place.at(first + source, from, length)));
+                all.add(consumer -> scattered.pieces.forEachRange(
+                        (source, from, length) -> consumer.at(first + source, from, length)));
             } else {
                 sources.add(part);
-                all.add(place -> place.at(first, 0, part.size()));
+                all.add(consumer -> consumer.at(first, 0, part.size()));
             }
             size = Math.addExact(size, part.size());
         }
         return new ScatteredBytes(
-                        size, sources, place -> all.forEach(pieces -> pieces.tellAll(place)), List.copyOf(parts))
+                        size,
+                        sources,
+                        consumer -> all.forEach(pieces -> pieces.forEachRange(consumer)),
+                        List.copyOf(parts))
                 .toBytes();
     }
 
@@ -97,7 +100,7 @@ public final class ScatteredBytes extends IndirectBytes {
             scattered.visitPieces(visitor);
         } else {
             try {
-                visitor.visit(LentBuffer.view(bytes), 0, bytes.size());
+                visitor.visit(PooledBuffer.view(bytes), 0, bytes.size());
             } finally {
                 Reference.reachabilityFence(bytes);
             }
@@ -108,12 +111,12 @@ public final class ScatteredBytes extends IndirectBytes {
      * Copies scattered bytes into one buffer from {@code pool}. Returns {@code bytes} unchanged if they are not
      * scattered or the pool has no buffer.
      */
-    public static Bytes gather(Bytes bytes, DataBuffers pool) {
-        Bytes gathered = bytes.indirect() instanceof ScatteredBytes ? pool.lend(bytes.size()) : null;
+    public static Bytes gather(Bytes bytes, DataBufferPool pool) {
+        Bytes gathered = bytes.indirect() instanceof ScatteredBytes ? pool.acquire(bytes.size()) : null;
         if (gathered == null) {
             return bytes;
         }
-        ByteBuffer target = LentBuffer.view(gathered);
+        ByteBuffer target = PooledBuffer.view(gathered);
         visit(
                 bytes,
                 (view, from, length) -> target.put(view.limit(from + length).position(from)));
@@ -130,9 +133,9 @@ public final class ScatteredBytes extends IndirectBytes {
 
     private void visitSources(SourceVisitor visitor) {
         ByteBuffer[] views = new ByteBuffer[sources.size()];
-        Arrays.setAll(views, i -> LentBuffer.view(sources.get(i)));
+        Arrays.setAll(views, i -> PooledBuffer.view(sources.get(i)));
         try {
-            pieces.tellAll((source, from, length) -> {
+            pieces.forEachRange((source, from, length) -> {
                 Objects.checkFromIndexSize(from, length, views[source].capacity());
                 visitor.visit(sources.get(source), views[source].clear(), from, length);
             });
@@ -176,15 +179,16 @@ public final class ScatteredBytes extends IndirectBytes {
     static int[] sums(Bytes bytes) {
         ScatteredBytes all = bytes.indirect() instanceof ScatteredBytes scattered && scattered.joined == null
                 ? scattered
-                : new ScatteredBytes(bytes.size(), List.of(bytes), place -> place.at(0, 0, bytes.size()), List.of());
-        int[] sums = new int[Math.ceilDiv(bytes.size(), Bytes.SUMMED)];
+                : new ScatteredBytes(
+                        bytes.size(), List.of(bytes), consumer -> consumer.at(0, 0, bytes.size()), List.of());
+        int[] sums = new int[Math.ceilDiv(bytes.size(), Bytes.CRC_BLOCK_BYTES)];
         int[] at = {0};
         all.visitSources((source, view, from, length) -> {
             for (int done = 0; done < length; ) {
-                int inSum = at[0] % Bytes.SUMMED;
-                int count = Math.min(length - done, Bytes.SUMMED - inSum);
-                int crc = LentBuffer.crc32c(source, view, from + done, count);
-                int index = at[0] / Bytes.SUMMED;
+                int inSum = at[0] % Bytes.CRC_BLOCK_BYTES;
+                int count = Math.min(length - done, Bytes.CRC_BLOCK_BYTES - inSum);
+                int crc = PooledBuffer.crc32c(source, view, from + done, count);
+                int index = at[0] / Bytes.CRC_BLOCK_BYTES;
                 sums[index] = inSum == 0 ? crc : Crc32c.zeros(sums[index] ^ -1, count) ^ crc;
                 at[0] += count;
                 done += count;

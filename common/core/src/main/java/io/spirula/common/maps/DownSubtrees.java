@@ -31,14 +31,14 @@ final class DownSubtrees {
         this.map = map;
         this.crush = map.crushMap();
         for (int i = 0; i < map.maxOsd(); i++) {
-            Osd osd = map.osd(i);
+            OsdMapEntry osd = map.osd(i);
             if (osd.isIn() && !osd.has(OsdState.NEW) && !down.contains(i) && !up.contains(i)) {
-                look(i);
+                visit(i);
             }
         }
     }
 
-    private void look(int osd) {
+    private void visit(int osd) {
         if (map.isUp(osd)) {
             up.add(osd);
             return;

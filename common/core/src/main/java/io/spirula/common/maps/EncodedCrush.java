@@ -4,8 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.MalformedInput;
 import io.spirula.crush.CrushMap;
 import io.spirula.crush.CrushMapper;
+import io.spirula.crush.CrushWorkspace;
 import io.spirula.crush.MalformedCrushMap;
-import io.spirula.crush.Workspace;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ final class EncodedCrush {
     final Bytes encoded;
     final CrushMapper mapper;
     /** An idle workspace of the CRUSH mapper. Reusing it saves allocations, and threads rarely compete for it. */
-    private final AtomicReference<@Nullable Workspace> idle = new AtomicReference<>();
+    private final AtomicReference<@Nullable CrushWorkspace> idle = new AtomicReference<>();
 
     private EncodedCrush(Bytes encoded, CrushMap map) {
         this.encoded = encoded;
@@ -43,7 +43,7 @@ final class EncodedCrush {
     }
 
     int map(int rule, int x, int size, int[] result, int[] weights, long pool) {
-        Workspace workspace = idle.getAndSet(null);
+        CrushWorkspace workspace = idle.getAndSet(null);
         if (workspace == null) {
             workspace = mapper.newWorkspace();
         }

@@ -66,7 +66,7 @@ public final class OsdMap extends OsdMapFields {
      * @throws io.spirula.common.encoding.MalformedInput if {@code inc} contradicts this map
      */
     public OsdMap apply(OsdMapIncremental inc) {
-        return OsdMapChange.apply(this, inc);
+        return IncrementalApplier.apply(this, inc);
     }
 
     public Bytes encoded() {
@@ -88,13 +88,13 @@ public final class OsdMap extends OsdMapFields {
     }
 
     /** Returns the entries of all OSDs in the order of their ids. */
-    public List<Osd> osds() {
+    public List<OsdMapEntry> osds() {
         return Collections.unmodifiableList(Arrays.asList(osds));
     }
 
-    /** Returns the entry of an OSD, or {@link Osd#NONE} if the id is out of range. */
-    public Osd osd(int number) {
-        return number >= 0 && number < osds.length ? osds[number] : Osd.NONE;
+    /** Returns the entry of an OSD, or {@link OsdMapEntry#NONE} if the id is out of range. */
+    public OsdMapEntry osd(int number) {
+        return number >= 0 && number < osds.length ? osds[number] : OsdMapEntry.NONE;
     }
 
     public boolean exists(int osd) {
@@ -114,15 +114,15 @@ public final class OsdMap extends OsdMapFields {
     }
 
     public int numOsds() {
-        return (int) Arrays.stream(osds).filter(Osd::exists).count();
+        return (int) Arrays.stream(osds).filter(OsdMapEntry::exists).count();
     }
 
     public int numUpOsds() {
-        return (int) Arrays.stream(osds).filter(Osd::isUp).count();
+        return (int) Arrays.stream(osds).filter(OsdMapEntry::isUp).count();
     }
 
     public int numInOsds() {
-        return (int) Arrays.stream(osds).filter(Osd::isIn).count();
+        return (int) Arrays.stream(osds).filter(OsdMapEntry::isIn).count();
     }
 
     // ---- pools
@@ -339,12 +339,12 @@ public final class OsdMap extends OsdMapFields {
 
     /** Returns the text of {@code ceph osd dump}. */
     public String print() {
-        return OsdMapPrint.print(this);
+        return OsdMapPrinter.print(this);
     }
 
     /** Returns the line of one OSD in the output of {@code ceph osd dump}. */
     public String printOsd(int osd) {
-        return OsdMapPrint.osd(osd, osd(osd));
+        return OsdMapPrinter.osd(osd, osd(osd));
     }
 
     /** Writes one OSD as an {@code osd_info} object, as in {@code ceph osd dump --format json}. */
@@ -354,7 +354,7 @@ public final class OsdMap extends OsdMapFields {
 
     /** Returns the text of {@code ceph osd pool ls detail}. */
     public String printPools() {
-        return OsdMapPrint.pools(this);
+        return OsdMapPrinter.pools(this);
     }
 
     /**
@@ -367,7 +367,7 @@ public final class OsdMap extends OsdMapFields {
         EntityAddr instance = addr.withKind(EntityAddr.Kind.ANY);
         return blocklist.containsKey(instance)
                 || blocklist.containsKey(instance.withPort(0).withNonce(0))
-                || rangeBlocklist.keySet().stream().anyMatch(network -> AddrOrder.contains(network, addr));
+                || rangeBlocklist.keySet().stream().anyMatch(network -> BlocklistAddrOrder.contains(network, addr));
     }
 
     /**
@@ -415,8 +415,8 @@ public final class OsdMap extends OsdMapFields {
         }
 
         /** Sets the entries of all OSDs in the order of their ids. */
-        public Builder osds(List<Osd> rows) {
-            map.osds = rows.toArray(Osd[]::new);
+        public Builder osds(List<OsdMapEntry> rows) {
+            map.osds = rows.toArray(OsdMapEntry[]::new);
             return this;
         }
 
@@ -506,7 +506,7 @@ public final class OsdMap extends OsdMapFields {
         }
 
         public Builder blocklist(NavigableMap<EntityAddr, Instant> value) {
-            map.blocklist = AddrOrder.sorted(value);
+            map.blocklist = BlocklistAddrOrder.sorted(value);
             return this;
         }
 

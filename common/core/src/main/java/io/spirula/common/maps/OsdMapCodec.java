@@ -53,61 +53,63 @@ final class OsdMapCodec {
 
     private static void encodeForClients(OsdMap m, Encoder o) {
         o.put(Uuid.CODEC, m.fsid).u32(m.epoch).time(m.created).time(m.modified);
-        o.put(MapCodecs.POOLS, m.pools).put(MapCodecs.POOL_NAMES, m.poolNames).u32(m.poolMax);
+        o.put(OsdMapFieldCodecs.POOLS, m.pools)
+                .put(OsdMapFieldCodecs.POOL_NAMES, m.poolNames)
+                .u32(m.poolMax);
         o.u32(m.flags).u32(m.osds.length);
-        column(o, m, MapCodecs.NUMBER, Osd::state);
-        column(o, m, MapCodecs.NUMBER, Osd::weight);
-        column(o, m, EntityAddrs.CODEC, Osd::client);
-        o.put(MapCodecs.OSDS_BY_PG, m.pgTemp).put(MapCodecs.OSD_BY_PG, m.primaryTemp);
+        column(o, m, OsdMapFieldCodecs.NUMBER, OsdMapEntry::state);
+        column(o, m, OsdMapFieldCodecs.NUMBER, OsdMapEntry::weight);
+        column(o, m, EntityAddrs.CODEC, OsdMapEntry::client);
+        o.put(OsdMapFieldCodecs.OSDS_BY_PG, m.pgTemp).put(OsdMapFieldCodecs.OSD_BY_PG, m.primaryTemp);
         if (m.primaryAffinitySet) {
-            column(o, m, MapCodecs.NUMBER, Osd::primaryAffinity);
+            column(o, m, OsdMapFieldCodecs.NUMBER, OsdMapEntry::primaryAffinity);
         } else {
             o.u32(0);
         }
         o.bytes(m.crush.encoded);
-        o.put(MapCodecs.PROFILES, m.erasureCodeProfiles);
-        o.put(MapCodecs.OSDS_BY_PG, m.pgUpmap).put(MapCodecs.UPMAP_ITEMS, m.pgUpmapItems);
+        o.put(OsdMapFieldCodecs.PROFILES, m.erasureCodeProfiles);
+        o.put(OsdMapFieldCodecs.OSDS_BY_PG, m.pgUpmap).put(OsdMapFieldCodecs.UPMAP_ITEMS, m.pgUpmapItems);
         o.u32(m.crushVersion);
-        o.put(MapCodecs.SNAPS, m.newRemovedSnaps).put(MapCodecs.SNAPS, m.newPurgedSnaps);
+        o.put(OsdMapFieldCodecs.SNAPS, m.newRemovedSnaps).put(OsdMapFieldCodecs.SNAPS, m.newPurgedSnaps);
         o.time(m.lastUpChange).time(m.lastInChange);
         if (clientVersion(m) >= CLIENT_VERSION_PRIMARIES) {
-            o.put(MapCodecs.OSD_BY_PG, m.pgUpmapPrimaries);
+            o.put(OsdMapFieldCodecs.OSD_BY_PG, m.pgUpmapPrimaries);
         }
     }
 
     private static void encodeForOsds(OsdMap m, Encoder o) {
-        column(o, m, EntityAddrs.CODEC, Osd::heartbeatBack);
-        column(o, m, OsdInfo.CODEC, Osd::info);
-        AddrOrder.encode(m.blocklist, o);
-        column(o, m, EntityAddrs.CODEC, Osd::cluster);
+        column(o, m, EntityAddrs.CODEC, OsdMapEntry::heartbeatBack);
+        column(o, m, OsdInfo.CODEC, OsdMapEntry::info);
+        BlocklistAddrOrder.encode(m.blocklist, o);
+        column(o, m, EntityAddrs.CODEC, OsdMapEntry::cluster);
         o.u32(m.clusterSnapshotEpoch).string(m.clusterSnapshot);
-        column(o, m, Uuid.CODEC, Osd::uuid);
-        column(o, m, OsdXInfo.CODEC, Osd::xinfo);
-        column(o, m, EntityAddrs.CODEC, Osd::heartbeatFront);
+        column(o, m, Uuid.CODEC, OsdMapEntry::uuid);
+        column(o, m, OsdXInfo.CODEC, OsdMapEntry::xinfo);
+        column(o, m, EntityAddrs.CODEC, OsdMapEntry::heartbeatFront);
         o.f32(m.nearfullRatio).f32(m.fullRatio).f32(m.backfillfullRatio);
         o.u8(m.requireMinCompatClient.number()).u8(m.requireOsdRelease.number());
-        o.put(MapCodecs.SNAPS, m.removedSnapsQueue);
-        o.put(MapCodecs.NUMBERS, m.crushNodeFlags).put(MapCodecs.NUMBERS, m.deviceClassFlags);
+        o.put(OsdMapFieldCodecs.SNAPS, m.removedSnapsQueue);
+        o.put(OsdMapFieldCodecs.NUMBERS, m.crushNodeFlags).put(OsdMapFieldCodecs.NUMBERS, m.deviceClassFlags);
         int version = osdVersion(m);
         if (version >= OSD_VERSION_STRETCH) {
             o.put(StretchMode.IN_FULL_MAP, m.stretchMode);
         }
         if (version >= OSD_VERSION_RANGE_BLOCKLIST) {
-            AddrOrder.encode(m.rangeBlocklist, o);
+            BlocklistAddrOrder.encode(m.rangeBlocklist, o);
         }
     }
 
-    private static <T> void column(Encoder o, OsdMap m, Codec<T> codec, Function<Osd, T> field) {
+    private static <T> void column(Encoder o, OsdMap m, Codec<T> codec, Function<OsdMapEntry, T> field) {
         o.u32(m.osds.length);
-        for (Osd osd : m.osds) {
+        for (OsdMapEntry osd : m.osds) {
             o.put(codec, field.apply(osd));
         }
     }
 
     static OsdMap decode(Decoder in) {
-        Framed framed = Framed.read(in, VERSION);
+        ChecksummedStruct framed = ChecksummedStruct.read(in, VERSION);
         OsdMap m = new OsdMap();
-        Columns columns = new Columns();
+        PerOsdVectors columns = new PerOsdVectors();
         Decoder body = new Decoder(framed.body());
         body.struct(CLIENT_VERSION_PRIMARIES, (d, v) -> decodeForClients(m, columns, d, v));
         body.struct(OSD_VERSION_RANGE_BLOCKLIST, (d, v) -> decodeForOsds(m, columns, d, v));
@@ -131,7 +133,7 @@ final class OsdMapCodec {
         }
     }
 
-    private static boolean decodeForClients(OsdMap m, Columns columns, Decoder d, int version) {
+    private static boolean decodeForClients(OsdMap m, PerOsdVectors columns, Decoder d, int version) {
         if (version < CLIENT_VERSION) {
             throw new MalformedInput("an OSD map of version " + version + ", older than nautilus");
         }
@@ -139,30 +141,30 @@ final class OsdMapCodec {
         m.epoch = d.i32();
         m.created = d.time();
         m.modified = d.time();
-        m.pools = d.get(MapCodecs.POOLS);
-        m.poolNames = d.get(MapCodecs.POOL_NAMES);
+        m.pools = d.get(OsdMapFieldCodecs.POOLS);
+        m.poolNames = d.get(OsdMapFieldCodecs.POOL_NAMES);
         m.poolMax = d.i32();
         m.flags = d.i32();
         columns.count = d.i32();
-        columns.state = columns.of(d, MapCodecs.NUMBER);
-        columns.weight = columns.of(d, MapCodecs.NUMBER);
+        columns.state = columns.of(d, OsdMapFieldCodecs.NUMBER);
+        columns.weight = columns.of(d, OsdMapFieldCodecs.NUMBER);
         columns.client = columns.of(d, EntityAddrs.CODEC);
-        m.pgTemp = d.get(MapCodecs.OSDS_BY_PG);
-        m.primaryTemp = d.get(MapCodecs.OSD_BY_PG);
-        List<Integer> affinity = d.get(MapCodecs.OSDS);
+        m.pgTemp = d.get(OsdMapFieldCodecs.OSDS_BY_PG);
+        m.primaryTemp = d.get(OsdMapFieldCodecs.OSD_BY_PG);
+        List<Integer> affinity = d.get(OsdMapFieldCodecs.OSDS);
         m.primaryAffinitySet = !affinity.isEmpty();
         columns.affinity = affinity;
         m.crush = EncodedCrush.of(d.bytes().compact());
-        m.erasureCodeProfiles = d.get(MapCodecs.PROFILES);
-        m.pgUpmap = d.get(MapCodecs.OSDS_BY_PG);
-        m.pgUpmapItems = d.get(MapCodecs.UPMAP_ITEMS);
+        m.erasureCodeProfiles = d.get(OsdMapFieldCodecs.PROFILES);
+        m.pgUpmap = d.get(OsdMapFieldCodecs.OSDS_BY_PG);
+        m.pgUpmapItems = d.get(OsdMapFieldCodecs.UPMAP_ITEMS);
         m.crushVersion = d.i32();
-        m.newRemovedSnaps = d.get(MapCodecs.SNAPS);
-        m.newPurgedSnaps = d.get(MapCodecs.SNAPS);
+        m.newRemovedSnaps = d.get(OsdMapFieldCodecs.SNAPS);
+        m.newPurgedSnaps = d.get(OsdMapFieldCodecs.SNAPS);
         m.lastUpChange = d.time();
         m.lastInChange = d.time();
         if (version >= CLIENT_VERSION_PRIMARIES) {
-            m.pgUpmapPrimaries = d.get(MapCodecs.OSD_BY_PG);
+            m.pgUpmapPrimaries = d.get(OsdMapFieldCodecs.OSD_BY_PG);
         }
         if (d.skipUnknownFields()) {
             m.unknownFields = "fields of version " + version + " of the OSD map's encoding";
@@ -170,13 +172,13 @@ final class OsdMapCodec {
         return true;
     }
 
-    private static boolean decodeForOsds(OsdMap m, Columns columns, Decoder d, int version) {
+    private static boolean decodeForOsds(OsdMap m, PerOsdVectors columns, Decoder d, int version) {
         if (version < OSD_VERSION) {
             throw new MalformedInput("an OSD map's section for OSDs of version " + version + ", older than octopus");
         }
         columns.back = columns.of(d, EntityAddrs.CODEC);
         columns.info = columns.of(d, OsdInfo.CODEC);
-        m.blocklist = AddrOrder.decode(d);
+        m.blocklist = BlocklistAddrOrder.decode(d);
         columns.cluster = columns.of(d, EntityAddrs.CODEC);
         m.clusterSnapshotEpoch = d.i32();
         m.clusterSnapshot = d.string();
@@ -188,20 +190,22 @@ final class OsdMapCodec {
         m.backfillfullRatio = d.f32();
         m.requireMinCompatClient = CephRelease.of(d.u8());
         m.requireOsdRelease = CephRelease.of(d.u8());
-        m.removedSnapsQueue = d.get(MapCodecs.SNAPS);
-        m.crushNodeFlags = d.get(MapCodecs.NUMBERS);
-        m.deviceClassFlags = d.get(MapCodecs.NUMBERS);
+        m.removedSnapsQueue = d.get(OsdMapFieldCodecs.SNAPS);
+        m.crushNodeFlags = d.get(OsdMapFieldCodecs.NUMBERS);
+        m.deviceClassFlags = d.get(OsdMapFieldCodecs.NUMBERS);
         if (version >= OSD_VERSION_STRETCH) {
             m.stretchMode = d.get(StretchMode.IN_FULL_MAP);
         }
         if (version >= OSD_VERSION_RANGE_BLOCKLIST) {
-            m.rangeBlocklist = AddrOrder.decode(d);
+            m.rangeBlocklist = BlocklistAddrOrder.decode(d);
         }
         return true;
     }
 
-    /** The per-OSD vectors of an encoded OSD map, before they are combined into one {@link Osd} for each OSD. */
-    private static final class Columns {
+    /**
+     * The per-OSD vectors of an encoded OSD map, before they are combined into one {@link OsdMapEntry} for each OSD.
+     */
+    private static final class PerOsdVectors {
         int count;
         List<Integer> state = List.of();
         List<Integer> weight = List.of();
@@ -222,17 +226,17 @@ final class OsdMapCodec {
             return column;
         }
 
-        Osd[] join() {
+        OsdMapEntry[] join() {
             if (!affinity.isEmpty() && affinity.size() != count) {
                 throw new MalformedInput("primary affinities for " + affinity.size() + " of " + count + " OSDs");
             }
-            Osd[] osds = new Osd[count];
+            OsdMapEntry[] osds = new OsdMapEntry[count];
             Arrays.setAll(
                     osds,
-                    i -> new Osd(
+                    i -> new OsdMapEntry(
                             state.get(i),
                             weight.get(i),
-                            affinity.isEmpty() ? Osd.DEFAULT_AFFINITY : affinity.get(i),
+                            affinity.isEmpty() ? OsdMapEntry.DEFAULT_AFFINITY : affinity.get(i),
                             client.get(i),
                             cluster.get(i),
                             back.get(i),
@@ -245,8 +249,8 @@ final class OsdMapCodec {
     }
 
     /** An encoded full or incremental OSD map, split into header and body. The body contains a CRC that covers both. */
-    record Framed(Bytes header, Bytes body) {
-        static Framed read(Decoder in, int supported) {
+    record ChecksummedStruct(Bytes header, Bytes body) {
+        static ChecksummedStruct read(Decoder in, int supported) {
             int version = in.u8();
             int compat = in.u8();
             if (compat > supported || version < supported) {
@@ -256,7 +260,7 @@ final class OsdMapCodec {
             Bytes body = in.bytes();
             Encoder header = new Encoder(6);
             header.u8(version).u8(compat).u32(body.size());
-            return new Framed(header.toBytes(), body);
+            return new ChecksummedStruct(header.toBytes(), body);
         }
 
         /** Checks the CRC of the structure, which covers all bytes except the CRC's own four at {@code crcAt}. */

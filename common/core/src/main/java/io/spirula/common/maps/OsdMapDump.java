@@ -1,7 +1,7 @@
 package io.spirula.common.maps;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.Times;
+import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.pool.PgPoolText;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.IntervalSet;
@@ -28,9 +28,9 @@ record OsdMapDump(OsdMap map, Formatter f) {
 
     private void head() {
         f.putUnsigned("epoch", map.epoch).put("fsid", map.fsid.toString());
-        f.put("created", Times.local(map.created)).put("modified", Times.local(map.modified));
-        f.put("last_up_change", Times.local(map.lastUpChange));
-        f.put("last_in_change", Times.local(map.lastInChange));
+        f.put("created", TimeFormats.local(map.created)).put("modified", TimeFormats.local(map.modified));
+        f.put("last_up_change", TimeFormats.local(map.lastUpChange));
+        f.put("last_in_change", TimeFormats.local(map.lastInChange));
         List<String> flags = OsdMapFlag.names(map.flags);
         f.put("flags", String.join(",", flags)).putUnsigned("flags_num", map.flags);
         f.array("flags_set", () -> bitNames().forEach(flag -> f.put("flag", flag)));
@@ -73,33 +73,33 @@ record OsdMapDump(OsdMap map, Formatter f) {
 
     /** Writes one OSD into the formatter's current object. */
     void osd(int number) {
-        Osd osd = map.osd(number);
+        OsdMapEntry osd = map.osd(number);
         f.put("osd", number).put("uuid", osd.uuid().toString());
         f.put("up", osd.isUp() ? 1 : 0).put("in", osd.isIn() ? 1 : 0);
-        f.put("weight", OsdMapPrint.share(osd.weight()));
-        f.put("primary_affinity", OsdMapPrint.share(osd.primaryAffinity()));
+        f.put("weight", OsdMapPrinter.share(osd.weight()));
+        f.put("primary_affinity", OsdMapPrinter.share(osd.primaryAffinity()));
         OsdInfo info = osd.info();
         f.putUnsigned("last_clean_begin", info.lastCleanBegin()).putUnsigned("last_clean_end", info.lastCleanEnd());
         f.putUnsigned("up_from", info.upFrom()).putUnsigned("up_thru", info.upThru());
         f.putUnsigned("down_at", info.downAt()).putUnsigned("lost_at", info.lostAt());
-        MapText.dump(f, "public_addrs", osd.client());
-        MapText.dump(f, "cluster_addrs", osd.cluster());
-        MapText.dump(f, "heartbeat_back_addrs", osd.heartbeatBack());
-        MapText.dump(f, "heartbeat_front_addrs", osd.heartbeatFront());
-        f.put("public_addr", MapText.legacy(osd.client()));
-        f.put("cluster_addr", MapText.legacy(osd.cluster()));
-        f.put("heartbeat_back_addr", MapText.legacy(osd.heartbeatBack()));
-        f.put("heartbeat_front_addr", MapText.legacy(osd.heartbeatFront()));
+        MapFormats.dump(f, "public_addrs", osd.client());
+        MapFormats.dump(f, "cluster_addrs", osd.cluster());
+        MapFormats.dump(f, "heartbeat_back_addrs", osd.heartbeatBack());
+        MapFormats.dump(f, "heartbeat_front_addrs", osd.heartbeatFront());
+        f.put("public_addr", MapFormats.legacy(osd.client()));
+        f.put("cluster_addr", MapFormats.legacy(osd.cluster()));
+        f.put("heartbeat_back_addr", MapFormats.legacy(osd.heartbeatBack()));
+        f.put("heartbeat_front_addr", MapFormats.legacy(osd.heartbeatFront()));
         f.array("state", () -> new TreeSet<>(OsdState.names(osd.state())).forEach(s -> f.put("state", s)));
     }
 
     private void xinfo(int number) {
         OsdXInfo xinfo = map.osd(number).xinfo();
-        f.put("osd", number).put("down_stamp", Times.local(xinfo.downStamp()));
+        f.put("osd", number).put("down_stamp", TimeFormats.local(xinfo.downStamp()));
         f.put("laggy_probability", (double) xinfo.laggyProbability());
         f.put("laggy_interval", xinfo.laggyInterval());
         f.put("features", xinfo.features()).putUnsigned("old_weight", xinfo.oldWeight());
-        f.put("last_purged_snaps_scrub", Times.local(xinfo.lastPurgedSnapsScrub()));
+        f.put("last_purged_snaps_scrub", TimeFormats.local(xinfo.lastPurgedSnapsScrub()));
         f.putUnsigned("dead_epoch", xinfo.deadEpoch());
     }
 
@@ -154,7 +154,9 @@ record OsdMapDump(OsdMap map, Formatter f) {
     }
 
     private void blocklist(String name, Map<EntityAddr, Instant> list) {
-        f.object(name, () -> OsdMapPrint.sortedByText(list).forEach((addr, until) -> f.put(addr, Times.local(until))));
+        f.object(
+                name,
+                () -> OsdMapPrinter.sortedByText(list).forEach((addr, until) -> f.put(addr, TimeFormats.local(until))));
     }
 
     private void snaps(String name, NavigableMap<Long, IntervalSet> byPool) {

@@ -1,7 +1,7 @@
 package io.spirula.common.maps;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.IntervalSet;
@@ -16,18 +16,18 @@ import org.jspecify.annotations.Nullable;
 /** The fields of an OSD map and their accessors. Ceph: the members of OSDMap. */
 abstract sealed class OsdMapFields implements Cloneable permits OsdMap {
     /** The entries of all OSDs by id. The array must not be modified after another map shares it. */
-    Osd[] osds = {};
+    OsdMapEntry[] osds = {};
 
     Uuid fsid = Uuid.ZERO;
     int epoch = 0;
     Instant created = Instant.EPOCH;
     Instant modified = Instant.EPOCH;
-    NavigableMap<Long, PgPool> pools = Sorted.none();
-    NavigableMap<Long, String> poolNames = Sorted.none();
+    NavigableMap<Long, PgPool> pools = SortedCollections.none();
+    NavigableMap<Long, String> poolNames = SortedCollections.none();
     int poolMax = 0;
     int flags = 0;
-    NavigableMap<PgId, List<Integer>> pgTemp = Sorted.none();
-    NavigableMap<PgId, Integer> primaryTemp = Sorted.none();
+    NavigableMap<PgId, List<Integer>> pgTemp = SortedCollections.none();
+    NavigableMap<PgId, Integer> primaryTemp = SortedCollections.none();
     /**
      * Whether any OSD ever had a primary affinity other than the default. If so, the encoded map contains all primary
      * affinities.
@@ -35,10 +35,10 @@ abstract sealed class OsdMapFields implements Cloneable permits OsdMap {
     boolean primaryAffinitySet = false;
 
     EncodedCrush crush = EncodedCrush.EMPTY;
-    NavigableMap<String, NavigableMap<String, String>> erasureCodeProfiles = Sorted.none();
-    NavigableMap<PgId, List<Integer>> pgUpmap = Sorted.none();
-    NavigableMap<PgId, List<UpmapItem>> pgUpmapItems = Sorted.none();
-    NavigableMap<PgId, Integer> pgUpmapPrimaries = Sorted.none();
+    NavigableMap<String, NavigableMap<String, String>> erasureCodeProfiles = SortedCollections.none();
+    NavigableMap<PgId, List<Integer>> pgUpmap = SortedCollections.none();
+    NavigableMap<PgId, List<UpmapItem>> pgUpmapItems = SortedCollections.none();
+    NavigableMap<PgId, Integer> pgUpmapPrimaries = SortedCollections.none();
     /**
      * Describes the fields of a newer release that are in use in the client section of the encoded map; null if there
      * are none.
@@ -47,12 +47,12 @@ abstract sealed class OsdMapFields implements Cloneable permits OsdMap {
     String unknownFields = null;
 
     int crushVersion = 1;
-    NavigableMap<Long, IntervalSet> newRemovedSnaps = Sorted.none();
-    NavigableMap<Long, IntervalSet> newPurgedSnaps = Sorted.none();
+    NavigableMap<Long, IntervalSet> newRemovedSnaps = SortedCollections.none();
+    NavigableMap<Long, IntervalSet> newPurgedSnaps = SortedCollections.none();
     Instant lastUpChange = Instant.EPOCH;
     Instant lastInChange = Instant.EPOCH;
-    NavigableMap<EntityAddr, Instant> blocklist = AddrOrder.none();
-    NavigableMap<EntityAddr, Instant> rangeBlocklist = AddrOrder.none();
+    NavigableMap<EntityAddr, Instant> blocklist = BlocklistAddrOrder.none();
+    NavigableMap<EntityAddr, Instant> rangeBlocklist = BlocklistAddrOrder.none();
     int clusterSnapshotEpoch = 0;
     String clusterSnapshot = "";
     float nearfullRatio = 0;
@@ -60,9 +60,9 @@ abstract sealed class OsdMapFields implements Cloneable permits OsdMap {
     float backfillfullRatio = 0;
     CephRelease requireMinCompatClient = CephRelease.UNKNOWN;
     CephRelease requireOsdRelease = CephRelease.UNKNOWN;
-    NavigableMap<Long, IntervalSet> removedSnapsQueue = Sorted.none();
-    NavigableMap<Integer, Integer> crushNodeFlags = Sorted.none();
-    NavigableMap<Integer, Integer> deviceClassFlags = Sorted.none();
+    NavigableMap<Long, IntervalSet> removedSnapsQueue = SortedCollections.none();
+    NavigableMap<Integer, Integer> crushNodeFlags = SortedCollections.none();
+    NavigableMap<Integer, Integer> deviceClassFlags = SortedCollections.none();
     StretchMode stretchMode = StretchMode.OFF;
 
     /** Returns a shallow copy. Code in this package may modify the copy until it is published. */

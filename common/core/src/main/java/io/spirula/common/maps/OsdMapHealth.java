@@ -1,7 +1,7 @@
 package io.spirula.common.maps;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.Numbers;
+import io.spirula.common.format.NumberFormats;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.crush.Bucket;
@@ -94,8 +94,8 @@ public final class OsdMapHealth {
 
     private static float ordered(String upper, float high, String lower, float low, List<String> detail) {
         if (high < low) {
-            detail.add(
-                    upper + " (" + Numbers.plain(high) + ") < " + lower + " (" + Numbers.plain(low) + "), increased");
+            detail.add(upper + " (" + NumberFormats.plain(high) + ") < " + lower + " (" + NumberFormats.plain(low)
+                    + "), increased");
         }
         return Math.max(high, low);
     }
@@ -105,7 +105,7 @@ public final class OsdMapHealth {
         List<String> backfillfull = new ArrayList<>();
         List<String> nearfull = new ArrayList<>();
         for (int i = 0; i < map.maxOsd(); i++) {
-            Osd osd = map.osd(i);
+            OsdMapEntry osd = map.osd(i);
             if (!osd.isUp() || !osd.isIn()) {
                 continue;
             }

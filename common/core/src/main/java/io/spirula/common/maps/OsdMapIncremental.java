@@ -2,7 +2,7 @@ package io.spirula.common.maps;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
@@ -156,13 +156,14 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
         }
 
         public Builder putErasureCodeProfile(String name, NavigableMap<String, String> profile) {
-            inc.newErasureCodeProfiles = with(inc.newErasureCodeProfiles, name, Sorted.copy(profile));
+            inc.newErasureCodeProfiles = with(inc.newErasureCodeProfiles, name, SortedCollections.copy(profile));
             return this;
         }
 
         public Builder removeErasureCodeProfile(String name) {
             inc.oldErasureCodeProfiles = with(inc.oldErasureCodeProfiles, name);
-            inc.newErasureCodeProfiles = Sorted.changed(inc.newErasureCodeProfiles, true, m -> m.remove(name));
+            inc.newErasureCodeProfiles =
+                    SortedCollections.changed(inc.newErasureCodeProfiles, true, m -> m.remove(name));
             return this;
         }
 
@@ -263,7 +264,7 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
         }
 
         private static <K, V> NavigableMap<K, V> with(NavigableMap<K, V> map, K key, V value) {
-            return Sorted.changed(map, true, m -> m.put(key, value));
+            return SortedCollections.changed(map, true, m -> m.put(key, value));
         }
 
         private static <E> NavigableSet<E> with(NavigableSet<E> set, E element) {

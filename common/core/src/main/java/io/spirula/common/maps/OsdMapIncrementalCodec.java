@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.Uuid;
 
@@ -49,50 +49,50 @@ final class OsdMapIncrementalCodec {
         o.u64(i.newPoolMax).u32(i.newFlags);
         o.bytes(i.fullMap).bytes(i.crush);
         o.u32(i.newMaxOsd);
-        o.put(MapCodecs.POOLS, i.newPools).put(MapCodecs.POOL_NAMES, i.newPoolNames);
+        o.put(OsdMapFieldCodecs.POOLS, i.newPools).put(OsdMapFieldCodecs.POOL_NAMES, i.newPoolNames);
         o.list(i.oldPools, (p, e) -> e.u64(p));
-        o.put(MapCodecs.ADDRS, i.newUpClient);
-        o.put(MapCodecs.NUMBERS, i.newState).put(MapCodecs.NUMBERS, i.newWeight);
-        o.put(MapCodecs.OSDS_BY_PG, i.newPgTemp).put(MapCodecs.OSD_BY_PG, i.newPrimaryTemp);
-        o.put(MapCodecs.NUMBERS, i.newPrimaryAffinity);
-        o.put(MapCodecs.PROFILES, i.newErasureCodeProfiles);
+        o.put(OsdMapFieldCodecs.ADDRS, i.newUpClient);
+        o.put(OsdMapFieldCodecs.NUMBERS, i.newState).put(OsdMapFieldCodecs.NUMBERS, i.newWeight);
+        o.put(OsdMapFieldCodecs.OSDS_BY_PG, i.newPgTemp).put(OsdMapFieldCodecs.OSD_BY_PG, i.newPrimaryTemp);
+        o.put(OsdMapFieldCodecs.NUMBERS, i.newPrimaryAffinity);
+        o.put(OsdMapFieldCodecs.PROFILES, i.newErasureCodeProfiles);
         o.list(i.oldErasureCodeProfiles, (s, e) -> e.string(s));
-        o.put(MapCodecs.OSDS_BY_PG, i.newPgUpmap).put(MapCodecs.PGS, i.oldPgUpmap);
-        o.put(MapCodecs.UPMAP_ITEMS, i.newPgUpmapItems).put(MapCodecs.PGS, i.oldPgUpmapItems);
-        o.put(MapCodecs.SNAPS, i.newRemovedSnaps).put(MapCodecs.SNAPS, i.newPurgedSnaps);
+        o.put(OsdMapFieldCodecs.OSDS_BY_PG, i.newPgUpmap).put(OsdMapFieldCodecs.PGS, i.oldPgUpmap);
+        o.put(OsdMapFieldCodecs.UPMAP_ITEMS, i.newPgUpmapItems).put(OsdMapFieldCodecs.PGS, i.oldPgUpmapItems);
+        o.put(OsdMapFieldCodecs.SNAPS, i.newRemovedSnaps).put(OsdMapFieldCodecs.SNAPS, i.newPurgedSnaps);
         o.time(i.newLastUpChange).time(i.newLastInChange);
         if (clientVersion(i) >= CLIENT_VERSION_PRIMARIES) {
-            o.put(MapCodecs.OSD_BY_PG, i.newPgUpmapPrimaries).put(MapCodecs.PGS, i.oldPgUpmapPrimaries);
+            o.put(OsdMapFieldCodecs.OSD_BY_PG, i.newPgUpmapPrimaries).put(OsdMapFieldCodecs.PGS, i.oldPgUpmapPrimaries);
         }
     }
 
     private static void encodeForOsds(OsdMapIncremental i, Encoder o) {
-        o.put(MapCodecs.ADDRS, i.newHbBackUp);
-        o.put(MapCodecs.NUMBERS, i.newUpThru).put(MapCodecs.INTERVALS, i.newLastCleanInterval);
-        o.put(MapCodecs.NUMBERS, i.newLost);
-        AddrOrder.encode(i.newBlocklist, o);
+        o.put(OsdMapFieldCodecs.ADDRS, i.newHbBackUp);
+        o.put(OsdMapFieldCodecs.NUMBERS, i.newUpThru).put(OsdMapFieldCodecs.INTERVALS, i.newLastCleanInterval);
+        o.put(OsdMapFieldCodecs.NUMBERS, i.newLost);
+        BlocklistAddrOrder.encode(i.newBlocklist, o);
         o.list(i.oldBlocklist, (a, e) -> e.put(EntityAddr.CODEC, a));
-        o.put(MapCodecs.ADDRS, i.newUpCluster);
+        o.put(OsdMapFieldCodecs.ADDRS, i.newUpCluster);
         o.string(i.clusterSnapshot);
-        o.put(MapCodecs.UUIDS, i.newUuid).put(MapCodecs.XINFOS, i.newXinfo);
-        o.put(MapCodecs.ADDRS, i.newHbFrontUp);
+        o.put(OsdMapFieldCodecs.UUIDS, i.newUuid).put(OsdMapFieldCodecs.XINFOS, i.newXinfo);
+        o.put(OsdMapFieldCodecs.ADDRS, i.newHbFrontUp);
         o.u64(i.encodeFeatures);
         o.f32(i.newNearfullRatio).f32(i.newFullRatio).f32(i.newBackfillfullRatio);
         o.u8(i.newRequireMinCompatClient.number()).u8(i.newRequireOsdRelease.number());
-        o.put(MapCodecs.NUMBERS, i.newCrushNodeFlags).put(MapCodecs.NUMBERS, i.newDeviceClassFlags);
+        o.put(OsdMapFieldCodecs.NUMBERS, i.newCrushNodeFlags).put(OsdMapFieldCodecs.NUMBERS, i.newDeviceClassFlags);
         int version = osdVersion(i);
         if (version >= OSD_VERSION_STRETCH) {
             o.bool(i.newStretchMode != null);
             o.put(StretchMode.IN_INCREMENTAL, i.newStretchMode == null ? StretchMode.OFF : i.newStretchMode);
         }
         if (version >= OSD_VERSION_RANGE_BLOCKLIST) {
-            AddrOrder.encode(i.newRangeBlocklist, o);
+            BlocklistAddrOrder.encode(i.newRangeBlocklist, o);
             o.list(i.oldRangeBlocklist, (a, e) -> e.put(EntityAddr.CODEC, a));
         }
     }
 
     static OsdMapIncremental decode(Decoder in) {
-        OsdMapCodec.Framed framed = OsdMapCodec.Framed.read(in, VERSION);
+        OsdMapCodec.ChecksummedStruct framed = OsdMapCodec.ChecksummedStruct.read(in, VERSION);
         OsdMapIncremental i = new OsdMapIncremental();
         Decoder body = new Decoder(framed.body());
         body.struct(CLIENT_VERSION_PRIMARIES, (d, v) -> decodeForClients(i, d, v));
@@ -116,28 +116,28 @@ final class OsdMapIncrementalCodec {
         i.fullMap = d.bytes().compact();
         i.crush = d.bytes().compact();
         i.newMaxOsd = d.i32();
-        i.newPools = d.get(MapCodecs.POOLS);
-        i.newPoolNames = d.get(MapCodecs.POOL_NAMES);
-        i.oldPools = Sorted.set(d, 8, Decoder::u64);
-        i.newUpClient = d.get(MapCodecs.ADDRS);
-        i.newState = d.get(MapCodecs.NUMBERS);
-        i.newWeight = d.get(MapCodecs.NUMBERS);
-        i.newPgTemp = d.get(MapCodecs.OSDS_BY_PG);
-        i.newPrimaryTemp = d.get(MapCodecs.OSD_BY_PG);
-        i.newPrimaryAffinity = d.get(MapCodecs.NUMBERS);
-        i.newErasureCodeProfiles = d.get(MapCodecs.PROFILES);
+        i.newPools = d.get(OsdMapFieldCodecs.POOLS);
+        i.newPoolNames = d.get(OsdMapFieldCodecs.POOL_NAMES);
+        i.oldPools = SortedCollections.set(d, 8, Decoder::u64);
+        i.newUpClient = d.get(OsdMapFieldCodecs.ADDRS);
+        i.newState = d.get(OsdMapFieldCodecs.NUMBERS);
+        i.newWeight = d.get(OsdMapFieldCodecs.NUMBERS);
+        i.newPgTemp = d.get(OsdMapFieldCodecs.OSDS_BY_PG);
+        i.newPrimaryTemp = d.get(OsdMapFieldCodecs.OSD_BY_PG);
+        i.newPrimaryAffinity = d.get(OsdMapFieldCodecs.NUMBERS);
+        i.newErasureCodeProfiles = d.get(OsdMapFieldCodecs.PROFILES);
         i.oldErasureCodeProfiles = d.list(4, Decoder::string);
-        i.newPgUpmap = d.get(MapCodecs.OSDS_BY_PG);
-        i.oldPgUpmap = d.get(MapCodecs.PGS);
-        i.newPgUpmapItems = d.get(MapCodecs.UPMAP_ITEMS);
-        i.oldPgUpmapItems = d.get(MapCodecs.PGS);
-        i.newRemovedSnaps = d.get(MapCodecs.SNAPS);
-        i.newPurgedSnaps = d.get(MapCodecs.SNAPS);
+        i.newPgUpmap = d.get(OsdMapFieldCodecs.OSDS_BY_PG);
+        i.oldPgUpmap = d.get(OsdMapFieldCodecs.PGS);
+        i.newPgUpmapItems = d.get(OsdMapFieldCodecs.UPMAP_ITEMS);
+        i.oldPgUpmapItems = d.get(OsdMapFieldCodecs.PGS);
+        i.newRemovedSnaps = d.get(OsdMapFieldCodecs.SNAPS);
+        i.newPurgedSnaps = d.get(OsdMapFieldCodecs.SNAPS);
         i.newLastUpChange = d.time();
         i.newLastInChange = d.time();
         if (version >= CLIENT_VERSION_PRIMARIES) {
-            i.newPgUpmapPrimaries = d.get(MapCodecs.OSD_BY_PG);
-            i.oldPgUpmapPrimaries = d.get(MapCodecs.PGS);
+            i.newPgUpmapPrimaries = d.get(OsdMapFieldCodecs.OSD_BY_PG);
+            i.oldPgUpmapPrimaries = d.get(OsdMapFieldCodecs.PGS);
         }
         if (d.skipUnknownFields()) {
             i.unknownFields = "fields of version " + version + " of the incremental OSD map's encoding";
@@ -150,32 +150,32 @@ final class OsdMapIncrementalCodec {
             throw new MalformedInput(
                     "an incremental OSD map's section for OSDs of version " + version + ", older than octopus");
         }
-        i.newHbBackUp = d.get(MapCodecs.ADDRS);
-        i.newUpThru = d.get(MapCodecs.NUMBERS);
-        i.newLastCleanInterval = d.get(MapCodecs.INTERVALS);
-        i.newLost = d.get(MapCodecs.NUMBERS);
-        i.newBlocklist = AddrOrder.decode(d);
+        i.newHbBackUp = d.get(OsdMapFieldCodecs.ADDRS);
+        i.newUpThru = d.get(OsdMapFieldCodecs.NUMBERS);
+        i.newLastCleanInterval = d.get(OsdMapFieldCodecs.INTERVALS);
+        i.newLost = d.get(OsdMapFieldCodecs.NUMBERS);
+        i.newBlocklist = BlocklistAddrOrder.decode(d);
         i.oldBlocklist = d.list(11, e -> e.get(EntityAddr.CODEC));
-        i.newUpCluster = d.get(MapCodecs.ADDRS);
+        i.newUpCluster = d.get(OsdMapFieldCodecs.ADDRS);
         i.clusterSnapshot = d.string();
-        i.newUuid = d.get(MapCodecs.UUIDS);
-        i.newXinfo = d.get(MapCodecs.XINFOS);
-        i.newHbFrontUp = d.get(MapCodecs.ADDRS);
+        i.newUuid = d.get(OsdMapFieldCodecs.UUIDS);
+        i.newXinfo = d.get(OsdMapFieldCodecs.XINFOS);
+        i.newHbFrontUp = d.get(OsdMapFieldCodecs.ADDRS);
         i.encodeFeatures = d.u64();
         i.newNearfullRatio = d.f32();
         i.newFullRatio = d.f32();
         i.newBackfillfullRatio = d.f32();
         i.newRequireMinCompatClient = CephRelease.of(d.u8());
         i.newRequireOsdRelease = CephRelease.of(d.u8());
-        i.newCrushNodeFlags = d.get(MapCodecs.NUMBERS);
-        i.newDeviceClassFlags = d.get(MapCodecs.NUMBERS);
+        i.newCrushNodeFlags = d.get(OsdMapFieldCodecs.NUMBERS);
+        i.newDeviceClassFlags = d.get(OsdMapFieldCodecs.NUMBERS);
         if (version >= OSD_VERSION_STRETCH) {
             boolean changes = d.bool();
             StretchMode mode = d.get(StretchMode.IN_INCREMENTAL);
             i.newStretchMode = changes ? mode : null;
         }
         if (version >= OSD_VERSION_RANGE_BLOCKLIST) {
-            i.newRangeBlocklist = AddrOrder.decode(d);
+            i.newRangeBlocklist = BlocklistAddrOrder.decode(d);
             i.oldRangeBlocklist = d.list(11, e -> e.get(EntityAddr.CODEC));
         }
         return true;

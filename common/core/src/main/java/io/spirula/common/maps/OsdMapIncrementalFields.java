@@ -1,7 +1,7 @@
 package io.spirula.common.maps;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The fields of an incremental OSD map and their accessors. Ceph: the members of OSDMap::Incremental. Codecs and
- * {@link OsdMapChange} use the fields directly; other packages have accessors.
+ * {@link IncrementalApplier} use the fields directly; other packages have accessors.
  */
 abstract sealed class OsdMapIncrementalFields implements Cloneable permits OsdMapIncremental {
     /** The features that all monitors of the release pacific support. */
@@ -37,26 +37,26 @@ abstract sealed class OsdMapIncrementalFields implements Cloneable permits OsdMa
     /** The new number of entries for OSDs, or -1 if it is unchanged. */
     int newMaxOsd = -1;
 
-    NavigableMap<Long, PgPool> newPools = Sorted.none();
-    NavigableMap<Long, String> newPoolNames = Sorted.none();
-    NavigableSet<Long> oldPools = Sorted.noneOf();
-    NavigableMap<Integer, EntityAddrs> newUpClient = Sorted.none();
-    NavigableMap<Integer, Integer> newState = Sorted.none();
-    NavigableMap<Integer, Integer> newWeight = Sorted.none();
+    NavigableMap<Long, PgPool> newPools = SortedCollections.none();
+    NavigableMap<Long, String> newPoolNames = SortedCollections.none();
+    NavigableSet<Long> oldPools = SortedCollections.noneOf();
+    NavigableMap<Integer, EntityAddrs> newUpClient = SortedCollections.none();
+    NavigableMap<Integer, Integer> newState = SortedCollections.none();
+    NavigableMap<Integer, Integer> newWeight = SortedCollections.none();
     /** The new temporary acting sets; an empty list removes one. */
-    NavigableMap<PgId, List<Integer>> newPgTemp = Sorted.none();
+    NavigableMap<PgId, List<Integer>> newPgTemp = SortedCollections.none();
     /** The new temporary primaries; -1 removes one. */
-    NavigableMap<PgId, Integer> newPrimaryTemp = Sorted.none();
+    NavigableMap<PgId, Integer> newPrimaryTemp = SortedCollections.none();
 
-    NavigableMap<Integer, Integer> newPrimaryAffinity = Sorted.none();
-    NavigableMap<String, NavigableMap<String, String>> newErasureCodeProfiles = Sorted.none();
+    NavigableMap<Integer, Integer> newPrimaryAffinity = SortedCollections.none();
+    NavigableMap<String, NavigableMap<String, String>> newErasureCodeProfiles = SortedCollections.none();
     List<String> oldErasureCodeProfiles = List.of();
-    NavigableMap<PgId, List<Integer>> newPgUpmap = Sorted.none();
-    NavigableSet<PgId> oldPgUpmap = Sorted.noneOf();
-    NavigableMap<PgId, List<UpmapItem>> newPgUpmapItems = Sorted.none();
-    NavigableSet<PgId> oldPgUpmapItems = Sorted.noneOf();
-    NavigableMap<PgId, Integer> newPgUpmapPrimaries = Sorted.none();
-    NavigableSet<PgId> oldPgUpmapPrimaries = Sorted.noneOf();
+    NavigableMap<PgId, List<Integer>> newPgUpmap = SortedCollections.none();
+    NavigableSet<PgId> oldPgUpmap = SortedCollections.noneOf();
+    NavigableMap<PgId, List<UpmapItem>> newPgUpmapItems = SortedCollections.none();
+    NavigableSet<PgId> oldPgUpmapItems = SortedCollections.noneOf();
+    NavigableMap<PgId, Integer> newPgUpmapPrimaries = SortedCollections.none();
+    NavigableSet<PgId> oldPgUpmapPrimaries = SortedCollections.noneOf();
     /**
      * Describes the fields of a newer release that are in use in the client section of the encoded incremental; null if
      * there are none.
@@ -64,21 +64,21 @@ abstract sealed class OsdMapIncrementalFields implements Cloneable permits OsdMa
     @Nullable
     String unknownFields = null;
 
-    NavigableMap<Long, IntervalSet> newRemovedSnaps = Sorted.none();
-    NavigableMap<Long, IntervalSet> newPurgedSnaps = Sorted.none();
+    NavigableMap<Long, IntervalSet> newRemovedSnaps = SortedCollections.none();
+    NavigableMap<Long, IntervalSet> newPurgedSnaps = SortedCollections.none();
     Instant newLastUpChange = Instant.EPOCH;
     Instant newLastInChange = Instant.EPOCH;
-    NavigableMap<Integer, EntityAddrs> newHbBackUp = Sorted.none();
-    NavigableMap<Integer, Integer> newUpThru = Sorted.none();
-    NavigableMap<Integer, CleanInterval> newLastCleanInterval = Sorted.none();
-    NavigableMap<Integer, Integer> newLost = Sorted.none();
-    NavigableMap<EntityAddr, Instant> newBlocklist = AddrOrder.none();
+    NavigableMap<Integer, EntityAddrs> newHbBackUp = SortedCollections.none();
+    NavigableMap<Integer, Integer> newUpThru = SortedCollections.none();
+    NavigableMap<Integer, CleanInterval> newLastCleanInterval = SortedCollections.none();
+    NavigableMap<Integer, Integer> newLost = SortedCollections.none();
+    NavigableMap<EntityAddr, Instant> newBlocklist = BlocklistAddrOrder.none();
     List<EntityAddr> oldBlocklist = List.of();
-    NavigableMap<Integer, EntityAddrs> newUpCluster = Sorted.none();
+    NavigableMap<Integer, EntityAddrs> newUpCluster = SortedCollections.none();
     String clusterSnapshot = "";
-    NavigableMap<Integer, Uuid> newUuid = Sorted.none();
-    NavigableMap<Integer, OsdXInfo> newXinfo = Sorted.none();
-    NavigableMap<Integer, EntityAddrs> newHbFrontUp = Sorted.none();
+    NavigableMap<Integer, Uuid> newUuid = SortedCollections.none();
+    NavigableMap<Integer, OsdXInfo> newXinfo = SortedCollections.none();
+    NavigableMap<Integer, EntityAddrs> newHbFrontUp = SortedCollections.none();
     /** The features for which this incremental, and the resulting full map, are encoded. */
     long encodeFeatures = PACIFIC_FEATURES;
     /** The new nearfull ratio, or a negative number if it is unchanged. */
@@ -91,15 +91,15 @@ abstract sealed class OsdMapIncrementalFields implements Cloneable permits OsdMa
     CephRelease newRequireMinCompatClient = CephRelease.UNCHANGED;
     CephRelease newRequireOsdRelease = CephRelease.UNCHANGED;
     /** The new flags by CRUSH node; 0 removes an entry. */
-    NavigableMap<Integer, Integer> newCrushNodeFlags = Sorted.none();
+    NavigableMap<Integer, Integer> newCrushNodeFlags = SortedCollections.none();
     /** The new flags by device class; 0 removes an entry. */
-    NavigableMap<Integer, Integer> newDeviceClassFlags = Sorted.none();
+    NavigableMap<Integer, Integer> newDeviceClassFlags = SortedCollections.none();
 
     /** The new stretch mode, or null if it is unchanged. */
     @Nullable
     StretchMode newStretchMode = null;
 
-    NavigableMap<EntityAddr, Instant> newRangeBlocklist = AddrOrder.none();
+    NavigableMap<EntityAddr, Instant> newRangeBlocklist = BlocklistAddrOrder.none();
     List<EntityAddr> oldRangeBlocklist = List.of();
     int fullCrc = 0;
 

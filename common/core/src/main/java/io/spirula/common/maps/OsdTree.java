@@ -20,7 +20,7 @@ public final class OsdTree {
     private final OsdMap map;
     private final CrushMap crush;
     private final @Nullable Integer root;
-    private final @Nullable Predicate<Osd> kind;
+    private final @Nullable Predicate<OsdMapEntry> kind;
 
     /**
      * Creates a view of the CRUSH hierarchy for printing.
@@ -28,7 +28,7 @@ public final class OsdTree {
      * @param root the item whose subtree is listed; null for the whole hierarchy and the OSDs outside of it
      * @param kind selects the OSDs, and with them the buckets that contain one; null for all OSDs and buckets
      */
-    public OsdTree(OsdMap map, @Nullable Integer root, @Nullable Predicate<Osd> kind) {
+    public OsdTree(OsdMap map, @Nullable Integer root, @Nullable Predicate<OsdMapEntry> kind) {
         this.map = map;
         this.crush = map.crushMap();
         this.root = root;
@@ -71,20 +71,20 @@ public final class OsdTree {
         List<String> row = new ArrayList<>();
         row.add(Integer.toString(node.id()));
         row.add(Objects.requireNonNullElse(crush.itemClass(node.id()), ""));
-        row.add(CrushTable.weight(node.weight()));
-        row.add(CrushTable.label(crush, node));
+        row.add(CrushTreeTable.weight(node.weight()));
+        row.add(CrushTreeTable.label(crush, node));
         if (!node.isBucket()) {
-            Osd osd = map.osd(node.id());
+            OsdMapEntry osd = map.osd(node.id());
             row.add(osd.exists() ? status(osd) : "DNE");
-            row.add(osd.exists() ? CrushTable.weight(OsdMapPrint.share(osd.weight())) : "0");
+            row.add(osd.exists() ? CrushTreeTable.weight(OsdMapPrinter.share(osd.weight())) : "0");
             if (osd.exists()) {
-                row.add(CrushTable.weight(OsdMapPrint.share(osd.primaryAffinity())));
+                row.add(CrushTreeTable.weight(OsdMapPrinter.share(osd.primaryAffinity())));
             }
         }
         return row;
     }
 
-    private static String status(Osd osd) {
+    private static String status(OsdMapEntry osd) {
         return osd.isUp() ? "up" : osd.has(OsdState.DESTROYED) ? "destroyed" : "down";
     }
 
@@ -98,7 +98,7 @@ public final class OsdTree {
 
     /** Writes the fields of a CRUSH node that all dumps of the OSD tree have in common. */
     public static void dumpFields(OsdMap map, CrushTree.Node node, Formatter f) {
-        CrushTree.dumpFields(map.crushMap(), node, pool -> weightSetName(map, pool), new FormatterSink(f));
+        CrushTree.dumpFields(map.crushMap(), node, pool -> weightSetName(map, pool), new CrushDumpSink(f));
     }
 
     /** Returns the name of a weight set: the name of its pool, or {@code (compat)}. */
@@ -115,10 +115,10 @@ public final class OsdTree {
                 var children = node.children().reversed().stream().filter(this::isShown);
                 f.array("children", () -> children.forEach(child -> f.put("child", child)));
             } else {
-                Osd osd = map.osd(node.id());
+                OsdMapEntry osd = map.osd(node.id());
                 f.put("exists", osd.exists() ? 1 : 0).put("status", status(osd));
-                f.put("reweight", OsdMapPrint.share(osd.weight()));
-                f.put("primary_affinity", OsdMapPrint.share(osd.primaryAffinity()));
+                f.put("reweight", OsdMapPrinter.share(osd.weight()));
+                f.put("primary_affinity", OsdMapPrinter.share(osd.primaryAffinity()));
             }
         });
     }

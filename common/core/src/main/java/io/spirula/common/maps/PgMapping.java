@@ -29,7 +29,7 @@ public final class PgMapping {
 
     PgMapping(OsdMap map) {
         this.map = map;
-        this.weights = Arrays.stream(map.osds).mapToInt(Osd::weight).toArray();
+        this.weights = Arrays.stream(map.osds).mapToInt(OsdMapEntry::weight).toArray();
     }
 
     /** Returns the mapping of a placement group, or of a raw one whose seed is a whole hash. */
@@ -79,7 +79,7 @@ public final class PgMapping {
     private List<Integer> withUpmapPrimary(PgId pg, List<Integer> osds) {
         Integer primary = map.pgUpmapPrimaries.get(pg);
         if (primary == null
-                || map.osd(primary).weight() == Osd.OUT
+                || map.osd(primary).weight() == OsdMapEntry.OUT
                 || map.pgUpmap.getOrDefault(pg, List.of()).stream().anyMatch(this::isOut)) {
             return osds;
         }
@@ -120,7 +120,7 @@ public final class PgMapping {
 
     /** Returns whether an OSD is out. Upmaps to such an OSD have no effect. */
     boolean isOut(int osd) {
-        return osd >= 0 && osd < weights.length && weights[osd] == Osd.OUT;
+        return osd >= 0 && osd < weights.length && weights[osd] == OsdMapEntry.OUT;
     }
 
     List<Integer> upmapped(PgId pg, List<Integer> raw) {
@@ -169,7 +169,8 @@ public final class PgMapping {
      */
     private int withAffinity(PgPool pool, int seed, List<Integer> up, int primary) {
         if (!map.primaryAffinitySet
-                || up.stream().allMatch(o -> o == NONE || map.osd(o).primaryAffinity() == Osd.DEFAULT_AFFINITY)) {
+                || up.stream()
+                        .allMatch(o -> o == NONE || map.osd(o).primaryAffinity() == OsdMapEntry.DEFAULT_AFFINITY)) {
             return primary;
         }
         int at = -1;
@@ -179,7 +180,7 @@ public final class PgMapping {
                 continue;
             }
             int affinity = map.osd(osd).primaryAffinity();
-            boolean declines = Integer.compareUnsigned(affinity, Osd.DEFAULT_AFFINITY) < 0
+            boolean declines = Integer.compareUnsigned(affinity, OsdMapEntry.DEFAULT_AFFINITY) < 0
                     && CrushHash.hash(seed, osd) >>> 16 >= affinity;
             if (!declines) {
                 at = i;

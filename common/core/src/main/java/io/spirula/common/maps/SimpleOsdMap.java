@@ -1,10 +1,10 @@
 package io.spirula.common.maps;
 
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.common.maps.pool.PoolFlag;
 import io.spirula.common.types.Uuid;
-import io.spirula.crush.SimpleMap;
+import io.spirula.crush.SimpleCrushMap;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
@@ -18,7 +18,7 @@ import java.util.TreeMap;
 public final class SimpleOsdMap {
     /** Ceph's default of the option osd_pool_default_erasure_code_profile. */
     private static final NavigableMap<String, String> DEFAULT_PROFILE =
-            Sorted.copy(Map.of("plugin", "jerasure", "technique", "reed_sol_van", "k", "2", "m", "2"));
+            SortedCollections.copy(Map.of("plugin", "jerasure", "technique", "reed_sol_van", "k", "2", "m", "2"));
 
     private static final int AUTOSCALE_ON = 2;
     private static final int MAX_OSDS = 1 << 20;
@@ -39,9 +39,9 @@ public final class SimpleOsdMap {
                 .fsid(fsid)
                 .created(now)
                 .modified(now)
-                .osds(Collections.nCopies(osds, Osd.NONE))
-                .crush(SimpleMap.of(osds, failureDomain))
-                .erasureCodeProfiles(Sorted.copy(Map.of("default", DEFAULT_PROFILE)))
+                .osds(Collections.nCopies(osds, OsdMapEntry.NONE))
+                .crush(SimpleCrushMap.of(osds, failureDomain))
+                .erasureCodeProfiles(SortedCollections.copy(Map.of("default", DEFAULT_PROFILE)))
                 .build();
     }
 
@@ -49,7 +49,7 @@ public final class SimpleOsdMap {
     public static OsdMap withPool(OsdMap map, int pgBits, int pgpBits) {
         int base = Math.max(1, map.maxOsd());
         NavigableMap<String, NavigableMap<String, String>> rbd = new TreeMap<>();
-        rbd.put("rbd", Sorted.none());
+        rbd.put("rbd", SortedCollections.none());
         PgPool pool = PgPool.builder()
                 .flag(PoolFlag.HASHPSPOOL, true)
                 .size(3)

@@ -47,9 +47,9 @@ public record UpmapCleanup(NavigableMap<PgId, String> dropped, NavigableMap<PgId
         }
 
         UpmapCleanup run() {
-            SortedSet<PgId> groups = new TreeSet<>(map.pgUpmap.keySet());
-            groups.addAll(map.pgUpmapItems.keySet());
-            groups.forEach(this::check);
+            SortedSet<PgId> pgs = new TreeSet<>(map.pgUpmap.keySet());
+            pgs.addAll(map.pgUpmapItems.keySet());
+            pgs.forEach(this::check);
             return new UpmapCleanup(dropped, simplified);
         }
 
@@ -81,7 +81,8 @@ public record UpmapCleanup(NavigableMap<PgId, String> dropped, NavigableMap<PgId
 
         private static boolean lives(PgPool pool, int seed) {
             int pending = Math.min(pool.pgNum(), pool.pgNumPending());
-            return Integer.compareUnsigned(seed, pending) < 0 && !PgLineage.isMergeTarget(seed, pool.pgNum(), pending);
+            return Integer.compareUnsigned(seed, pending) < 0
+                    && !PgSplitMerge.isMergeTarget(seed, pool.pgNum(), pending);
         }
 
         /** Returns the reason why the upmaps of a placement group must be removed, or null if they are valid. */

@@ -2,7 +2,7 @@ package io.spirula.common.message;
 
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import java.util.List;
 import java.util.Map;
 
@@ -58,6 +58,6 @@ public record HealthChecks(Map<String, Check> checks) {
             in -> new HealthChecks(in.map(Decoder::string, d -> d.get(Check.CODEC))));
 
     public HealthChecks {
-        checks = Sorted.copy(checks);
+        checks = SortedCollections.copy(checks);
     }
 }

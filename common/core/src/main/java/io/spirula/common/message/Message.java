@@ -7,7 +7,7 @@ public interface Message {
     int PRIO_HIGHEST = 255;
 
     /** A message with {@link #PRIO_HIGH}. */
-    interface Urgent extends Message {
+    interface HighPriority extends Message {
         @Override
         default int priority() {
             return PRIO_HIGH;

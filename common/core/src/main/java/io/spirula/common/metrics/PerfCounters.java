@@ -1,9 +1,9 @@
 package io.spirula.common.metrics;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.common.metrics.PerfReading.Count;
-import io.spirula.common.metrics.PerfReading.Gauge;
-import io.spirula.common.metrics.PerfReading.Mean;
+import io.spirula.common.metrics.PerfCounterSample.Count;
+import io.spirula.common.metrics.PerfCounterSample.Gauge;
+import io.spirula.common.metrics.PerfCounterSample.Mean;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -40,7 +40,7 @@ public final class PerfCounters {
         }
     }
 
-    private record Entry(int type, Description description, Supplier<PerfReading.Value> value, Runnable reset) {}
+    private record Entry(int type, Description description, Supplier<PerfCounterSample.Value> value, Runnable reset) {}
 
     private final String name;
     private final Map<String, Entry> entries = new LinkedHashMap<>();
@@ -73,14 +73,14 @@ public final class PerfCounters {
     }
 
     /** Declares a performance counter for times in nanoseconds. */
-    public Latency latency(String latency, Description description) {
-        Latency made = new Latency();
+    public LatencyCounter latency(String latency, Description description) {
+        LatencyCounter made = new LatencyCounter();
         entries.put(latency, new Entry(TIME | LONGRUNAVG, description, made::read, made::reset));
         return made;
     }
 
-    public Average average(String average, Description description) {
-        Average made = new Average();
+    public AverageCounter average(String average, Description description) {
+        AverageCounter made = new AverageCounter();
         entries.put(average, new Entry(U64 | LONGRUNAVG, description, made::read, made::reset));
         return made;
     }
@@ -90,10 +90,10 @@ public final class PerfCounters {
     }
 
     /** Appends to {@code into} the current values of the counters with at least the given priority. */
-    void read(int priority, List<PerfReading> into) {
+    void read(int priority, List<PerfCounterSample> into) {
         entries.forEach((counter, e) -> {
             if (e.description.priority >= priority) {
-                into.add(new PerfReading(name + "." + counter, e.description.text, e.value.get()));
+                into.add(new PerfCounterSample(name + "." + counter, e.description.text, e.value.get()));
             }
         });
     }
@@ -107,7 +107,7 @@ public final class PerfCounters {
         });
     }
 
-    private static void dump(String counter, PerfReading.Value value, Formatter out) {
+    private static void dump(String counter, PerfCounterSample.Value value, Formatter out) {
         switch (value) {
             case Count c -> out.put(counter, c.value());
             case Gauge g -> out.put(counter, g.value());
@@ -116,7 +116,7 @@ public final class PerfCounters {
                         .put("avgcount", m.count())
                         .put("sum", m.sum())
                         .close();
-            case PerfReading.Times t ->
+            case PerfCounterSample.LatencyHistogram t ->
                 out.openObject(counter)
                         .put("avgcount", t.count())
                         .putRaw("sum", seconds(t.sum()))

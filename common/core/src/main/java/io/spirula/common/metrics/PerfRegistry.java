@@ -28,8 +28,8 @@ public final class PerfRegistry {
      * Returns a snapshot of the counters with at least the given priority. Must be called on the reactor; any thread
      * may use the result.
      */
-    public List<PerfReading> read(int priority) {
-        List<PerfReading> all = new ArrayList<>();
+    public List<PerfCounterSample> read(int priority) {
+        List<PerfCounterSample> all = new ArrayList<>();
         groups.values().forEach(counters -> counters.read(priority, all));
         return all;
     }

@@ -2,16 +2,18 @@ package io.spirula.common.monclient;
 
 import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.env.Clock;
-import io.spirula.common.env.LogLimit;
+import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.message.MessageType;
 import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.msgr.Connection;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Records denied requests in the cluster log's channel {@code audit}, at a {@linkplain LogLimit limited} rate. */
+/**
+ * Records denied requests in the cluster log's channel {@code audit}, at a {@linkplain LogRateLimiter limited} rate.
+ */
 public final class AuditLog {
-    private final LogLimit limit;
+    private final LogRateLimiter limit;
     private final Consumer<String> channel;
 
     public AuditLog(Clock clock, ClusterLogClient log) {
@@ -24,7 +26,7 @@ public final class AuditLog {
      * @param channel writes one line to the audit log
      */
     public AuditLog(Clock clock, Consumer<String> channel) {
-        limit = new LogLimit(clock);
+        limit = new LogRateLimiter(clock);
         this.channel = channel;
     }
 

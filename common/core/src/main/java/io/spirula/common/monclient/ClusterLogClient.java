@@ -27,12 +27,12 @@ public final class ClusterLogClient implements ClusterLog {
     /** The maximum number of log entries in one message. Ceph: mon_client_max_log_entries_per_message. */
     private static final int MESSAGE_MAX = 1_000;
     /** The time for which cluster log entries are batched before they are sent. Ceph: mon_client_log_interval. */
-    public static final Duration GATHER = Duration.ofSeconds(1);
+    public static final Duration BATCH_INTERVAL = Duration.ofSeconds(1);
 
-    private static final Duration AGAIN = Duration.ofSeconds(10);
+    private static final Duration RESEND_TIMEOUT = Duration.ofSeconds(10);
 
     /** The monitor session over which cluster log entries are sent. */
-    public interface Monitors {
+    public interface MonChannel {
         boolean hasSession();
 
         Uuid fsid();
@@ -45,11 +45,11 @@ public final class ClusterLogClient implements ClusterLog {
     private final Supplier<EntityAddrs> addrs;
     private final Reactor reactor;
     private final Duration gather;
-    private final Monitors monitors;
+    private final MonChannel monitors;
     private final ArrayDeque<LogEntry> kept = new ArrayDeque<>();
     private Reactor.Timer timer = () -> {};
     private boolean scheduled;
-    private boolean underWay;
+    private boolean inFlight;
     private long sequence;
     private long lost;
 
@@ -64,7 +64,7 @@ public final class ClusterLogClient implements ClusterLog {
             Supplier<EntityAddrs> addrs,
             Reactor reactor,
             Duration gather,
-            Monitors monitors) {
+            MonChannel monitors) {
         this.name = name;
         this.rank = rank;
         this.addrs = addrs;
@@ -86,7 +86,7 @@ public final class ClusterLogClient implements ClusterLog {
             lost++;
         }
         keep(level, text, channel);
-        if (!scheduled && !underWay) {
+        if (!scheduled && !inFlight) {
             schedule(gather);
         }
     }
@@ -114,15 +114,15 @@ public final class ClusterLogClient implements ClusterLog {
 
     private void send() {
         scheduled = false;
-        underWay = false;
+        inFlight = false;
         if (kept.isEmpty() || !monitors.hasSession()) {
             return;
         }
-        underWay = true;
+        inFlight = true;
         List<LogEntry> batch = kept.stream().limit(MESSAGE_MAX).toList();
         monitors.send(new LogMessage(0, monitors.fsid(), batch));
         timer.cancel();
-        timer = reactor.schedule(AGAIN, this::send);
+        timer = reactor.schedule(RESEND_TIMEOUT, this::send);
     }
 
     public EntityName name() {
@@ -149,7 +149,7 @@ public final class ClusterLogClient implements ClusterLog {
             kept.removeFirst();
             taken = true;
         }
-        underWay = false;
+        inFlight = false;
         if (taken && lost > 0) {
             keep(LogEntry.Level.WARN, lost + " earlier entries were lost", LogEntry.CLUSTER);
             lost = 0;
@@ -157,7 +157,7 @@ public final class ClusterLogClient implements ClusterLog {
         timer.cancel();
         scheduled = false;
         if (!kept.isEmpty()) {
-            schedule(taken ? Duration.ZERO : GATHER);
+            schedule(taken ? Duration.ZERO : BATCH_INTERVAL);
         }
     }
 

@@ -6,7 +6,7 @@ import static io.spirula.common.config.ClientConf.MON_HOST;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
-import io.spirula.common.config.MonHosts;
+import io.spirula.common.config.MonHostParser;
 import io.spirula.common.config.NameService;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.types.EntityAddr;
@@ -34,13 +34,13 @@ public final class InitialMonitors {
     public static List<MonInfo> find(Config config, NameService names) {
         String hosts = config.get(MON_HOST);
         List<MonInfo> found =
-                hosts.isBlank() ? sections(config.file(), names) : MonInfo.unnamed(MonHosts.all(hosts, names));
+                hosts.isBlank() ? sections(config.file(), names) : MonInfo.unnamed(MonHostParser.all(hosts, names));
         found = found.isEmpty() && hosts.isBlank() ? services(config, names) : found;
         if (found.isEmpty()) {
             throw new ConfigException("mon_host = '" + hosts + "' names no monitor");
         }
         return found.stream()
-                .map(m -> m.withAddrs(MonHosts.withUsualPort(m.addrs())))
+                .map(m -> m.withAddrs(MonHostParser.withUsualPort(m.addrs())))
                 .toList();
     }
 
@@ -50,7 +50,7 @@ public final class InitialMonitors {
             String name = section.startsWith(SECTION) ? section.substring(SECTION.length()) : "";
             String address = name.isEmpty() ? null : file.raw(section, "mon_addr");
             if (address != null && !address.isBlank()) {
-                MonHosts.all(address, names).forEach(addrs -> found.add(MonInfo.of(name, addrs)));
+                MonHostParser.all(address, names).forEach(addrs -> found.add(MonInfo.of(name, addrs)));
             }
         }
         return found;
@@ -65,7 +65,7 @@ public final class InitialMonitors {
         List<MonInfo> found = new ArrayList<>();
         for (NameService.ServiceHost host : names.services(query)) {
             for (InetAddress address : host.addresses()) {
-                EntityAddrs addrs = new EntityAddrs(MonHosts.at(address, host.port(), EntityAddr.Kind.ANY));
+                EntityAddrs addrs = new EntityAddrs(MonHostParser.at(address, host.port(), EntityAddr.Kind.ANY));
                 found.add(MonInfo.of(host.target(), addrs)
                         .withPriority(host.priority())
                         .withWeight(host.weight()));
@@ -75,7 +75,7 @@ public final class InitialMonitors {
             throw new ConfigException("no monitor is known: there is no mon_host in "
                     + config.file().source() + ", and the DNS has no SRV record " + query
                     + ": set mon_host, or give -m"
-                    + config.complaints().stream()
+                    + config.warnings().stream()
                             .limit(1)
                             .map(line -> " (" + line + ")")
                             .collect(Collectors.joining()));

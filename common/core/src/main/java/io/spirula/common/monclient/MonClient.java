@@ -20,7 +20,7 @@ import io.spirula.common.message.mon.MonMapMessage;
 import io.spirula.common.message.mon.MonSubscribe;
 import io.spirula.common.message.mon.MonSubscribeAck;
 import io.spirula.common.msgr.Connection;
-import io.spirula.common.msgr.LinkFailure;
+import io.spirula.common.msgr.ConnectionFailure;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: Ceph's mon/MonClient.cc and mon/MonSub.cc.
  */
-public final class MonClient implements ClusterLogClient.Monitors {
+public final class MonClient implements ClusterLogClient.MonChannel {
     /**
      * The limit of messages that wait for a session. If there are more, the oldest are dropped, as on a lossy network.
      */
@@ -79,9 +79,9 @@ public final class MonClient implements ClusterLogClient.Monitors {
     private List<MonInfo> monitors;
     private @Nullable MonMap monMap;
     private State state = new State.Idle();
-    private final HuntOrder order;
-    private HuntResults findings = new HuntResults();
-    private String lastTrouble = "none has answered yet";
+    private final MonHuntOrder order;
+    private MonHuntResults findings = new MonHuntResults();
+    private String lastError = "none has answered yet";
     private String lastRefusal = "";
     private long lastTid;
     private long lastWaiter;
@@ -116,7 +116,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
         this.settings = settings;
         this.monitors = List.copyOf(monitors);
         this.reactor = reactor;
-        order = new HuntOrder(random);
+        order = new MonHuntOrder(random);
         this.messenger = messenger;
         this.auth = auth;
         this.listener = listener;
@@ -150,7 +150,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
             return CompletableFuture.failedFuture(new MonClientException(e.errno(), String.valueOf(e.getMessage())));
         }
         String late = "no monitor session within " + PendingRequests.seconds(timeout) + " s with any of ";
-        return sessionWaiters.add(++lastWaiter, null, timeout, () -> late + addresses(monitors) + ": " + lastTrouble);
+        return sessionWaiters.add(++lastWaiter, null, timeout, () -> late + addresses(monitors) + ": " + lastError);
     }
 
     /**
@@ -162,7 +162,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
             return CompletableFuture.completedFuture(null);
         }
         String late = "no rotating keys from the monitors within " + PendingRequests.seconds(timeout) + " s: ";
-        return keyWaiters.add(++lastWaiter, null, timeout, () -> late + lastTrouble);
+        return keyWaiters.add(++lastWaiter, null, timeout, () -> late + lastError);
     }
 
     private void wakeKeyWaiters() {
@@ -207,8 +207,8 @@ public final class MonClient implements ClusterLogClient.Monitors {
         return subscribe(what, new MonSubscribe.Item(start, true));
     }
 
-    private boolean subscribe(String what, MonSubscribe.Item wish) {
-        boolean changed = subscriptions.want(what, wish);
+    private boolean subscribe(String what, MonSubscribe.Item subscription) {
+        boolean changed = subscriptions.want(what, subscription);
         if (changed && !subscriptionsScheduled) {
             subscriptionsScheduled = true;
             reactor.execute(() -> {
@@ -356,7 +356,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
     private void open(Connection monitor) {
         state = new State.Open(monitor, scheduleTick());
         openedNanos = reactor.clock().nanoTime();
-        findings = new HuntResults();
+        findings = new MonHuntResults();
         lastRefusal = "";
         order.startOver();
         listener.sessionOpened(auth.globalId());
@@ -375,26 +375,29 @@ public final class MonClient implements ClusterLogClient.Monitors {
 
     /** Handles the failure of a connection. Returns false if the connection does not belong to this monitor client. */
     public boolean reset(Connection connection) {
-        LinkFailure failure = connection.failure();
+        ConnectionFailure failure = connection.failure();
         return lost(
                 connection,
-                failure != null ? failure : new LinkFailure(LinkFailure.Kind.BROKEN, "the connection broke", null));
+                failure != null
+                        ? failure
+                        : new ConnectionFailure(ConnectionFailure.Kind.BROKEN, "the connection broke", null));
     }
 
     /** Handles a refused connection. Returns false if the connection does not belong to this monitor client. */
     public boolean refused(Connection connection) {
-        return lost(connection, new LinkFailure(LinkFailure.Kind.UNREACHABLE, "nobody listens there", null));
+        return lost(
+                connection, new ConnectionFailure(ConnectionFailure.Kind.UNREACHABLE, "nobody listens there", null));
     }
 
-    private boolean lost(Connection connection, LinkFailure failure) {
+    private boolean lost(Connection connection, ConnectionFailure failure) {
         if (state instanceof State.Open open && open.monitor == connection) {
-            sessionLost(HuntResults.name(connection.peerAddrs()) + ": " + failure.reason());
+            sessionLost(MonHuntResults.name(connection.peerAddrs()) + ": " + failure.reason());
             return true;
         }
         if (state instanceof State.Hunting hunting && hunting.tried.remove(connection)) {
-            turnedAway(connection, failure);
+            attemptFailed(connection, failure);
             boolean roundOver = hunting.tried.isEmpty();
-            judge(roundOver);
+            failIfRejected(roundOver);
             if (roundOver && state == hunting) {
                 hunting.nextRound.cancel();
                 state = new State.Hunting(
@@ -408,11 +411,11 @@ public final class MonClient implements ClusterLogClient.Monitors {
     }
 
     /** Records that a monitor refused the connection or closed it during the hunt. */
-    private void turnedAway(Connection connection, LinkFailure failure) {
+    private void attemptFailed(Connection connection, ConnectionFailure failure) {
         findings.add(connection.peerAddrs(), failure);
         // It is normal that no monitor listens at a port for msgr1.
-        if (failure.kind() != LinkFailure.Kind.UNREACHABLE || isTriedFor(connection)) {
-            lastTrouble = HuntResults.name(connection.peerAddrs()) + ": " + failure.reason();
+        if (failure.kind() != ConnectionFailure.Kind.UNREACHABLE || isTriedFor(connection)) {
+            lastError = MonHuntResults.name(connection.peerAddrs()) + ": " + failure.reason();
         }
         connection.close();
     }
@@ -422,15 +425,15 @@ public final class MonClient implements ClusterLogClient.Monitors {
     }
 
     /** Fails the futures that wait for a session if no monitor will accept this client. */
-    private void judge(boolean roundOver) {
-        MonClientException hopeless = findings.hopeless(addresses(reachable()), roundOver);
+    private void failIfRejected(boolean roundOver) {
+        MonClientException hopeless = findings.permanentFailure(addresses(reachable()), roundOver);
         if (hopeless == null) {
             return;
         }
-        lastTrouble = String.valueOf(hopeless.getMessage());
-        if (!lastTrouble.equals(lastRefusal)) {
-            lastRefusal = lastTrouble;
-            listener.refusedByMonitors(lastTrouble);
+        lastError = String.valueOf(hopeless.getMessage());
+        if (!lastError.equals(lastRefusal)) {
+            lastRefusal = lastError;
+            listener.refusedByMonitors(lastError);
         }
         sessionWaiters.failAll(hopeless);
     }
@@ -448,7 +451,7 @@ public final class MonClient implements ClusterLogClient.Monitors {
         if (state instanceof State.Open open) {
             open.tick.cancel();
             open.monitor.close();
-            lastTrouble = reason;
+            lastError = reason;
             long lasted = reactor.clock().nanoTime() - openedNanos;
             shortSessions = lasted > settings.huntInterval().toNanos() ? 0 : shortSessions + 1;
             if (shortSessions > 1) {
@@ -474,13 +477,13 @@ public final class MonClient implements ClusterLogClient.Monitors {
         List<MonInfo> candidates = order.next(reachable(), settings.parallelHunt());
         List<Connection> tried = new ArrayList<>();
         double growth = Math.pow(1.5, Math.min(round, 20));
-        Duration patience = Duration.ofMillis(Math.min(
+        Duration roundTimeout = Duration.ofMillis(Math.min(
                 (long) (settings.huntInterval().toMillis() * growth),
                 settings.huntIntervalMax().toMillis()));
         // Set the state first, because a simulated network may answer during connect().
-        state = new State.Hunting(tried, round, reactor.schedule(patience, () -> {
-            lastTrouble = "no answer from " + addresses(candidates);
-            judge(true);
+        state = new State.Hunting(tried, round, reactor.schedule(roundTimeout, () -> {
+            lastError = "no answer from " + addresses(candidates);
+            failIfRejected(true);
             hunt(round + 1);
         }));
         for (MonInfo monitor : candidates) {

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingRequests<T> {
 
-    private record Pending<T>(@Nullable Message message, CompletableFuture<T> answer, Reactor.Timer deadline) {}
+    private record PendingRequest<T>(@Nullable Message message, CompletableFuture<T> answer, Reactor.Timer deadline) {}
 
     private final Reactor reactor;
-    private final Map<Long, Pending<T>> byTid = new LinkedHashMap<>();
+    private final Map<Long, PendingRequest<T>> byTid = new LinkedHashMap<>();
 
     PendingRequests(Reactor reactor) {
         this.reactor = reactor;
@@ -40,13 +40,13 @@ final class PendingRequests<T> {
                 answer.completeExceptionally(new MonClientException(Errno.ETIMEDOUT, late.get()));
             }
         });
-        byTid.put(tid, new Pending<>(message, answer, deadline));
+        byTid.put(tid, new PendingRequest<>(message, answer, deadline));
         return answer;
     }
 
     /** Completes a request. Returns false if it is not pending any more. */
     boolean complete(long tid, T value) {
-        Pending<T> pending = byTid.remove(tid);
+        PendingRequest<T> pending = byTid.remove(tid);
         if (pending == null) {
             return false;
         }
@@ -57,7 +57,7 @@ final class PendingRequests<T> {
 
     List<Message> messages() {
         return byTid.values().stream()
-                .map(Pending::message)
+                .map(PendingRequest::message)
                 .filter(Objects::nonNull)
                 .toList();
     }
@@ -65,7 +65,7 @@ final class PendingRequests<T> {
     /** Removes all requests and returns their futures, which the caller completes. */
     List<CompletableFuture<T>> takeAll() {
         byTid.values().forEach(pending -> pending.deadline.cancel());
-        var answers = byTid.values().stream().map(Pending::answer).toList();
+        var answers = byTid.values().stream().map(PendingRequest::answer).toList();
         byTid.clear();
         return answers;
     }

@@ -14,16 +14,16 @@ final class Subscriptions {
      * Adds or replaces a subscription. Returns false if it changes nothing: the same one exists, or a permanent one
      * that includes it.
      */
-    boolean want(String what, Item wish) {
+    boolean want(String what, Item subscription) {
         Item known = unsent.containsKey(what) ? unsent.get(what) : sent.get(what);
-        if (wish.equals(known)) {
+        if (subscription.equals(known)) {
             return false;
         }
-        if (known != null && wish.onetime() && !known.onetime() && wish.start() <= known.start()) {
+        if (known != null && subscription.onetime() && !known.onetime() && subscription.start() <= known.start()) {
             // Version 0 requests the full current map, which a subscription to later changes does not deliver.
-            return wish.start() == 0 && want(what, new Item(0, false));
+            return subscription.start() == 0 && want(what, new Item(0, false));
         }
-        unsent.put(what, wish);
+        unsent.put(what, subscription);
         return true;
     }
 
@@ -35,7 +35,9 @@ final class Subscriptions {
     private static void advance(Map<String, Item> wishes, String what, long version) {
         wishes.computeIfPresent(
                 what,
-                (w, wish) -> wish.start() > version ? wish : wish.onetime() ? null : new Item(version + 1, false));
+                (w, subscription) -> subscription.start() > version
+                        ? subscription
+                        : subscription.onetime() ? null : new Item(version + 1, false));
     }
 
     /** Marks all subscriptions as unsent, because a new session starts without any. */

@@ -49,14 +49,14 @@ final class AsyncConnection implements Connection {
     private final AsyncMessenger messenger;
     private final EntityType peerType;
     private final SessionKey key;
-    private Policy policy;
+    private ConnectionPolicy policy;
     private State state = State.CONNECTING;
     private @Nullable ProtocolV2 protocol;
     private Reactor.Timer retry = () -> {};
     private Duration backoff = Duration.ZERO;
 
     private @Nullable AuthenticatedPeer authenticated;
-    private @Nullable LinkFailure failure;
+    private @Nullable ConnectionFailure failure;
     private @Nullable Object attachment;
 
     private long inSeq;
@@ -74,16 +74,16 @@ final class AsyncConnection implements Connection {
      * The memory accounting for the peer; null unless the peer is a client. Replies are counted only if the session is
      * lossy.
      */
-    private @Nullable ClientMemory memory;
+    private @Nullable ClientMemoryThrottle memory;
 
-    private final SessionOpening opening;
+    private final SessionNegotiation opening;
 
     AsyncConnection(AsyncMessenger messenger, SessionKey key, EntityAddrs peerAddrs) {
         this.messenger = messenger;
         this.key = key;
         peerType = key.type();
         policy = messenger.options().policy(peerType);
-        opening = new SessionOpening(messenger, this, peerType, peerAddrs);
+        opening = new SessionNegotiation(messenger, this, peerType, peerAddrs);
 
         messenger.traffic().connected();
     }
@@ -137,7 +137,7 @@ final class AsyncConnection implements Connection {
 
     @Override
     public EntityAddr socketAddr() {
-        return protocol == null ? EntityAddr.NONE : protocol.farAddress();
+        return protocol == null ? EntityAddr.NONE : protocol.remoteAddress();
     }
 
     @Override
@@ -151,11 +151,11 @@ final class AsyncConnection implements Connection {
     }
 
     @Override
-    public @Nullable LinkFailure failure() {
+    public @Nullable ConnectionFailure failure() {
         return failure;
     }
 
-    void failed(ProtocolV2 link, LinkFailure why) {
+    void failed(ProtocolV2 link, ConnectionFailure why) {
         if (link == protocol) {
             failure = why;
         }
@@ -218,7 +218,7 @@ final class AsyncConnection implements Connection {
     private void writeKeepalive(ProtocolV2 link) {
         keepaliveDue = false;
         Instant now = messenger.reactor().clock().now();
-        link.send(Tag.KEEPALIVE2, new Encoder(8).time(now).toBytes());
+        link.send(FrameTag.KEEPALIVE2, new Encoder(8).time(now).toBytes());
     }
 
     @Override
@@ -255,7 +255,7 @@ final class AsyncConnection implements Connection {
 
     @Override
     public RequestCost newRequestCost() {
-        return memory == null ? RequestCost.FREE : new RunningRequest(memory.key, memory);
+        return memory == null ? RequestCost.FREE : new ClientRequestCost(memory.key, memory);
     }
 
     @Override
@@ -263,7 +263,7 @@ final class AsyncConnection implements Connection {
         if (memory == null) {
             return () -> {};
         }
-        KeyShare share = memory.key;
+        EntityThrottle share = memory.key;
         share.kept(bytes);
         return () -> share.kept(-bytes);
     }
@@ -287,7 +287,7 @@ final class AsyncConnection implements Connection {
         return state;
     }
 
-    Policy policy() {
+    ConnectionPolicy policy() {
         return policy;
     }
 
@@ -299,7 +299,7 @@ final class AsyncConnection implements Connection {
         messenger.open(target(), link);
     }
 
-    SessionOpening opening() {
+    SessionNegotiation opening() {
         return opening;
     }
 
@@ -318,7 +318,7 @@ final class AsyncConnection implements Connection {
 
     /** Completes the opening of the session after the peer's SERVER_IDENT, which says whether the session is lossy. */
     void opened(ProtocolV2 link, boolean lossy) {
-        policy = new Policy(lossy, policy.server(), policy.standby(), policy.resetCheck());
+        policy = new ConnectionPolicy(lossy, policy.server(), policy.standby(), policy.resetCheck());
         ready(link);
         messenger.dispatcher().connected(this);
     }
@@ -386,13 +386,13 @@ final class AsyncConnection implements Connection {
 
     private void handleReady(ProtocolV2 link, int tag, Decoder in) {
         switch (tag) {
-            case Tag.KEEPALIVE2 -> {
+            case FrameTag.KEEPALIVE2 -> {
                 unansweredKeepalive = in.raw(8).compact();
                 answerKeepalive(link);
             }
-            case Tag.KEEPALIVE2_ACK ->
+            case FrameTag.KEEPALIVE2_ACK ->
                 lastKeepaliveAckNanos = messenger.reactor().clock().nanoTime();
-            case Tag.ACK -> queue.acknowledged(in.u64());
+            case FrameTag.ACK -> queue.acknowledged(in.u64());
             default -> throw new MalformedInput("a frame of tag " + tag + " within a session");
         }
     }
@@ -405,7 +405,7 @@ final class AsyncConnection implements Connection {
         Bytes stamp = unansweredKeepalive;
         if (stamp != null && state == State.READY && link.isWritable()) {
             unansweredKeepalive = null;
-            link.send(Tag.KEEPALIVE2_ACK, stamp);
+            link.send(FrameTag.KEEPALIVE2_ACK, stamp);
         }
     }
 
@@ -488,7 +488,7 @@ final class AsyncConnection implements Connection {
     /** Sends an acknowledgement of all received messages. */
     private void acknowledge(ProtocolV2 link) {
         acknowledged();
-        link.send(Tag.ACK, ControlFrames.number(inSeq));
+        link.send(FrameTag.ACK, ControlFrames.number(inSeq));
     }
 
     private void acknowledged() {
@@ -622,7 +622,7 @@ final class AsyncConnection implements Connection {
         link.attach(this);
         authenticated = link.peer();
         if (memory == null && policy.server()) {
-            memory = new ClientMemory(link.share());
+            memory = new ClientMemoryThrottle(link.share());
         }
     }
 }

@@ -2,7 +2,7 @@ package io.spirula.common.msgr;
 
 import io.spirula.common.auth.AuthClient;
 import io.spirula.common.auth.AuthServer;
-import io.spirula.common.env.LogLimit;
+import io.spirula.common.env.LogRateLimiter;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.Payload;
@@ -48,9 +48,9 @@ public final class AsyncMessenger implements Messenger {
     private final Set<ProtocolV2> links = new LinkedHashSet<>();
     private final ArrayDeque<ProtocolV2> unflushed = new ArrayDeque<>();
     private final Runnable flushAll = this::flushAll;
-    private final Handshakes handshakes = new Handshakes();
-    private final KeyShares shares;
-    private final LogLimit logLimit;
+    private final HandshakeLimiter handshakes = new HandshakeLimiter();
+    private final EntityThrottleRegistry shares;
+    private final LogRateLimiter logLimit;
     private boolean flushScheduled;
     /**
      * The last message that was encoded since the last flush. Its encoding is reused if it is sent to several peers.
@@ -58,7 +58,7 @@ public final class AsyncMessenger implements Messenger {
     private @Nullable Message lastSent;
 
     private @Nullable Payload lastEncoded;
-    private Traffic traffic = new Traffic();
+    private TrafficCounters traffic = new TrafficCounters();
     private long requiredFeatures = Features.MSG_ADDR2;
 
     private long lastGlobalSeq;
@@ -93,8 +93,8 @@ public final class AsyncMessenger implements Messenger {
         this.random = random;
         this.decoder = decoder;
         nonce = random.nextInt();
-        shares = new KeyShares(reactor, options);
-        logLimit = new LogLimit(reactor.clock(), HOST_LOG_LINES_MAX);
+        shares = new EntityThrottleRegistry(reactor, options);
+        logLimit = new LogRateLimiter(reactor.clock(), HOST_LOG_LINES_MAX);
     }
 
     @Override
@@ -140,7 +140,7 @@ public final class AsyncMessenger implements Messenger {
     }
 
     @Override
-    public void countIn(Traffic newTraffic) {
+    public void countIn(TrafficCounters newTraffic) {
         traffic = newTraffic;
     }
 
@@ -153,7 +153,7 @@ public final class AsyncMessenger implements Messenger {
         return requiredFeatures;
     }
 
-    Traffic traffic() {
+    TrafficCounters traffic() {
         return traffic;
     }
 
@@ -338,11 +338,11 @@ public final class AsyncMessenger implements Messenger {
 
     // ---- limits
 
-    KeyShares shares() {
+    EntityThrottleRegistry shares() {
         return shares;
     }
 
-    Handshakes handshakes() {
+    HandshakeLimiter handshakes() {
         return handshakes;
     }
 

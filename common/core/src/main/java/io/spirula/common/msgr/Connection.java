@@ -40,7 +40,7 @@ public interface Connection {
     long peerFeatures();
 
     /** Returns why the last TCP connection of this session failed, or null if none has failed. */
-    default @Nullable LinkFailure failure() {
+    default @Nullable ConnectionFailure failure() {
         return null;
     }
 

@@ -2,9 +2,9 @@ package io.spirula.common.msgr;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Crc32c;
-import io.spirula.common.encoding.DataBuffers;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.encoding.PooledBuffer;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads msgr2.1 frames as their bytes arrive. Copies the bytes of a segment only once, into the array or the
- * {@linkplain DataBuffers buffer} that the message keeps. Checks lengths before allocating memory. The array of a long
- * segment gets its full length only after its first part has arrived.
+ * {@linkplain DataBufferPool buffer} that the message keeps. Checks lengths before allocating memory. The array of a
+ * long segment gets its full length only after its first part has arrived.
  */
 final class FrameReader {
     private static final VarHandle U32 = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -56,7 +56,7 @@ final class FrameReader {
     private int tag;
     private int segmentCount;
     private int segmentIndex;
-    private DataBuffers buffers = DataBuffers.NONE;
+    private DataBufferPool buffers = DataBufferPool.NONE;
 
     /** The view of the data segment while it is being received into a pooled buffer, else null. */
     private @Nullable ByteBuffer filling;
@@ -83,7 +83,7 @@ final class FrameReader {
         messagesAllowed = true;
     }
 
-    void receiveDataInto(DataBuffers pool) {
+    void receiveDataInto(DataBufferPool pool) {
         buffers = pool;
     }
 
@@ -119,7 +119,7 @@ final class FrameReader {
         while (true) {
             if (filling != null) {
                 source.fill(filling);
-                LentBuffer.filled(segments[DATA_SEGMENT], filling.position());
+                PooledBuffer.filled(segments[DATA_SEGMENT], filling.position());
                 if (filling.hasRemaining()) {
                     return false;
                 }
@@ -206,7 +206,7 @@ final class FrameReader {
         if (segmentCount > 1 && lengths[segmentCount - 1] == 0) {
             throw new MalformedInput("a frame whose last segment is empty");
         }
-        boolean message = tag == Tag.MESSAGE;
+        boolean message = tag == FrameTag.MESSAGE;
         if (message ? lengths[0] != FrameWriter.MESSAGE_HEADER_BYTES : segmentCount > 1) {
             throw new MalformedInput("a frame of tag " + tag + " with " + segmentCount + " segments, the first of "
                     + Integer.toUnsignedString(lengths[0]) + " bytes");
@@ -263,11 +263,11 @@ final class FrameReader {
             segments[segmentIndex++] = Bytes.EMPTY;
         }
         Bytes lent = segmentIndex == DATA_SEGMENT && segmentIndex < segmentCount
-                ? buffers.lend(lengths[DATA_SEGMENT])
+                ? buffers.acquire(lengths[DATA_SEGMENT])
                 : null;
         if (lent != null) {
             segments[segmentIndex++] = lent;
-            filling = LentBuffer.view(lent);
+            filling = PooledBuffer.view(lent);
         }
         if (segmentIndex < segmentCount) {
             want(Stage.REST, lengths[segmentIndex]);

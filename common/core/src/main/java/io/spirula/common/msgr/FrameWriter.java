@@ -77,7 +77,7 @@ final class FrameWriter {
         lengths[2] = middle.size();
         lengths[3] = data.size();
         int segments = !data.isEmpty() ? 4 : !middle.isEmpty() ? 3 : !front.isEmpty() ? 2 : 1;
-        preamble(Tag.MESSAGE, segments);
+        preamble(FrameTag.MESSAGE, segments);
         messageHeader(payload, seq, ackSeq);
         FrameCipher tx = cipher;
         if (tx != null) {
@@ -157,7 +157,7 @@ final class FrameWriter {
         sealInline(tx);
         int rest = FrameCipher.padded(body.size()) - INLINE_BYTES;
         if (rest > 0) {
-            room(rest);
+            ensureCapacity(rest);
             Arrays.fill(plain, body.size() - inline, rest, (byte) 0);
             body.slice(inline, body.size() - inline).copyTo(plain, 0);
             link.write(sealed, 0, tx.apply(plain, 0, rest, sealed, 0));
@@ -169,7 +169,7 @@ final class FrameWriter {
                 + FrameCipher.padded(middle.size())
                 + FrameCipher.padded(data.size())
                 + FrameCipher.BLOCK_BYTES;
-        room(total);
+        ensureCapacity(total);
         int at = pad(data, pad(middle, pad(front, 0)));
         Arrays.fill(plain, at, total, (byte) 0);
         plain[at] = LATE_STATUS_COMPLETE;
@@ -193,7 +193,7 @@ final class FrameWriter {
         return end;
     }
 
-    private void room(int length) {
+    private void ensureCapacity(int length) {
         if (plain.length < length) {
             plain = new byte[length];
         }

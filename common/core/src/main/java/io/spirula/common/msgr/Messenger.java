@@ -50,7 +50,7 @@ public interface Messenger {
     Connection connect(EntityType peerType, EntityAddrs addrs);
 
     /** Makes this messenger count its traffic in the given performance counters. Several messengers may share them. */
-    default void countIn(Traffic traffic) {}
+    default void countIn(TrafficCounters traffic) {}
 
     /**
      * Refuses peers without certain features from now on. Replaces the features of an earlier call, and leaves existing

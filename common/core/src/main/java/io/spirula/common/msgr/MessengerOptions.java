@@ -1,6 +1,6 @@
 package io.spirula.common.msgr;
 
-import io.spirula.common.encoding.DataBuffers;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.types.EntityType;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -20,14 +20,14 @@ import java.util.Map;
  * @param dataBuffers the buffers for large data segments that are not encrypted
  */
 public record MessengerOptions(
-        Policy defaultPolicy,
-        Map<EntityType, Policy> policies,
+        ConnectionPolicy defaultPolicy,
+        Map<EntityType, ConnectionPolicy> policies,
         long heldBytesMax,
         int heldMessagesMax,
         long unreadBytesMax,
         long frameBytesMax,
         PortRange ports,
-        DataBuffers dataBuffers) {
+        DataBufferPool dataBuffers) {
     public MessengerOptions {
         heldBytesMax = Math.min(heldBytesMax, Long.MAX_VALUE / 2); // can be added to the other limit
         policies = Map.copyOf(policies);
@@ -35,7 +35,7 @@ public record MessengerOptions(
 
     /** Returns the messenger's options for a client, whose connections are all lossy. */
     public static MessengerOptions client() {
-        return of(Policy.LOSSY_CLIENT);
+        return of(ConnectionPolicy.LOSSY_CLIENT);
     }
 
     /**
@@ -43,7 +43,7 @@ public record MessengerOptions(
      * other peers.
      */
     public static MessengerOptions mon() {
-        return of(Policy.STATELESS_SERVER).withPolicy(EntityType.MON, Policy.LOSSLESS_PEER_REUSE);
+        return of(ConnectionPolicy.STATELESS_SERVER).withPolicy(EntityType.MON, ConnectionPolicy.LOSSLESS_PEER_REUSE);
     }
 
     /**
@@ -51,24 +51,24 @@ public record MessengerOptions(
      * the manager, a lossy server of clients.
      */
     public static MessengerOptions osd() {
-        return of(Policy.STATELESS_SERVER)
-                .withPolicy(EntityType.OSD, Policy.LOSSLESS_PEER_REUSE)
-                .withPolicy(EntityType.MON, Policy.LOSSY_CLIENT)
-                .withPolicy(EntityType.MGR, Policy.LOSSY_CLIENT);
+        return of(ConnectionPolicy.STATELESS_SERVER)
+                .withPolicy(EntityType.OSD, ConnectionPolicy.LOSSLESS_PEER_REUSE)
+                .withPolicy(EntityType.MON, ConnectionPolicy.LOSSY_CLIENT)
+                .withPolicy(EntityType.MGR, ConnectionPolicy.LOSSY_CLIENT);
     }
 
     /** Returns options for an OSD's heartbeat messengers. */
     public static MessengerOptions osdHeartbeat(boolean server) {
-        return of(server ? Policy.STATELESS_SERVER : Policy.LOSSY_CLIENT);
+        return of(server ? ConnectionPolicy.STATELESS_SERVER : ConnectionPolicy.LOSSY_CLIENT);
     }
 
-    public static MessengerOptions of(Policy policy) {
+    public static MessengerOptions of(ConnectionPolicy policy) {
         return new MessengerOptions(
-                policy, Map.of(), 500L << 20, 256, 500L << 20, 1L << 30, PortRange.FREE, DataBuffers.NONE);
+                policy, Map.of(), 500L << 20, 256, 500L << 20, 1L << 30, PortRange.FREE, DataBufferPool.NONE);
     }
 
-    public MessengerOptions withPolicy(EntityType peer, Policy policy) {
-        EnumMap<EntityType, Policy> more = new EnumMap<>(EntityType.class);
+    public MessengerOptions withPolicy(EntityType peer, ConnectionPolicy policy) {
+        EnumMap<EntityType, ConnectionPolicy> more = new EnumMap<>(EntityType.class);
         more.putAll(policies);
         more.put(peer, policy);
         return new MessengerOptions(
@@ -138,10 +138,10 @@ public record MessengerOptions(
     }
 
     /**
-     * Returns a copy with which large data segments are received into {@linkplain io.spirula.common.encoding.LentBuffer
-     * pooled off-heap buffers}.
+     * Returns a copy with which large data segments are received into
+     * {@linkplain io.spirula.common.encoding.PooledBuffer pooled off-heap buffers}.
      */
-    public MessengerOptions withLentData(DataBuffers buffers) {
+    public MessengerOptions withLentData(DataBufferPool buffers) {
         return new MessengerOptions(
                 defaultPolicy, policies, heldBytesMax, heldMessagesMax, unreadBytesMax, frameBytesMax, ports, buffers);
     }
@@ -150,7 +150,7 @@ public record MessengerOptions(
         return Duration.ofSeconds(10);
     }
 
-    public Policy policy(EntityType peer) {
+    public ConnectionPolicy policy(EntityType peer) {
         return policies.getOrDefault(peer, defaultPolicy);
     }
 }

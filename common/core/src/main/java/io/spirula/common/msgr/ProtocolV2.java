@@ -33,7 +33,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
      * The size from which a message is flushed immediately instead of batched, so that the receiver can start working
      * on it.
      */
-    private static final int SENT_AT_ONCE_BYTES = 128 << 10;
+    private static final int IMMEDIATE_FLUSH_BYTES = 128 << 10;
 
     /** The states of the handshake. */
     private enum State {
@@ -69,17 +69,17 @@ final class ProtocolV2 implements Transport.LinkHandler {
      * The throttle for incoming frames; null unless the peer has authenticated and the policy makes this side its
      * server.
      */
-    private @Nullable FrameAdmission admission;
+    private @Nullable FrameThrottle admission;
 
     private boolean waitsForAdmission;
-    private EntityAddr farAddress = EntityAddr.NONE;
+    private EntityAddr remoteAddress = EntityAddr.NONE;
     private int allowedOpeningRounds = 64;
     private State state = State.CONNECTING;
     private Transport.@Nullable Link link;
     private @Nullable FrameWriter writer;
     private Reactor.Timer deadline = () -> {};
 
-    private @Nullable HandshakeRecord record = new HandshakeRecord();
+    private @Nullable HandshakeTranscript record = new HandshakeTranscript();
     private final Banner banner = new Banner();
     private int allowedAuthRounds = 8;
     private boolean unflushed;
@@ -125,7 +125,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
     void sendMessage(Payload payload, long seq, long ackSeq) {
         if (writer != null && state != State.CLOSED) {
             writer.message(payload, seq, ackSeq);
-            if (payload.size() >= SENT_AT_ONCE_BYTES && link != null) {
+            if (payload.size() >= IMMEDIATE_FLUSH_BYTES && link != null) {
                 link.flush();
             } else {
                 messenger.flushSoon(this);
@@ -183,7 +183,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
         }
     }
 
-    KeyShare share() {
+    EntityThrottle share() {
         return Objects.requireNonNull(admission).key;
     }
 
@@ -229,8 +229,8 @@ final class ProtocolV2 implements Transport.LinkHandler {
     @Override
     public void connected(Transport.Link established) {
         link = established;
-        farAddress = established.remoteAddress();
-        HandshakeRecord transcript = record;
+        remoteAddress = established.remoteAddress();
+        HandshakeTranscript transcript = record;
         writer = new FrameWriter(transcript == null ? established : transcript.recording(established));
         if (state == State.CLOSED) {
             established.close();
@@ -250,7 +250,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
     @Override
     public void received(Transport.ByteSource source) {
         try {
-            HandshakeRecord transcript = record;
+            HandshakeTranscript transcript = record;
             Transport.ByteSource in = transcript == null ? source : transcript.recording(source);
             if (state == State.BANNER) {
                 if (!banner.advance(in)) {
@@ -291,7 +291,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
             return;
         }
         if (refused && connection != null) {
-            connection.failed(this, new LinkFailure(LinkFailure.Kind.UNREACHABLE, reason, null));
+            connection.failed(this, new ConnectionFailure(ConnectionFailure.Kind.UNREACHABLE, reason, null));
             connection.refused(this);
         }
         // A peer may close the connection between frames. An incomplete frame is logged.
@@ -309,13 +309,14 @@ final class ProtocolV2 implements Transport.LinkHandler {
         }
         EntityId self = messenger.self();
         if (broken) {
-            messenger.log(farAddress, AsyncMessenger.LOG::warn, "closed the connection " + describe() + ": " + reason);
+            messenger.log(
+                    remoteAddress, AsyncMessenger.LOG::warn, "closed the connection " + describe() + ": " + reason);
         } else if (self.type() == EntityType.CLIENT) { // Applications may log at DEBUG by default.
             AsyncMessenger.LOG.trace("{}: connection {} ended: {}", self, describe(), reason);
         } else {
             AsyncMessenger.LOG.debug("{}: connection {} ended: {}", self, describe(), reason);
         }
-        LinkFailure failure = new LinkFailure(kindOfFailure(), reason, refusal);
+        ConnectionFailure failure = new ConnectionFailure(kindOfFailure(), reason, refusal);
         close();
         if (connection != null) {
             connection.failed(this, failure);
@@ -323,18 +324,18 @@ final class ProtocolV2 implements Transport.LinkHandler {
         }
     }
 
-    private LinkFailure.Kind kindOfFailure() {
+    private ConnectionFailure.Kind kindOfFailure() {
         if (refusal != null) {
-            return LinkFailure.Kind.NOT_AUTHENTICATED;
+            return ConnectionFailure.Kind.NOT_AUTHENTICATED;
         }
         if (banner.isLegacy()) {
-            return LinkFailure.Kind.SPEAKS_MSGR1;
+            return ConnectionFailure.Kind.SPEAKS_MSGR1;
         }
-        return state == State.CONNECTING ? LinkFailure.Kind.UNREACHABLE : LinkFailure.Kind.BROKEN;
+        return state == State.CONNECTING ? ConnectionFailure.Kind.UNREACHABLE : ConnectionFailure.Kind.BROKEN;
     }
 
-    EntityAddr farAddress() {
-        return farAddress;
+    EntityAddr remoteAddress() {
+        return remoteAddress;
     }
 
     private String describe() {
@@ -352,13 +353,13 @@ final class ProtocolV2 implements Transport.LinkHandler {
         }
         Decoder in = new Decoder(reader.segment(0));
         switch (tag) {
-            case Tag.HELLO -> hello(require(State.HELLO, in));
-            case Tag.AUTH_REQUEST -> authRequest(requireRole(false, State.AUTH, in));
-            case Tag.AUTH_REQUEST_MORE -> authRequestMore(requireRole(false, State.AUTH_MORE, in));
-            case Tag.AUTH_BAD_METHOD -> authBadMethod(requireRole(true, State.AUTH, in));
-            case Tag.AUTH_REPLY_MORE -> authReplyMore(requireRole(true, State.AUTH, in));
-            case Tag.AUTH_DONE -> authDone(requireRole(true, State.AUTH, in));
-            case Tag.AUTH_SIGNATURE -> signature(require(State.SIGNATURE, in));
+            case FrameTag.HELLO -> hello(require(State.HELLO, in));
+            case FrameTag.AUTH_REQUEST -> authRequest(requireRole(false, State.AUTH, in));
+            case FrameTag.AUTH_REQUEST_MORE -> authRequestMore(requireRole(false, State.AUTH_MORE, in));
+            case FrameTag.AUTH_BAD_METHOD -> authBadMethod(requireRole(true, State.AUTH, in));
+            case FrameTag.AUTH_REPLY_MORE -> authReplyMore(requireRole(true, State.AUTH, in));
+            case FrameTag.AUTH_DONE -> authDone(requireRole(true, State.AUTH, in));
+            case FrameTag.AUTH_SIGNATURE -> signature(require(State.SIGNATURE, in));
             default -> throw unexpected(tag);
         }
     }
@@ -387,8 +388,8 @@ final class ProtocolV2 implements Transport.LinkHandler {
             if (allowedOpeningRounds-- == 0) {
                 throw unexpected(tag);
             }
-            new Acceptance(messenger).handle(this, tag, new Decoder(reader.segment(0)));
-        } else if (tag == Tag.MESSAGE) {
+            new SessionAcceptor(messenger).handle(this, tag, new Decoder(reader.segment(0)));
+        } else if (tag == FrameTag.MESSAGE) {
             session.receive(this, reader);
         } else {
             session.handle(this, tag, new Decoder(reader.segment(0)));
@@ -397,7 +398,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
 
     private void sayHello() {
         state = State.HELLO;
-        send(Tag.HELLO, new ControlFrames.Hello(messenger.self().type(), link().remoteAddress()).encode());
+        send(FrameTag.HELLO, new ControlFrames.Hello(messenger.self().type(), link().remoteAddress()).encode());
     }
 
     private void hello(Decoder in) {
@@ -421,7 +422,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
         List<Integer> modes =
                 request.preferredModes().stream().map(ConnectionMode::code).toList();
         send(
-                Tag.AUTH_REQUEST,
+                FrameTag.AUTH_REQUEST,
                 new ControlFrames.AuthRequest(request.method().code(), modes, request.payload()).encode());
     }
 
@@ -436,7 +437,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
 
     private void authReplyMore(Decoder in) {
         Bytes answer = client().replyMore(in.bytes().compact());
-        send(Tag.AUTH_REQUEST_MORE, ControlFrames.bytes(answer));
+        send(FrameTag.AUTH_REQUEST_MORE, ControlFrames.bytes(answer));
     }
 
     private void authDone(Decoder in) {
@@ -446,7 +447,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
             throw new MalformedInput("connection mode " + done.mode() + " was not offered");
         }
         mode = chosen;
-        AuthClient.Outcome outcome = client().done(done.globalId(), chosen, done.payload());
+        AuthClient.SessionSecrets outcome = client().done(done.globalId(), chosen, done.payload());
         messenger.authenticatedAs(done.globalId());
         sign(outcome);
     }
@@ -489,7 +490,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
         switch (reply) {
             case AuthServer.Reply.More more -> {
                 state = State.AUTH_MORE;
-                send(Tag.AUTH_REPLY_MORE, ControlFrames.bytes(more.payload()));
+                send(FrameTag.AUTH_REPLY_MORE, ControlFrames.bytes(more.payload()));
             }
             case AuthServer.Reply.Done done
             when !mayBe(done.peer()) ->
@@ -497,7 +498,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
             case AuthServer.Reply.Done done -> {
                 peer = done.peer();
                 send(
-                        Tag.AUTH_DONE,
+                        FrameTag.AUTH_DONE,
                         new ControlFrames.AuthDone(done.peer().globalId(), mode.code(), done.payload()).encode());
                 sign(done.secrets());
             }
@@ -514,7 +515,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
     }
 
     private void deny(AuthMethod method, int errno, String reason) {
-        messenger.log(farAddress, AsyncMessenger.LOG::info, "refused the peer " + describe() + ": " + reason);
+        messenger.log(remoteAddress, AsyncMessenger.LOG::info, "refused the peer " + describe() + ": " + reason);
         if (errno == Errno.EBUSY) {
             fail(reason, false);
         } else {
@@ -532,15 +533,15 @@ final class ProtocolV2 implements Transport.LinkHandler {
                 .map(ConnectionMode::code)
                 .distinct()
                 .toList();
-        send(Tag.AUTH_BAD_METHOD, new ControlFrames.AuthBadMethod(method, -errno, methods, modes).encode());
+        send(FrameTag.AUTH_BAD_METHOD, new ControlFrames.AuthBadMethod(method, -errno, methods, modes).encode());
     }
 
     // ---- signatures
 
     /** Switches to the connection's mode and sends the signature of the bytes received so far. */
-    private void sign(AuthClient.Outcome outcome) {
+    private void sign(AuthClient.SessionSecrets outcome) {
         sessionKey = outcome.sessionKey();
-        HandshakeRecord transcript = Objects.requireNonNull(record);
+        HandshakeTranscript transcript = Objects.requireNonNull(record);
         transcript.stop();
         FrameWriter signedWriter = new FrameWriter(link());
         writer = signedWriter;
@@ -549,7 +550,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
             reader.decryptWith(FrameCipher.receiving(outcome.connectionSecret(), connecting));
         }
         state = State.SIGNATURE;
-        send(Tag.AUTH_SIGNATURE, Bytes.wrap(signature(transcript.received())));
+        send(FrameTag.AUTH_SIGNATURE, Bytes.wrap(signature(transcript.received())));
     }
 
     private byte[] signature(Bytes transcript) {
@@ -559,7 +560,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
     }
 
     private void signature(Decoder in) {
-        HandshakeRecord transcript = Objects.requireNonNull(record);
+        HandshakeTranscript transcript = Objects.requireNonNull(record);
         byte[] expected = signature(transcript.sent());
         byte[] given = in.raw(SIGNATURE_BYTES).toArray();
         record = null;
@@ -570,7 +571,7 @@ final class ProtocolV2 implements Transport.LinkHandler {
         if (connection != null) {
             connection.opening().begin(this);
         } else if (peer != null && messenger.options().policy(peerType()).server()) {
-            admission = new FrameAdmission(messenger.shares().of(peer.name()), this);
+            admission = new FrameThrottle(messenger.shares().of(peer.name()), this);
             if (!admission.key.join(this)) {
                 fail(peer.name() + " has too many connections", true);
             }

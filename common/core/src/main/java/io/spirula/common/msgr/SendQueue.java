@@ -1,6 +1,6 @@
 package io.spirula.common.msgr;
 
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.message.Payload;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -14,25 +14,25 @@ final class SendQueue {
     private static final int OVERHEAD_BYTES = 256;
 
     /** The messages to write next. A message that already has a sequence number is being resent. */
-    private final ArrayDeque<Outgoing> waiting = new ArrayDeque<>();
+    private final ArrayDeque<OutgoingMessage> waiting = new ArrayDeque<>();
     /** The messages that were written and are not acknowledged yet. */
-    private final ArrayDeque<Outgoing> sent = new ArrayDeque<>();
+    private final ArrayDeque<OutgoingMessage> sent = new ArrayDeque<>();
 
     private long lastSeq;
     private long bytes;
 
-    /** A message whose data is {@linkplain LentBuffer#retain retained}, because it may still have to be written. */
-    private record Outgoing(long seq, Payload payload) {}
+    /** A message whose data is {@linkplain PooledBuffer#retain retained}, because it may still have to be written. */
+    private record OutgoingMessage(long seq, Payload payload) {}
 
-    private Outgoing retain(long seq, Payload payload) {
-        LentBuffer.retain(payload.data());
+    private OutgoingMessage retain(long seq, Payload payload) {
+        PooledBuffer.retain(payload.data());
         bytes += OVERHEAD_BYTES + payload.size();
-        return new Outgoing(seq, payload);
+        return new OutgoingMessage(seq, payload);
     }
 
-    private void release(Outgoing message) {
+    private void release(OutgoingMessage message) {
         bytes -= OVERHEAD_BYTES + message.payload.size();
-        LentBuffer.release(message.payload.data());
+        PooledBuffer.release(message.payload.data());
     }
 
     /** Returns the memory in bytes of all queued and unacknowledged messages. */
@@ -63,7 +63,7 @@ final class SendQueue {
      * @param keep whether to keep the message until it is acknowledged
      */
     void writeNext(boolean keep, Consumer<Payload> writer) {
-        Outgoing next = waiting.remove();
+        OutgoingMessage next = waiting.remove();
         lastSeq++;
         if (keep) {
             sent.add(retain(lastSeq, next.payload));

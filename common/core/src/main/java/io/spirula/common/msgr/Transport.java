@@ -1,7 +1,7 @@
 package io.spirula.common.msgr;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.types.EntityAddr;
 import java.nio.ByteBuffer;
 
@@ -28,7 +28,7 @@ public interface Transport {
         /** Writes bytes to the link. The caller may reuse the array. */
         void write(byte[] source, int from, int length);
 
-        /** Writes bytes. The link may retain {@linkplain LentBuffer pooled buffers}, and send them without a copy. */
+        /** Writes bytes. The link may retain {@linkplain PooledBuffer pooled buffers}, and send them without a copy. */
         default void write(Bytes bytes) {
             write(bytes.backingArray(), bytes.backingOffset(), bytes.size());
         }

@@ -38,14 +38,14 @@ public record PgStats(
         long logSize,
         long ondiskLogSize,
         Mapping mapping,
-        Stamps stamps,
-        Invalid invalid,
+        StateTimestamps stamps,
+        InvalidFlags invalid,
         List<Integer> blockedBy,
         int snapTrimQueueLength,
         IntervalSet purgedSnaps,
         List<PgShard> availNoMissing,
         Map<SortedSet<PgShard>, Integer> objectLocationCounts,
-        PgActivity activity) {
+        PgScrubTrimStats activity) {
 
     /**
      * Returns the newest epoch in which the placement group is known to have been clean, which is this report's epoch
@@ -69,7 +69,7 @@ public record PgStats(
      * The times when the placement group was last in each state, and when it last entered some of them. Ceph:
      * last_fresh and so on.
      */
-    public record Stamps(
+    public record StateTimestamps(
             Instant fresh,
             Instant change,
             Instant active,
@@ -80,12 +80,12 @@ public record PgStats(
             Instant fullsized,
             Instant becameActive,
             Instant becamePeered) {
-        public static final Stamps NEVER =
-                new Stamps(EPOCH, EPOCH, EPOCH, EPOCH, EPOCH, EPOCH, EPOCH, EPOCH, EPOCH, EPOCH);
+        public static final StateTimestamps NEVER =
+                new StateTimestamps(EPOCH, EPOCH, EPOCH, EPOCH, EPOCH, EPOCH, EPOCH, EPOCH, EPOCH, EPOCH);
     }
 
     /** Marks statistics that are invalid until a scrub has counted the objects again. */
-    public record Invalid(
+    public record InvalidFlags(
             boolean stats,
             boolean dirtyStats,
             boolean omapStats,
@@ -93,10 +93,11 @@ public record PgStats(
             boolean hitSetBytesStats,
             boolean pinStats,
             boolean manifestStats) {
-        public static final Invalid NOTHING = new Invalid(false, false, false, false, false, false, false);
+        public static final InvalidFlags NOTHING = new InvalidFlags(false, false, false, false, false, false, false);
 
-        public Invalid withStats(boolean invalid) {
-            return new Invalid(invalid, dirtyStats, omapStats, hitSetStats, hitSetBytesStats, pinStats, manifestStats);
+        public InvalidFlags withStats(boolean invalid) {
+            return new InvalidFlags(
+                    invalid, dirtyStats, omapStats, hitSetStats, hitSetBytesStats, pinStats, manifestStats);
         }
     }
 
@@ -116,18 +117,18 @@ public record PgStats(
             0,
             0,
             Mapping.NONE,
-            Stamps.NEVER,
-            Invalid.NOTHING,
+            StateTimestamps.NEVER,
+            InvalidFlags.NOTHING,
             List.of(),
             0,
             IntervalSet.EMPTY,
             List.of(),
             Map.of(),
-            PgActivity.NONE);
+            PgScrubTrimStats.NONE);
 
     /**
-     * The first version of the encoding that includes all fields of {@link PgActivity}. Statistics on disk use an older
-     * version.
+     * The first version of the encoding that includes all fields of {@link PgScrubTrimStats}. Statistics on disk use an
+     * older version.
      */
     private static final int WITH_ACTIVITY = 29;
 
@@ -176,8 +177,8 @@ public record PgStats(
         public ScrubHistory scrub = PgStats.this.scrub;
         public ObjectStats stats = PgStats.this.stats;
         public Mapping mapping = PgStats.this.mapping;
-        public Stamps stamps = PgStats.this.stamps;
-        private Invalid invalid = PgStats.this.invalid;
+        public StateTimestamps stamps = PgStats.this.stamps;
+        private InvalidFlags invalid = PgStats.this.invalid;
         public List<Integer> blockedBy = PgStats.this.blockedBy;
         public int snapTrimQueueLength = PgStats.this.snapTrimQueueLength;
 
@@ -187,7 +188,7 @@ public record PgStats(
         /** The shards that have no missing objects. Ceph: avail_no_missing. */
         public List<PgShard> availNoMissing = PgStats.this.availNoMissing;
 
-        public PgActivity activity = PgStats.this.activity;
+        public PgScrubTrimStats activity = PgStats.this.activity;
 
         Builder() {}
 
@@ -220,7 +221,7 @@ public record PgStats(
     }
 
     private boolean hasActivity() {
-        return !activity.equals(PgActivity.NONE);
+        return !activity.equals(PgScrubTrimStats.NONE);
     }
 
     private void encode(Encoder out) {
@@ -310,7 +311,7 @@ public record PgStats(
                 logSize,
                 ondiskLogSize,
                 new Mapping(up, upPrimary, acting, actingPrimary, mappingEpoch),
-                new Stamps(
+                new StateTimestamps(
                         fresh,
                         change,
                         active,
@@ -321,7 +322,7 @@ public record PgStats(
                         fullsized,
                         becameActive,
                         becamePeered),
-                new Invalid(
+                new InvalidFlags(
                         statsInvalid,
                         dirtyInvalid,
                         omapInvalid,
@@ -334,6 +335,6 @@ public record PgStats(
                 purgedSnaps,
                 structVersion >= 26 ? in.list(d -> d.get(PgShard.CODEC)) : List.of(),
                 structVersion >= 26 ? in.map(PastIntervals::shards, Decoder::i32) : Map.of(),
-                structVersion >= WITH_ACTIVITY ? PgActivity.decode(in) : PgActivity.NONE);
+                structVersion >= WITH_ACTIVITY ? PgScrubTrimStats.decode(in) : PgScrubTrimStats.NONE);
     }
 }

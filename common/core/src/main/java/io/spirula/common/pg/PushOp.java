@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
@@ -43,8 +43,8 @@ public record PushOp(
             in -> in.struct(WITH_BASE, PushOp::decode));
 
     public PushOp {
-        omapEntries = Sorted.copy(omapEntries);
-        attributes = Sorted.copy(attributes);
+        omapEntries = SortedCollections.copy(omapEntries);
+        attributes = SortedCollections.copy(attributes);
     }
 
     /** Returns this push with other data for the same ranges. */

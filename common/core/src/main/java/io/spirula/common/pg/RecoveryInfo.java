@@ -3,7 +3,7 @@ package io.spirula.common.pg;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
@@ -29,7 +29,7 @@ public record RecoveryInfo(
     public static final Codec<RecoveryInfo> CODEC = Codec.struct(3, 1, RecoveryInfo::encode, RecoveryInfo::decode);
 
     public RecoveryInfo {
-        cloneSubset = Sorted.copy(cloneSubset);
+        cloneSubset = SortedCollections.copy(cloneSubset);
     }
 
     private void encode(Encoder out) {

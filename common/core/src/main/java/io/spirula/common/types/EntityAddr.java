@@ -49,11 +49,11 @@ public record EntityAddr(Kind kind, int nonce, String host, int port) implements
     private static final int AF_INET6 = 10;
 
     public static EntityAddr msgr2(InetSocketAddress address, int nonce) {
-        return new EntityAddr(Kind.MSGR2, nonce, IpText.of(address.getAddress()), address.getPort());
+        return new EntityAddr(Kind.MSGR2, nonce, IpAddressFormat.of(address.getAddress()), address.getPort());
     }
 
     public static EntityAddr msgr2(String literalHost, int port, int nonce) {
-        return new EntityAddr(Kind.MSGR2, nonce, IpText.of(literal(literalHost)), port);
+        return new EntityAddr(Kind.MSGR2, nonce, IpAddressFormat.of(literal(literalHost)), port);
     }
 
     public boolean isBlank() {
@@ -90,7 +90,7 @@ public record EntityAddr(Kind kind, int nonce, String host, int port) implements
     }
 
     public EntityAddr withHost(InetAddress address) {
-        return new EntityAddr(kind, nonce, IpText.of(address), port);
+        return new EntityAddr(kind, nonce, IpAddressFormat.of(address), port);
     }
 
     private void encode(Encoder out) {
@@ -143,7 +143,7 @@ public record EntityAddr(Kind kind, int nonce, String host, int port) implements
 
     private static String text(byte[] ip) {
         try {
-            return IpText.of(InetAddress.getByAddress(ip));
+            return IpAddressFormat.of(InetAddress.getByAddress(ip));
         } catch (UnknownHostException e) {
             throw new MalformedInput("an address of " + ip.length + " bytes", e);
         }

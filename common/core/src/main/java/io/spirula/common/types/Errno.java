@@ -65,69 +65,69 @@ public final class Errno {
     /** The highest error number. A failed extent comparison returns numbers beyond it. */
     public static final int MAX_ERRNO = 4095;
 
-    private record Named(int number, String name, String text) {}
+    private record ErrnoDescription(int number, String name, String text) {}
 
-    private static final Map<Integer, Named> NAMED = Stream.of(
-                    new Named(EPERM, "EPERM", "Operation not permitted"),
-                    new Named(ENOENT, "ENOENT", "No such file or directory"),
-                    new Named(EINTR, "EINTR", "Interrupted system call"),
-                    new Named(EIO, "EIO", "Input/output error"),
-                    new Named(ENXIO, "ENXIO", "No such device or address"),
-                    new Named(E2BIG, "E2BIG", "Argument list too long"),
-                    new Named(ENOEXEC, "ENOEXEC", "Exec format error"),
-                    new Named(EBADF, "EBADF", "Bad file descriptor"),
-                    new Named(ECHILD, "ECHILD", "No child processes"),
-                    new Named(EAGAIN, "EAGAIN", "Resource temporarily unavailable"),
-                    new Named(ENOMEM, "ENOMEM", "Cannot allocate memory"),
-                    new Named(EACCES, "EACCES", "Permission denied"),
-                    new Named(EBUSY, "EBUSY", "Device or resource busy"),
-                    new Named(EEXIST, "EEXIST", "File exists"),
-                    new Named(EXDEV, "EXDEV", "Invalid cross-device link"),
-                    new Named(ENODEV, "ENODEV", "No such device"),
-                    new Named(ENOTDIR, "ENOTDIR", "Not a directory"),
-                    new Named(EISDIR, "EISDIR", "Is a directory"),
-                    new Named(EINVAL, "EINVAL", "Invalid argument"),
-                    new Named(EFBIG, "EFBIG", "File too large"),
-                    new Named(ENOSPC, "ENOSPC", "No space left on device"),
-                    new Named(EROFS, "EROFS", "Read-only file system"),
-                    new Named(EMLINK, "EMLINK", "Too many links"),
-                    new Named(EPIPE, "EPIPE", "Broken pipe"),
-                    new Named(EDOM, "EDOM", "Numerical argument out of domain"),
-                    new Named(ERANGE, "ERANGE", "Numerical result out of range"),
-                    new Named(ENAMETOOLONG, "ENAMETOOLONG", "File name too long"),
-                    new Named(ENOSYS, "ENOSYS", "Function not implemented"),
-                    new Named(ENOTEMPTY, "ENOTEMPTY", "Directory not empty"),
-                    new Named(ELOOP, "ELOOP", "Too many levels of symbolic links"),
-                    new Named(ENOMSG, "ENOMSG", "No message of desired type"),
-                    new Named(ENODATA, "ENODATA", "No data available"),
-                    new Named(ENOLINK, "ENOLINK", "Link has been severed"),
-                    new Named(EBADMSG, "EBADMSG", "Bad message"),
-                    new Named(EOVERFLOW, "EOVERFLOW", "Value too large for defined data type"),
-                    new Named(EILSEQ, "EILSEQ", "Invalid or incomplete multibyte or wide character"),
-                    new Named(EMSGSIZE, "EMSGSIZE", "Message too long"),
-                    new Named(EOPNOTSUPP, "ENOTSUP", "Operation not supported"),
-                    new Named(ENOTCONN, "ENOTCONN", "Transport endpoint is not connected"),
-                    new Named(ESHUTDOWN, "ESHUTDOWN", "Cannot send after transport endpoint shutdown"),
-                    new Named(ETIMEDOUT, "ETIMEDOUT", "Connection timed out"),
-                    new Named(ECONNREFUSED, "ECONNREFUSED", "Connection refused"),
-                    new Named(EALREADY, "EALREADY", "Operation already in progress"),
-                    new Named(EINPROGRESS, "EINPROGRESS", "Operation now in progress"),
-                    new Named(ESTALE, "ESTALE", "Stale file handle"),
-                    new Named(EDQUOT, "EDQUOT", "Disk quota exceeded"),
-                    new Named(ECANCELED, "ECANCELED", "Operation canceled"))
-            .collect(Collectors.toUnmodifiableMap(Named::number, Function.identity()));
+    private static final Map<Integer, ErrnoDescription> NAMED = Stream.of(
+                    new ErrnoDescription(EPERM, "EPERM", "Operation not permitted"),
+                    new ErrnoDescription(ENOENT, "ENOENT", "No such file or directory"),
+                    new ErrnoDescription(EINTR, "EINTR", "Interrupted system call"),
+                    new ErrnoDescription(EIO, "EIO", "Input/output error"),
+                    new ErrnoDescription(ENXIO, "ENXIO", "No such device or address"),
+                    new ErrnoDescription(E2BIG, "E2BIG", "Argument list too long"),
+                    new ErrnoDescription(ENOEXEC, "ENOEXEC", "Exec format error"),
+                    new ErrnoDescription(EBADF, "EBADF", "Bad file descriptor"),
+                    new ErrnoDescription(ECHILD, "ECHILD", "No child processes"),
+                    new ErrnoDescription(EAGAIN, "EAGAIN", "Resource temporarily unavailable"),
+                    new ErrnoDescription(ENOMEM, "ENOMEM", "Cannot allocate memory"),
+                    new ErrnoDescription(EACCES, "EACCES", "Permission denied"),
+                    new ErrnoDescription(EBUSY, "EBUSY", "Device or resource busy"),
+                    new ErrnoDescription(EEXIST, "EEXIST", "File exists"),
+                    new ErrnoDescription(EXDEV, "EXDEV", "Invalid cross-device link"),
+                    new ErrnoDescription(ENODEV, "ENODEV", "No such device"),
+                    new ErrnoDescription(ENOTDIR, "ENOTDIR", "Not a directory"),
+                    new ErrnoDescription(EISDIR, "EISDIR", "Is a directory"),
+                    new ErrnoDescription(EINVAL, "EINVAL", "Invalid argument"),
+                    new ErrnoDescription(EFBIG, "EFBIG", "File too large"),
+                    new ErrnoDescription(ENOSPC, "ENOSPC", "No space left on device"),
+                    new ErrnoDescription(EROFS, "EROFS", "Read-only file system"),
+                    new ErrnoDescription(EMLINK, "EMLINK", "Too many links"),
+                    new ErrnoDescription(EPIPE, "EPIPE", "Broken pipe"),
+                    new ErrnoDescription(EDOM, "EDOM", "Numerical argument out of domain"),
+                    new ErrnoDescription(ERANGE, "ERANGE", "Numerical result out of range"),
+                    new ErrnoDescription(ENAMETOOLONG, "ENAMETOOLONG", "File name too long"),
+                    new ErrnoDescription(ENOSYS, "ENOSYS", "Function not implemented"),
+                    new ErrnoDescription(ENOTEMPTY, "ENOTEMPTY", "Directory not empty"),
+                    new ErrnoDescription(ELOOP, "ELOOP", "Too many levels of symbolic links"),
+                    new ErrnoDescription(ENOMSG, "ENOMSG", "No message of desired type"),
+                    new ErrnoDescription(ENODATA, "ENODATA", "No data available"),
+                    new ErrnoDescription(ENOLINK, "ENOLINK", "Link has been severed"),
+                    new ErrnoDescription(EBADMSG, "EBADMSG", "Bad message"),
+                    new ErrnoDescription(EOVERFLOW, "EOVERFLOW", "Value too large for defined data type"),
+                    new ErrnoDescription(EILSEQ, "EILSEQ", "Invalid or incomplete multibyte or wide character"),
+                    new ErrnoDescription(EMSGSIZE, "EMSGSIZE", "Message too long"),
+                    new ErrnoDescription(EOPNOTSUPP, "ENOTSUP", "Operation not supported"),
+                    new ErrnoDescription(ENOTCONN, "ENOTCONN", "Transport endpoint is not connected"),
+                    new ErrnoDescription(ESHUTDOWN, "ESHUTDOWN", "Cannot send after transport endpoint shutdown"),
+                    new ErrnoDescription(ETIMEDOUT, "ETIMEDOUT", "Connection timed out"),
+                    new ErrnoDescription(ECONNREFUSED, "ECONNREFUSED", "Connection refused"),
+                    new ErrnoDescription(EALREADY, "EALREADY", "Operation already in progress"),
+                    new ErrnoDescription(EINPROGRESS, "EINPROGRESS", "Operation now in progress"),
+                    new ErrnoDescription(ESTALE, "ESTALE", "Stale file handle"),
+                    new ErrnoDescription(EDQUOT, "EDQUOT", "Disk quota exceeded"),
+                    new ErrnoDescription(ECANCELED, "ECANCELED", "Operation canceled"))
+            .collect(Collectors.toUnmodifiableMap(ErrnoDescription::number, Function.identity()));
 
     private Errno() {}
 
     /** Returns the symbolic name of an error: {@code ENOENT} for 2, or {@code E200} if there is none. */
     public static String nameOf(int number) {
-        Named named = NAMED.get(number);
+        ErrnoDescription named = NAMED.get(number);
         return named == null ? "E" + number : named.name;
     }
 
     /** Returns the text of an error, as strerror(3) does. */
     public static String textOf(int number) {
-        Named named = NAMED.get(number);
+        ErrnoDescription named = NAMED.get(number);
         return named == null ? "Unknown error " + number : named.text;
     }
 }

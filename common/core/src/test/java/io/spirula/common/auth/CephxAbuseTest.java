@@ -43,7 +43,11 @@ class CephxAbuseTest {
     };
     private final Map<EntityName, EntityAuth> database = new TreeMap<>();
     private final KeyServer keys = new KeyServer(
-            database::get, () -> new TicketTimes(Duration.ofHours(2), TICKET), () -> KeyPolicy.DEFAULT, random, clock);
+            database::get,
+            () -> new TicketLifetimes(Duration.ofHours(2), TICKET),
+            () -> KeyTypePolicy.DEFAULT,
+            random,
+            clock);
     private long lastGlobalId = 4_100;
     private final MonAuthServer mon =
             new MonAuthServer(AuthSettings.defaults(EntityType.MON), keys, () -> ++lastGlobalId, () -> false, random);

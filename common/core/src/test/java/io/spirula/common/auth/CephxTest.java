@@ -42,8 +42,8 @@ class CephxTest {
         }
     };
     private final Map<EntityName, EntityAuth> database = new TreeMap<>();
-    private KeyPolicy policy = KeyPolicy.DEFAULT;
-    private TicketTimes times = TicketTimes.DEFAULT;
+    private KeyTypePolicy policy = KeyTypePolicy.DEFAULT;
+    private TicketLifetimes times = TicketLifetimes.DEFAULT;
     private final KeyServer keys = new KeyServer(database::get, () -> times, () -> policy, random, clock);
     private final MonAuthServer mon =
             new MonAuthServer(AuthSettings.defaults(EntityType.MON), keys, () -> 4100, () -> false, random);
@@ -80,7 +80,8 @@ class CephxTest {
         Reply.More more = (Reply.More) there.request(request.method(), ConnectionMode.SECURE, request.payload());
         Reply reply = there.more(here.replyMore(more.payload()));
         if (reply instanceof Reply.Done done) {
-            AuthClient.Outcome outcome = here.done(done.peer().globalId(), ConnectionMode.SECURE, done.payload());
+            AuthClient.SessionSecrets outcome =
+                    here.done(done.peer().globalId(), ConnectionMode.SECURE, done.payload());
             assertThat(outcome).isEqualTo(done.secrets());
             assertThat(outcome.connectionSecret().size()).isEqualTo(64);
         }
@@ -121,7 +122,7 @@ class CephxTest {
     }
 
     @Test
-    void loginsAtTwoMonitorsAtOnceDoNotDisturbEachOther() {
+    void concurrentLoginsAtTwoMonitorsDoNotInterfere() {
         ClientAuth client = client(ADMIN);
         logIn(client);
         AuthServer.Exchange[] there = {mon.begin(EntityType.CLIENT), mon.begin(EntityType.CLIENT)};
@@ -234,7 +235,7 @@ class CephxTest {
     void aForbiddenTypeGetsNeitherALoginNorTicketsAndLeavesTheSecrets() {
         ClientAuth client = client(ADMIN);
         var peer = ((Reply.Done) logIn(client)).peer();
-        policy = new KeyPolicy(0, 1, List.of(KeyType.AES256K.code()), 1);
+        policy = new KeyTypePolicy(0, 1, List.of(KeyType.AES256K.code()), 1);
         now = now.plus(Duration.ofMinutes(50));
 
         assertThat(mon.renew(peer, client.buildRequest()).result()).isEqualTo(-Errno.EPERM);
@@ -251,11 +252,11 @@ class CephxTest {
     }
 
     @Test
-    void afterTheServiceSecretsWereReplacedAClientRenewsItsTicketsAtOnce() {
+    void afterTheServiceSecretsWereReplacedAClientRenewsItsTicketsImmediately() {
         ClientAuth client = client(ADMIN);
         var peer = ((Reply.Done) logIn(client)).peer();
         var kept = new TreeMap<>(Map.of(EntityType.AUTH, keys.rotating().of(EntityType.AUTH)));
-        keys.setRotating(new RotatingKeys(kept).rotated(now, TicketTimes.DEFAULT, policy, random));
+        keys.setRotating(new RotatingKeys(kept).rotated(now, TicketLifetimes.DEFAULT, policy, random));
         assertThatThrownBy(() -> sessionKeyBytes(client, EntityType.OSD, keys)).isInstanceOf(MalformedInput.class);
 
         client.serviceSecretsReplaced();
@@ -349,12 +350,12 @@ class CephxTest {
         Map<Long, Instant> neededUntil = new TreeMap<>();
         for (int minute = 0; minute < 2000; minute++) {
             if (minute == 100) {
-                times = new TicketTimes(times.monitors(), Duration.ofMinutes(laterLifetimeMinutes));
+                times = new TicketLifetimes(times.monitors(), Duration.ofMinutes(laterLifetimeMinutes));
                 now = now.plus(Duration.ofMinutes(outageMinutes));
             }
             now = now.plusSeconds(60);
             // Monitors issue tickets before their leader has noticed that a rotation is due.
-            KeyServer.Issued ticket = Objects.requireNonNull(
+            KeyServer.IssuedTicket ticket = Objects.requireNonNull(
                     keys.issue(EntityType.OSD, ADMIN, 1, Objects.requireNonNull(database.get(ADMIN))));
             assertThat(ticket.validity()).isBetween(Duration.ofMinutes(7), times.services());
             neededUntil.put(ticket.blob().secretId(), now.plus(ticket.validity()));

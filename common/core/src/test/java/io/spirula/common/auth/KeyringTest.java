@@ -91,9 +91,9 @@ class KeyringTest {
     }
 
     @Test
-    void aKeyOfAnUnknownTypeStopsOnlyItsOwnEntity(@TempDir Path folder) throws IOException {
+    void aKeyOfAnUnknownTypeStopsOnlyItsOwnEntity(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(
-                folder.resolve("keys"),
+                directory.resolve("keys"),
                 "[client.x]\nkey = %s\ncaps mon = allow r\n[client.y]\nkey = %s\n[client.z]\nkey = %s\n"
                         .formatted(keyOfType(3, 32), KEY, keyOfType(2, 32)));
         Function<String, Config> config =

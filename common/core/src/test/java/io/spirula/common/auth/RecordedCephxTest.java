@@ -89,12 +89,12 @@ class RecordedCephxTest {
         assertThat(lines).isEmpty();
     }
 
-    private AuthClient.Outcome connect(ClientAuth client, EntityType peer) {
+    private AuthClient.SessionSecrets connect(ClientAuth client, EntityType peer) {
         AuthClient.Exchange exchange = client.begin(peer);
         assertThat(exchange.request().payload()).isEqualTo(next("request"));
         assertThat(exchange.replyMore(next("challenge"))).isEqualTo(next("answer"));
         long globalId = new Decoder(next("id")).u64();
-        AuthClient.Outcome outcome = exchange.done(globalId, ConnectionMode.SECURE, next("done"));
+        AuthClient.SessionSecrets outcome = exchange.done(globalId, ConnectionMode.SECURE, next("done"));
         assertThat(outcome.connectionSecret()).isEqualTo(next("secret"));
         return outcome;
     }

@@ -86,7 +86,7 @@ class ConfigTest {
                 [osd0]
                 osd max scrubs = 3
                 """, "x.conf");
-        assertThat(Config.of(EntityName.parse("osd.0"), file).complaints())
+        assertThat(Config.of(EntityName.parse("osd.0"), file).warnings())
                 .containsExactly(
                         "x.conf:2: osd_max_backfills = many is invalid (strict_si_cast: unit prefix not recognized):"
                                 + " write a whole number",
@@ -95,8 +95,8 @@ class ConfigTest {
     }
 
     @Test
-    void aFileThatIsNotUtf8IsRefusedWithTheLine(@TempDir Path folder) throws Exception {
-        Path conf = folder.resolve("c.conf");
+    void aFileThatIsNotUtf8IsRefusedWithTheLine(@TempDir Path directory) throws Exception {
+        Path conf = directory.resolve("c.conf");
         Files.write(conf, "[global]\n# Universit\u00e4t\nx = 1\n".getBytes(StandardCharsets.ISO_8859_1));
         assertThatThrownBy(() -> CephConf.load(conf))
                 .isInstanceOf(ConfigException.class)
@@ -106,27 +106,27 @@ class ConfigTest {
     }
 
     @Test
-    void theFirstFileOfAListThatIsThereIsReadAndOnlyTheCommandLinesNamesTheCluster(@TempDir Path folder)
+    void theFirstFileOfAListThatIsThereIsReadAndOnlyTheCommandLinesNamesTheCluster(@TempDir Path directory)
             throws Exception {
-        Path conf = folder.resolve("backup.conf");
+        Path conf = directory.resolve("backup.conf");
         Files.writeString(conf, "[global]\nlog_file = $cluster\n");
-        String list = folder.resolve("none.conf") + "," + conf;
+        String list = directory.resolve("none.conf") + "," + conf;
         assertThat(client(Map.of(), "-c", list).find("log_file")).isEqualTo("backup");
         assertThat(client(Map.of("CEPH_CONF", conf.toString())).find("log_file"))
                 .isEqualTo("ceph");
-        assertThat(client(Map.of(), "-c", folder + "/$cluster.conf", "--cluster", "backup")
+        assertThat(client(Map.of(), "-c", directory + "/$cluster.conf", "--cluster", "backup")
                         .find("log_file"))
                 .isEqualTo("backup");
     }
 
     private static Config client(Map<String, String> environment, String... words) {
-        return CommonOptions.parse(List.of(words), EntityType.CLIENT, CommonOptions.Kind.CLIENT, environment)
+        return CommonOptions.parse(List.of(words), EntityType.CLIENT, CommonOptions.ProgramKind.CLIENT, environment)
                 .config();
     }
 
     @Test
-    void theHostsNameIsTheKernelsAndNoVariables(@TempDir Path folder) throws Exception {
-        Path conf = folder.resolve("ceph.conf");
+    void theHostsNameIsTheKernelsAndNoVariables(@TempDir Path directory) throws Exception {
+        Path conf = directory.resolve("ceph.conf");
         Files.writeString(conf, "[global]\nlog file = $host\n");
         String host = client(Map.of("HOSTNAME", "wrong"), "-c", conf.toString()).find("log_file");
         Path kernel = Path.of("/proc/sys/kernel/hostname");
@@ -155,24 +155,24 @@ class ConfigTest {
                 "v2:[::1]:3301/0|[v2:[::1]:3301/0]",
             })
     void monitorsAreFoundInEverySpelling(String text, String parsed) {
-        assertThat(MonHosts.parse(text).toString()).isEqualTo(parsed);
+        assertThat(MonHostParser.parse(text).toString()).isEqualTo(parsed);
     }
 
     @Test
     void monitorsThatSpeakOnlyTheOldProtocolAreNoMonitors() {
-        assertThatThrownBy(() -> MonHosts.parse("v1:127.0.0.1:6789")).isInstanceOf(ConfigException.class);
-        assertThatThrownBy(() -> MonHosts.parse("")).isInstanceOf(ConfigException.class);
-        assertThatThrownBy(() -> MonHosts.parse("[v2:127.0.0.1:3300")).isInstanceOf(ConfigException.class);
+        assertThatThrownBy(() -> MonHostParser.parse("v1:127.0.0.1:6789")).isInstanceOf(ConfigException.class);
+        assertThatThrownBy(() -> MonHostParser.parse("")).isInstanceOf(ConfigException.class);
+        assertThatThrownBy(() -> MonHostParser.parse("[v2:127.0.0.1:3300")).isInstanceOf(ConfigException.class);
     }
 
     @Test
-    void theCommandLineWinsOverCephArgsAndTheFile(@TempDir Path folder) throws Exception {
-        Path conf = folder.resolve("c.conf");
+    void theCommandLineWinsOverCephArgsAndTheFile(@TempDir Path directory) throws Exception {
+        Path conf = directory.resolve("c.conf");
         Files.writeString(conf, "[client]\nkeyring = /from/file\nmon_host = 127.0.0.9\n");
         CommonOptions options = CommonOptions.parse(
                 List.of("-p", "pool", "--id", "bob", "--ms_client_mode=secure", "--debug-ms", "20", "ls", "-"),
                 EntityType.CLIENT,
-                CommonOptions.Kind.CLIENT,
+                CommonOptions.ProgramKind.CLIENT,
                 Map.of("CEPH_CONF", conf.toString(), "CEPH_ARGS", "--id alice -m 127.0.0.1"));
         assertThat(options.rest()).containsExactly("-p", "pool", "ls", "-");
         assertThat(options.config().name()).hasToString("client.bob");
@@ -185,7 +185,7 @@ class ConfigTest {
     @Test
     void aNamedFileThatIsAbsentIsOneClearLine() {
         assertThatThrownBy(() -> CommonOptions.parse(
-                        List.of("-c", "/no/such.conf"), EntityType.CLIENT, CommonOptions.Kind.CLIENT, Map.of()))
+                        List.of("-c", "/no/such.conf"), EntityType.CLIENT, CommonOptions.ProgramKind.CLIENT, Map.of()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("/no/such.conf")
                 .hasMessageContaining("CEPH_CONF");
@@ -194,13 +194,13 @@ class ConfigTest {
     @ParameterizedTest
     @CsvSource({"4096,4096", "4K,4096", "4KiB,4096", "1_000,1000", "2G,2147483648", "1.5k,1536", "-1,-1"})
     void sizesHaveBinaryUnits(String text, long value) {
-        assertThat(ConfigValues.size("x", text)).isEqualTo(value);
+        assertThat(ConfigValueParser.size("x", text)).isEqualTo(value);
     }
 
     @ParameterizedTest
     @CsvSource({"x", "4Q", "12 34", "9999999999G", "''"})
     void whatIsNoSizeIsRefused(String text) {
-        assertThatThrownBy(() -> ConfigValues.size("x", text)).isInstanceOf(ConfigException.class);
+        assertThatThrownBy(() -> ConfigValueParser.size("x", text)).isInstanceOf(ConfigException.class);
     }
 
     @Test
@@ -245,7 +245,7 @@ class ConfigTest {
     @Test
     void whatIsMadeOfOptionsIsMadeAnewWhenTheyChangeAndOnlyARealChangeIsTold() {
         Config config = Config.of(EntityName.parse("osd.0"), CephConf.EMPTY);
-        Live<Duration> grace = Live.of(config, c -> c.get(OSD_HEARTBEAT_GRACE));
+        LiveSettings<Duration> grace = LiveSettings.of(config, c -> c.get(OSD_HEARTBEAT_GRACE));
         List<Duration> heard = new ArrayList<>();
         grace.whenChanged(heard::add);
         config.setMonitors(Map.of("osd_max_scrubs", "2", "osd_heartbeat_grace", "20"));
@@ -259,7 +259,7 @@ class ConfigTest {
     }
 
     @Test
-    void anOptionThatOnlyAStartHeedsIsTakenFromTheMonitorsBeforeItAndIgnoredAfter() {
+    void aStartupOptionFromTheMonitorsAppliesOnlyBeforeStartupCompletes() {
         Config config = Config.of(EntityName.parse("osd.0"), CephConf.EMPTY);
         config.setMonitors(Map.of("ms_cluster_mode", "secure"));
         config.started();

@@ -45,12 +45,12 @@ class OptionTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void aValueIsKeptOrRefusedAsStockDoes(Sample sample) {
+    void aValueIsAcceptedOrRejectedAsUpstreamDoes(Sample sample) {
         Option option = Objects.requireNonNull(OptionTable.find(sample.option));
         try {
             assertThat(option.normalized(sample.value)).isEqualTo(sample.outcome);
             assertThat(sample.errno).isZero();
-        } catch (InvalidValue e) {
+        } catch (InvalidOptionValue e) {
             assertThat("error parsing value: " + e.text()).isEqualTo(sample.outcome);
             assertThat(e.errno()).isEqualTo(sample.errno);
         }

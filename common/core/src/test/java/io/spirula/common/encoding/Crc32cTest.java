@@ -41,18 +41,20 @@ class Crc32cTest {
     @Test
     void checksumsThatAreRememberedAreThoseOfTheBytes() {
         SplittableRandom random = new SplittableRandom(9);
-        byte[] data = new byte[9 * Bytes.SUMMED + 1234];
+        byte[] data = new byte[9 * Bytes.CRC_BLOCK_BYTES + 1234];
         random.nextBytes(data);
         Bytes whole = Bytes.wrap(data);
         assertRight(whole, -1);
         assertRight(Bytes.wrap(data, whole.sums()), 17);
         for (int i = 0; i < 300; i++) {
-            int from = random.nextInt(9) * Bytes.SUMMED + (random.nextInt(3) == 0 ? random.nextInt(1000) : 0);
+            int from = random.nextInt(9) * Bytes.CRC_BLOCK_BYTES + (random.nextInt(3) == 0 ? random.nextInt(1000) : 0);
             int rest = data.length - from;
-            int length = random.nextBoolean() ? Math.min(rest, random.nextInt(9) * Bytes.SUMMED) : random.nextInt(rest);
+            int length = random.nextBoolean()
+                    ? Math.min(rest, random.nextInt(9) * Bytes.CRC_BLOCK_BYTES)
+                    : random.nextInt(rest);
             Bytes slice = whole.slice(from, random.nextInt(4) == 0 ? rest : length);
             assertRight(slice, random.nextInt());
-            int half = slice.size() / Bytes.SUMMED / 2 * Bytes.SUMMED;
+            int half = slice.size() / Bytes.CRC_BLOCK_BYTES / 2 * Bytes.CRC_BLOCK_BYTES;
             assertRight(slice.slice(half, slice.size() - half), -1);
         }
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ScatteredBytesTest {
     @ParameterizedTest
-    @ValueSource(ints = {1, 1000, 4096, Bytes.SUMMED, 40_000})
+    @ValueSource(ints = {1, 1000, 4096, Bytes.CRC_BLOCK_BYTES, 40_000})
     void checksumsAndVisitsDoNotJoinThePieces(int piece) {
         byte[] data = new byte[100_001];
         new Random(piece).nextBytes(data);
@@ -50,9 +50,9 @@ class ScatteredBytesTest {
     void piecesOfALentBufferInAnotherOrderHaveTheRightChecksums(int piece) {
         byte[] data = new byte[4096 + 20 * piece + 7];
         new Random(piece).nextBytes(data);
-        Bytes lent =
-                LentBuffer.wrap(ByteBuffer.allocateDirect(data.length).put(data).flip(), null, () -> {});
-        ScatteredBytes.Pieces backwards = place -> {
+        Bytes lent = PooledBuffer.wrap(
+                ByteBuffer.allocateDirect(data.length).put(data).flip(), null, () -> {});
+        ScatteredBytes.RangeList backwards = place -> {
             for (int i = 19; i >= 0; i--) {
                 place.at(0, i * piece, piece);
             }
@@ -63,8 +63,8 @@ class ScatteredBytesTest {
 
         assertThat(lent.crc32c(7)).isEqualTo(Crc32c.of(7, data, 0, data.length));
         assertThat(scattered.crc32c(7)).isEqualTo(Crc32c.of(7, expected, 0, expected.length));
-        Bytes gathered = ScatteredBytes.gather(scattered, DataBuffers.of(1 << 20));
-        assertThat(LentBuffer.view(gathered).isDirect()).isEqualTo(piece >= 4096);
+        Bytes gathered = ScatteredBytes.gather(scattered, DataBufferPool.of(1 << 20));
+        assertThat(PooledBuffer.view(gathered).isDirect()).isEqualTo(piece >= 4096);
         assertThat(gathered.sums()).isEqualTo(Bytes.wrap(expected).sums());
         assertThat(gathered).isEqualTo(Bytes.wrap(expected));
     }

@@ -18,7 +18,7 @@ class HostileMapTest {
         Random random = new Random(3);
         int usable = 0;
         for (int round = 0; round < ROUNDS; round++) {
-            byte[] bytes = damaged(Corpus.full(1 + random.nextInt(Corpus.EPOCHS)), random);
+            byte[] bytes = damaged(OsdMapCorpus.full(1 + random.nextInt(OsdMapCorpus.EPOCHS)), random);
             seal(bytes, bytes.length - 4, bytes.length);
             OsdMap map;
             try {
@@ -43,11 +43,11 @@ class HostileMapTest {
         Random random = new Random(4);
         int applied = 0;
         for (int round = 0; round < ROUNDS; round++) {
-            int epoch = 2 + random.nextInt(Corpus.EPOCHS - 1);
-            byte[] bytes = damaged(Corpus.incremental(epoch), random);
+            int epoch = 2 + random.nextInt(OsdMapCorpus.EPOCHS - 1);
+            byte[] bytes = damaged(OsdMapCorpus.incremental(epoch), random);
             seal(bytes, bytes.length - 8, bytes.length - 4);
             try {
-                Corpus.map(epoch - 1).apply(OsdMapIncremental.CODEC.fromBytes(Bytes.wrap(bytes)));
+                OsdMapCorpus.map(epoch - 1).apply(OsdMapIncremental.CODEC.fromBytes(Bytes.wrap(bytes)));
                 applied++;
             } catch (MalformedInput | IllegalArgumentException expected) {
                 // An IllegalArgumentException is allowed for a valid incremental that belongs to another map.

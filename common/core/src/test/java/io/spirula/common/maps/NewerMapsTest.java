@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * {@code osdmaptool --test-map-pgs-dump-all}.
  */
 class NewerMapsTest {
-    private static final Map<String, Bytes> FILES = Corpus.load("/osdmap/ceph-20.2.4.zip");
+    private static final Map<String, Bytes> FILES = OsdMapCorpus.load("/osdmap/ceph-20.2.4.zip");
     private static final List<OsdMap> MAPS = IntStream.rangeClosed(1, FILES.size() / 3)
             .mapToObj(epoch -> OsdMap.CODEC.fromBytes(file(epoch, "full.bin")))
             .toList();

@@ -14,50 +14,50 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OsdMapCodecTest {
     @Test
     void everyFullMapIsEncodedAsCephDid() {
-        for (int epoch = 1; epoch <= Corpus.EPOCHS; epoch++) {
-            assertThat(Corpus.map(epoch).encoded().hex())
+        for (int epoch = 1; epoch <= OsdMapCorpus.EPOCHS; epoch++) {
+            assertThat(OsdMapCorpus.map(epoch).encoded().hex())
                     .as("epoch %d", epoch)
-                    .isEqualTo(Corpus.full(epoch).hex());
+                    .isEqualTo(OsdMapCorpus.full(epoch).hex());
         }
     }
 
     @Test
     void everyIncrementalIsEncodedAsCephDid() {
-        for (int epoch = 1; epoch <= Corpus.EPOCHS; epoch++) {
-            OsdMapIncremental inc = OsdMapIncremental.CODEC.fromBytes(Corpus.incremental(epoch));
+        for (int epoch = 1; epoch <= OsdMapCorpus.EPOCHS; epoch++) {
+            OsdMapIncremental inc = OsdMapIncremental.CODEC.fromBytes(OsdMapCorpus.incremental(epoch));
             assertThat(inc.epoch()).isEqualTo(epoch);
             assertThat(inc.encoded().hex())
                     .as("epoch %d", epoch)
-                    .isEqualTo(Corpus.incremental(epoch).hex());
+                    .isEqualTo(OsdMapCorpus.incremental(epoch).hex());
         }
     }
 
     @Test
     void eachIncrementalLeadsToTheNextFullMap() {
-        OsdMap map = OsdMap.empty(Corpus.map(1).fsid());
-        for (int epoch = 1; epoch <= Corpus.EPOCHS; epoch++) {
-            OsdMapIncremental inc = OsdMapIncremental.CODEC.fromBytes(Corpus.incremental(epoch));
+        OsdMap map = OsdMap.empty(OsdMapCorpus.map(1).fsid());
+        for (int epoch = 1; epoch <= OsdMapCorpus.EPOCHS; epoch++) {
+            OsdMapIncremental inc = OsdMapIncremental.CODEC.fromBytes(OsdMapCorpus.incremental(epoch));
             map = map.apply(inc);
             assertThat(map.encoded().hex())
                     .as("epoch %d", epoch)
-                    .isEqualTo(Corpus.full(epoch).hex());
+                    .isEqualTo(OsdMapCorpus.full(epoch).hex());
             assertThat(map.crc()).isEqualTo(inc.fullCrc());
         }
     }
 
     @Test
     void aSealedIncrementalCarriesTheCrcOfWhatItLeadsTo() {
-        OsdMap before = Corpus.map(49);
-        OsdMapIncremental inc = OsdMapIncremental.CODEC.fromBytes(Corpus.incremental(50));
+        OsdMap before = OsdMapCorpus.map(49);
+        OsdMapIncremental inc = OsdMapIncremental.CODEC.fromBytes(OsdMapCorpus.incremental(50));
         assertThat(inc.toBuilder().fullCrc(0).build().sealed(before)).isEqualTo(inc);
     }
 
     @Test
     void anIncrementalOfAnotherEpochOrClusterIsRefused() {
-        OsdMapIncremental inc = OsdMapIncremental.CODEC.fromBytes(Corpus.incremental(50));
+        OsdMapIncremental inc = OsdMapIncremental.CODEC.fromBytes(OsdMapCorpus.incremental(50));
         assertThatExceptionOfType(IllegalArgumentException.class)
-                .isThrownBy(() -> Corpus.map(50).apply(inc));
-        OsdMap other = Corpus.map(49).toBuilder()
+                .isThrownBy(() -> OsdMapCorpus.map(50).apply(inc));
+        OsdMap other = OsdMapCorpus.map(49).toBuilder()
                 .fsid(io.spirula.common.types.Uuid.ZERO)
                 .build();
         assertThatExceptionOfType(IllegalArgumentException.class).isThrownBy(() -> other.apply(inc));
@@ -66,8 +66,8 @@ class OsdMapCodecTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 40, 75, 99})
     void aTruncatedMapIsRefused(int epoch) {
-        truncateEverywhere(OsdMap.CODEC, Corpus.full(epoch));
-        truncateEverywhere(OsdMapIncremental.CODEC, Corpus.incremental(epoch));
+        truncateEverywhere(OsdMap.CODEC, OsdMapCorpus.full(epoch));
+        truncateEverywhere(OsdMapIncremental.CODEC, OsdMapCorpus.incremental(epoch));
     }
 
     private static <T> void truncateEverywhere(Codec<T> codec, Bytes whole) {
@@ -83,13 +83,14 @@ class OsdMapCodecTest {
     void aFlippedBitIsNoticed() {
         Random random = new Random(1);
         for (int round = 0; round < 3000; round++) {
-            int epoch = 1 + random.nextInt(Corpus.EPOCHS);
+            int epoch = 1 + random.nextInt(OsdMapCorpus.EPOCHS);
             assertThatExceptionOfType(MalformedInput.class)
                     .as("round %d", round)
-                    .isThrownBy(() -> OsdMap.CODEC.fromBytes(damaged(Corpus.full(epoch), random)));
+                    .isThrownBy(() -> OsdMap.CODEC.fromBytes(damaged(OsdMapCorpus.full(epoch), random)));
             assertThatExceptionOfType(MalformedInput.class)
                     .as("round %d", round)
-                    .isThrownBy(() -> OsdMapIncremental.CODEC.fromBytes(damaged(Corpus.incremental(epoch), random)));
+                    .isThrownBy(
+                            () -> OsdMapIncremental.CODEC.fromBytes(damaged(OsdMapCorpus.incremental(epoch), random)));
         }
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that the later of two contradictory changes in one incremental takes effect. */
 class OsdMapIncrementalTest {
     private static final PgId PG = new PgId(2, 1);
-    private static final OsdMap MAP = Corpus.map(99);
+    private static final OsdMap MAP = OsdMapCorpus.map(99);
 
     @Test
     void aMappingIsThereThatWasRemovedAndSetAgain() {

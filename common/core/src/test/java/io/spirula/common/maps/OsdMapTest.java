@@ -22,7 +22,7 @@ class OsdMapTest {
         EntityAddrs addrs = EntityAddrs.of(CLIENT);
         OsdMap up = map.apply(OsdMapIncremental.after(map)
                 .putUp(1, addrs, addrs, addrs, addrs)
-                .putWeight(1, Osd.IN)
+                .putWeight(1, OsdMapEntry.IN)
                 .build());
         assertThat(up.isUp(1)).isTrue();
         assertThat(up.isIn(1)).isTrue();
@@ -40,7 +40,7 @@ class OsdMapTest {
 
     @Test
     void aDestroyedOsdLeavesNothingBehind() {
-        OsdMap map = Corpus.map(99);
+        OsdMap map = OsdMapCorpus.map(99);
         OsdMap without = map.apply(OsdMapIncremental.after(map)
                 .xorState(0, OsdState.EXISTS | OsdState.UP)
                 .build());
@@ -52,7 +52,7 @@ class OsdMapTest {
 
     @Test
     void aTemporaryActingSetCanBeTakenBack() {
-        OsdMap map = Corpus.map(75);
+        OsdMap map = OsdMapCorpus.map(75);
         PgId pg = new PgId(2, 3);
         UpActing before = map.pgToUpActing(pg);
         OsdMap with = map.apply(OsdMapIncremental.after(map)
@@ -69,7 +69,7 @@ class OsdMapTest {
 
     @Test
     void blockingCoversAnInstanceItsHostOrANetwork() {
-        OsdMap map = Corpus.map(50);
+        OsdMap map = OsdMapCorpus.map(50);
         EntityAddr other = EntityAddr.msgr2("10.1.2.4", 6800, 77);
         OsdMap one = map.apply(OsdMapIncremental.after(map)
                 .block(CLIENT.withKind(EntityAddr.Kind.ANY), NOW)
@@ -91,7 +91,7 @@ class OsdMapTest {
 
     @Test
     void anAppliedIncrementalSharesWhatItDoesNotTouch() {
-        OsdMap map = Corpus.map(99);
+        OsdMap map = OsdMapCorpus.map(99);
         OsdMap next = map.apply(OsdMapIncremental.after(map).putUpThru(2, 99).build());
         assertThat(next.pools()).isSameAs(map.pools());
         assertThat(next.pgTemp()).isSameAs(map.pgTemp());
@@ -100,7 +100,7 @@ class OsdMapTest {
 
     @Test
     void snapshotsAreQueuedUntilTheyArePurged() {
-        OsdMap map = Corpus.map(50);
+        OsdMap map = OsdMapCorpus.map(50);
         OsdMap removed = map.apply(OsdMapIncremental.after(map)
                 .putRemovedSnaps(2, IntervalSet.of(3, 4))
                 .build());

@@ -22,7 +22,7 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 
 class OtherMapsTest {
-    private static final Bytes MON_MAP = Corpus.file("monmap.bin");
+    private static final Bytes MON_MAP = OsdMapCorpus.file("monmap.bin");
     private static final Bytes MGR_MAP = resource("mgrmap.bin.gz");
     private static final Bytes FS_MAP = resource("fsmap.bin");
 

@@ -13,22 +13,22 @@ import org.junit.jupiter.api.Test;
 class PgMappingTest {
     @Test
     void everyPlacementGroupIsWhereCephPutIt() {
-        int groups = 0;
-        for (int epoch = 1; epoch <= Corpus.EPOCHS; epoch++) {
-            if (!Corpus.has(epoch + ".pgs.txt")) {
+        int pgs = 0;
+        for (int epoch = 1; epoch <= OsdMapCorpus.EPOCHS; epoch++) {
+            if (!OsdMapCorpus.has(epoch + ".pgs.txt")) {
                 continue;
             }
-            OsdMap map = Corpus.map(epoch);
-            for (String line : Corpus.file(epoch + ".pgs.txt").utf8().split("\n")) {
+            OsdMap map = OsdMapCorpus.map(epoch);
+            for (String line : OsdMapCorpus.file(epoch + ".pgs.txt").utf8().split("\n")) {
                 if (line.matches("[0-9]+\\.[0-9a-f]+ raw.*")) {
                     assertThat(describe(map, PgId.parse(line.substring(0, line.indexOf(' ')))))
                             .as("epoch %d", epoch)
                             .isEqualTo(line);
-                    groups++;
+                    pgs++;
                 }
             }
         }
-        assertThat(groups).isGreaterThan(1000);
+        assertThat(pgs).isGreaterThan(1000);
     }
 
     static String describe(OsdMap map, PgId pg) {
@@ -55,13 +55,13 @@ class PgMappingTest {
         PgPool pool = PgPool.builder().pgNum(8).pgpNum(8).build();
         assertThat(pool.hashKey(Bytes.of("name"), Bytes.of("ns")))
                 .isEqualTo(ObjectHash.rjenkins(Bytes.of("ns\u001fname")));
-        OsdMap map = Corpus.map(99);
+        OsdMap map = OsdMapCorpus.map(99);
         PgId byKey = map.objectToRawPg(2, Bytes.EMPTY, Bytes.of("key"), Bytes.of("name"));
         assertThat(byKey).isEqualTo(map.objectToRawPg(2, Bytes.EMPTY, Bytes.EMPTY, Bytes.of("key")));
     }
 
     @Test
     void aPoolThatDoesNotExistIsNowhere() {
-        assertThat(Corpus.map(99).pgToUpActing(new PgId(77, 0))).isEqualTo(UpActing.NOWHERE);
+        assertThat(OsdMapCorpus.map(99).pgToUpActing(new PgId(77, 0))).isEqualTo(UpActing.NOWHERE);
     }
 }

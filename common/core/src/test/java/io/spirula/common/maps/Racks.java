@@ -27,7 +27,7 @@ public final class Racks {
         int root = crush.addBucket(0, Optional.empty(), types.indexOf("root"), new int[0], new int[0]);
         crush.setItemName(root, "default");
         crush.addSimpleRule("replicated_rule", "default", "host", "", "firstn", 1);
-        List<Osd> osds = new ArrayList<>();
+        List<OsdMapEntry> osds = new ArrayList<>();
         for (int osd = 0; osd < racks * hostsPerRack * osdsPerHost; osd++) {
             int host = osd / osdsPerHost;
             crush.insertItem(
@@ -36,7 +36,7 @@ public final class Racks {
                     "osd." + osd,
                     Map.of("root", "default", "rack", "r" + host / hostsPerRack, "host", "h" + host),
                     false);
-            osds.add(Osd.NONE.withState(OsdState.EXISTS | OsdState.UP).withWeight(Osd.IN));
+            osds.add(OsdMapEntry.NONE.withState(OsdState.EXISTS | OsdState.UP).withWeight(OsdMapEntry.IN));
         }
         return OsdMap.builder()
                 .fsid(Uuid.ZERO)
@@ -47,8 +47,8 @@ public final class Racks {
                 .build();
     }
 
-    public static OsdMap with(OsdMap map, int osd, UnaryOperator<Osd> change) {
-        List<Osd> osds = new ArrayList<>(map.osds());
+    public static OsdMap with(OsdMap map, int osd, UnaryOperator<OsdMapEntry> change) {
+        List<OsdMapEntry> osds = new ArrayList<>(map.osds());
         osds.set(osd, change.apply(osds.get(osd)));
         return map.toBuilder().osds(osds).build();
     }

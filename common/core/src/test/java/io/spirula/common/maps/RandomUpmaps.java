@@ -9,7 +9,7 @@ import io.spirula.crush.CrushMap;
 import io.spirula.crush.Rule;
 import io.spirula.crush.RuleConstraints;
 import io.spirula.crush.RuleStep;
-import io.spirula.crush.SimpleMap;
+import io.spirula.crush.SimpleCrushMap;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.TreeMap;
 
 /** Generates random OSD maps with a few racks and hosts, all kinds of rules, and upmaps of which most are invalid. */
 final class RandomUpmaps {
-    private static final int GROUPS = 8;
+    private static final int PG_NUM = 8;
     private static final int HOST = 1;
     private static final int RACK = 3;
 
@@ -41,10 +41,12 @@ final class RandomUpmaps {
 
     private OsdMap map() {
         CrushMap crush = crush();
-        List<Osd> rows = new ArrayList<>();
+        List<OsdMapEntry> rows = new ArrayList<>();
         for (int osd = 0; osd < osds; osd++) {
             int state = OsdState.EXISTS | (oneIn(8) ? 0 : OsdState.UP);
-            rows.add(Osd.NONE.withState(state).withWeight(oneIn(10) ? Osd.OUT : oneIn(10) ? Osd.IN / 2 : Osd.IN));
+            rows.add(OsdMapEntry.NONE
+                    .withState(state)
+                    .withWeight(oneIn(10) ? OsdMapEntry.OUT : oneIn(10) ? OsdMapEntry.IN / 2 : OsdMapEntry.IN));
         }
         TreeMap<Long, PgPool> pools = new TreeMap<>();
         TreeMap<Long, String> names = new TreeMap<>();
@@ -65,7 +67,7 @@ final class RandomUpmaps {
     }
 
     private CrushMap crush() {
-        CrushEditor editor = new CrushEditor(SimpleMap.of(0));
+        CrushEditor editor = new CrushEditor(SimpleCrushMap.of(0));
         int racks = random.nextInt(1, 4);
         int hosts = 0;
         for (int rack = 0; rack < racks; rack++) {
@@ -122,11 +124,11 @@ final class RandomUpmaps {
                 .size(size)
                 .minSize(1)
                 .crushRule(rule)
-                .pgNum(GROUPS)
-                .pgpNum(GROUPS)
-                .pgNumTarget(GROUPS)
-                .pgpNumTarget(GROUPS)
-                .pgNumPending(oneIn(6) ? GROUPS - 1 : GROUPS)
+                .pgNum(PG_NUM)
+                .pgpNum(PG_NUM)
+                .pgNumTarget(PG_NUM)
+                .pgpNumTarget(PG_NUM)
+                .pgNumPending(oneIn(6) ? PG_NUM - 1 : PG_NUM)
                 .build();
     }
 
@@ -134,11 +136,11 @@ final class RandomUpmaps {
         TreeMap<PgId, List<Integer>> whole = new TreeMap<>();
         TreeMap<PgId, List<UpmapItem>> items = new TreeMap<>();
         for (long pool : map.pools().keySet()) {
-            for (int seed = 0; seed < GROUPS + 1; seed++) {
+            for (int seed = 0; seed < PG_NUM + 1; seed++) {
                 PgId pg = new PgId(oneIn(60) ? 99 : pool, seed);
                 List<Integer> raw = map.pgToRawOsds(pg);
                 List<Integer> members = oneIn(4) ? whole(raw) : List.of();
-                if (!members.isEmpty() && !isForgottenByStock(map, pool, members)) {
+                if (!members.isEmpty() && !isUncheckedByUpstream(map, pool, members)) {
                     whole.put(pg, members);
                 }
                 if (!oneIn(3)) {
@@ -153,7 +155,7 @@ final class RandomUpmaps {
      * Returns whether upstream Ceph fails to check an upmap. If one OSD of a {@code pg_upmap} is out, Ceph does not
      * check whether the OSDs are still below the buckets that the rule takes.
      */
-    private static boolean isForgottenByStock(OsdMap map, long pool, List<Integer> members) {
+    private static boolean isUncheckedByUpstream(OsdMap map, long pool, List<Integer> members) {
         RuleConstraints rule = map.ruleConstraints(Objects.requireNonNull(map.pool(pool)));
         return rule != null
                 && members.stream().anyMatch(osd -> !map.isIn(osd))

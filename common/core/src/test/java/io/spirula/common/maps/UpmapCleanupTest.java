@@ -49,11 +49,11 @@ class UpmapCleanupTest {
     }
 
     @Test
-    void aRandomMapKeepsTheMappingsThatStockKeeps(@TempDir Path dir) throws IOException, InterruptedException {
+    void aRandomMapKeepsTheMappingsThatUpstreamKeeps(@TempDir Path dir) throws IOException, InterruptedException {
         if (RECORDS) {
             StringBuilder text = new StringBuilder();
             for (long seed = 1; seed <= MAPS; seed++) {
-                text.append(print(seed, withoutCrowded(cleanedByStock(withoutCrowded(RandomUpmaps.of(seed)), dir))));
+                text.append(print(seed, withoutCrowded(cleanedByUpstream(withoutCrowded(RandomUpmaps.of(seed)), dir))));
             }
             Files.writeString(Path.of("src/test/resources" + ANSWERS), text);
             return;
@@ -68,7 +68,7 @@ class UpmapCleanupTest {
     }
 
     /** Returns the map after repeated cleanups by upstream Ceph's osdmaptool, as successive epochs would apply them. */
-    private static OsdMap cleanedByStock(OsdMap map, Path dir) throws IOException, InterruptedException {
+    private static OsdMap cleanedByUpstream(OsdMap map, Path dir) throws IOException, InterruptedException {
         Path file = dir.resolve("osdmap");
         Path commands = dir.resolve("commands");
         while (true) {

@@ -28,8 +28,8 @@ class ClusterLogClientTest {
             () -> new EntityId(EntityType.OSD, 3),
             () -> EntityAddrs.NONE,
             reactor,
-            ClusterLogClient.GATHER,
-            new ClusterLogClient.Monitors() {
+            ClusterLogClient.BATCH_INTERVAL,
+            new ClusterLogClient.MonChannel() {
                 @Override
                 public boolean hasSession() {
                     return session;

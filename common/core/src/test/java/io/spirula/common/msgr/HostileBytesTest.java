@@ -33,18 +33,18 @@ class HostileBytesTest {
     private final Random random = new Random(3);
     private final VirtualReactor reactor = new VirtualReactor();
     private final VirtualNetwork network = new VirtualNetwork(reactor, random);
-    private final Party victim = victim();
+    private final TestPeer victim = victim();
 
-    private Party victim() {
+    private TestPeer victim() {
         CryptoKey key = CryptoKey.generate(random, reactor.clock().now());
         KeyServer keys = new KeyServer(name -> new EntityAuth(key, Map.of("mon", "allow *")), random, reactor.clock());
-        return new Party(
+        return new TestPeer(
                 0,
                 reactor,
                 network,
                 AuthSettings.none(EntityType.MON),
                 keys,
-                MessengerOptions.of(Policy.STATELESS_SERVER),
+                MessengerOptions.of(ConnectionPolicy.STATELESS_SERVER),
                 random);
     }
 
@@ -97,7 +97,7 @@ class HostileBytesTest {
             out.write(BANNER.toArray(), 0, BANNER.size());
             FrameWriter writer = new FrameWriter(out);
             if (i % 2 == 0) {
-                writer.control(Tag.HELLO, new ControlFrames.Hello(EntityType.CLIENT, EntityAddr.NONE).encode());
+                writer.control(FrameTag.HELLO, new ControlFrames.Hello(EntityType.CLIENT, EntityAddr.NONE).encode());
             }
             writer.control(random.nextInt(25), Bytes.wrap(body));
             assertThat(endsAfter(out.bytes())).isTrue();
@@ -132,7 +132,7 @@ class HostileBytesTest {
     @Test
     void aLongSegmentIsRefusedBeforeItIsAllocated() {
         FrameReader reader = new FrameReader(1000, needed -> true);
-        byte[] preamble = preamble(Tag.HELLO, 1_000_000_000);
+        byte[] preamble = preamble(FrameTag.HELLO, 1_000_000_000);
         assertThatThrownBy(() -> reader.advance(source(preamble)))
                 .isInstanceOf(MalformedInput.class)
                 .hasMessageContaining("at most 1000");
@@ -141,7 +141,7 @@ class HostileBytesTest {
     @Test
     void aMessageBeforeTheSessionIsRefused() {
         FrameReader reader = new FrameReader(1000, needed -> true);
-        assertThatThrownBy(() -> reader.advance(source(preamble(Tag.MESSAGE, 41))))
+        assertThatThrownBy(() -> reader.advance(source(preamble(FrameTag.MESSAGE, 41))))
                 .isInstanceOf(MalformedInput.class);
     }
 
@@ -245,7 +245,7 @@ class HostileBytesTest {
     @CsvSource({"CRC, true", "SECURE, false"})
     void aClientTakesOnlyAModeThatItHasOffered(ConnectionMode offered, boolean continues) {
         List<ConnectionMode> modes = List.of(offered);
-        Party client = new Party(
+        TestPeer client = new TestPeer(
                 1,
                 reactor,
                 network,
@@ -256,8 +256,9 @@ class HostileBytesTest {
         Recording out = new Recording();
         out.write(BANNER.toArray(), 0, BANNER.size());
         FrameWriter writer = new FrameWriter(out);
-        writer.control(Tag.HELLO, new ControlFrames.Hello(EntityType.MON, client.address).encode());
-        writer.control(Tag.AUTH_DONE, new ControlFrames.AuthDone(1, ConnectionMode.CRC.code(), Bytes.EMPTY).encode());
+        writer.control(FrameTag.HELLO, new ControlFrames.Hello(EntityType.MON, client.address).encode());
+        writer.control(
+                FrameTag.AUTH_DONE, new ControlFrames.AuthDone(1, ConnectionMode.CRC.code(), Bytes.EMPTY).encode());
         boolean[] ended = new boolean[1];
         EntityAddr server =
                 network.transport().bind(EntityAddr.msgr2("127.0.0.1", 7100, 0), () -> sender(out.bytes(), ended));

@@ -20,15 +20,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a lossless session over links that break: all messages must arrive once and in order. */
 class LosslessSessionTest {
-    private static final MessengerOptions PEER = MessengerOptions.of(Policy.LOSSLESS_PEER_REUSE);
+    private static final MessengerOptions PEER = MessengerOptions.of(ConnectionPolicy.LOSSLESS_PEER_REUSE);
 
     /** Two messengers and the virtual network between them. */
     private static final class World {
         final VirtualReactor reactor = new VirtualReactor();
         final RandomGenerator random;
         final VirtualNetwork network;
-        final Party a;
-        final Party b;
+        final TestPeer a;
+        final TestPeer b;
 
         World(long seed, AuthSettings settings) {
             random = new Random(seed);
@@ -36,8 +36,8 @@ class LosslessSessionTest {
             CryptoKey monKey = CryptoKey.generate(random, reactor.clock().now());
             KeyServer keys =
                     new KeyServer(name -> new EntityAuth(monKey, Map.of("mon", "allow *")), random, reactor.clock());
-            a = new Party(0, reactor, network, settings, keys, PEER, random);
-            b = new Party(1, reactor, network, settings, keys, PEER, random);
+            a = new TestPeer(0, reactor, network, settings, keys, PEER, random);
+            b = new TestPeer(1, reactor, network, settings, keys, PEER, random);
         }
 
         void run(long millis) {
@@ -134,7 +134,7 @@ class LosslessSessionTest {
     }
 
     @Test
-    void bothSidesThatConnectAtOnceEndUpWithOneSession() {
+    void aConnectionRaceEndsWithOneSession() {
         for (long seed = 0; seed < 40; seed++) {
             World world = new World(seed, none());
             world.a.sendNext(world.a.to(world.b), 10);

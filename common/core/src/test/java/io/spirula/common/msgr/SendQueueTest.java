@@ -3,7 +3,7 @@ package io.spirula.common.msgr;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.message.Payload;
 import io.spirula.common.message.cephfs.ClientSession;
 import java.nio.ByteBuffer;
@@ -19,7 +19,7 @@ class SendQueueTest {
     private void addLent() {
         ByteBuffer buffer =
                 ByteBuffer.allocateDirect(DATA.size()).put(DATA.toArray()).flip();
-        Bytes lent = LentBuffer.wrap(buffer, DATA.sums(), givenBack::incrementAndGet);
+        Bytes lent = PooledBuffer.wrap(buffer, DATA.sums(), givenBack::incrementAndGet);
         queue.add(new Payload(1, 1, 1, 0, 0, 0, Bytes.EMPTY, Bytes.EMPTY, lent));
     }
 
@@ -28,7 +28,7 @@ class SendQueueTest {
     }
 
     private static void checkData(Payload payload) {
-        assertThat(LentBuffer.view(payload.data())).isEqualTo(DATA.asReadOnlyBuffer());
+        assertThat(PooledBuffer.view(payload.data())).isEqualTo(DATA.asReadOnlyBuffer());
     }
 
     @Test

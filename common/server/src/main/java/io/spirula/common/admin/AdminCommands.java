@@ -3,15 +3,15 @@ package io.spirula.common.admin;
 import static io.spirula.common.command.Json.answer;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
-import io.spirula.common.config.InvalidValue;
+import io.spirula.common.config.InvalidOptionValue;
 import io.spirula.common.config.Option;
-import io.spirula.common.config.OptionCheck;
+import io.spirula.common.config.OptionSupportCheck;
 import io.spirula.common.config.OptionTable;
 import io.spirula.common.config.OptionType;
 import io.spirula.common.metrics.PerfRegistry;
@@ -135,7 +135,7 @@ public record AdminCommands(Config config, PerfRegistry counters) {
     private static Option known(CommandCall call, int errno, String complaint) {
         Option option = OptionTable.find(call.string("var").replace('-', '_').replace(' ', '_'));
         if (option == null) {
-            throw new Refusal(errno, because(complaint, errno));
+            throw new CommandException(errno, because(complaint, errno));
         }
         return option;
     }
@@ -164,7 +164,7 @@ public record AdminCommands(Config config, PerfRegistry counters) {
         try {
             String text = apply(option, value);
             return answer(call, Json.object().put("success", text));
-        } catch (InvalidValue e) {
+        } catch (InvalidOptionValue e) {
             return Outcome.refused(e.errno(), e.errno() == Errno.EOPNOTSUPP ? e.text() : because(what, e.errno()));
         }
     }
@@ -176,7 +176,7 @@ public record AdminCommands(Config config, PerfRegistry counters) {
     private String apply(Option option, String value) {
         String normalized = config.settable(option, value);
         config.set(option.name(), normalized);
-        String remark = OptionCheck.remarkAtRuntime(option);
+        String remark = OptionSupportCheck.remarkAtRuntime(option);
         return option.name() + " = '" + normalized + "' " + (remark.isEmpty() ? "" : "(" + remark + ") ");
     }
 
@@ -215,7 +215,7 @@ public record AdminCommands(Config config, PerfRegistry counters) {
             String value = equals < 0 ? words.get(++i) : word.substring(equals + 1);
             try {
                 config.settable(option, value);
-            } catch (InvalidValue e) {
+            } catch (InvalidOptionValue e) {
                 return Outcome.refused(
                         e.errno(),
                         e.errno() == Errno.EOPNOTSUPP

@@ -1,9 +1,9 @@
 package io.spirula.common.admin;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.EscapedUtf8;
 import io.spirula.common.env.Reactor;
@@ -78,7 +78,7 @@ public final class AdminSocket implements AutoCloseable {
     private void serve() {
         while (server.isOpen()) {
             try (SocketChannel client = server.accept()) {
-                converse(client);
+                handleConnection(client);
             } catch (IOException e) {
                 LOG.debug("a connection to the admin socket failed: {}", e.toString());
             }
@@ -86,7 +86,7 @@ public final class AdminSocket implements AutoCloseable {
     }
 
     /** Handles one connection. A slow client delays the others for a limited time only. */
-    private void converse(SocketChannel client) throws IOException {
+    private void handleConnection(SocketChannel client) throws IOException {
         Thread watch = Thread.startVirtualThread(() -> {
             try {
                 TimeUnit.SECONDS.sleep(SECONDS);
@@ -143,7 +143,7 @@ public final class AdminSocket implements AutoCloseable {
             try {
                 commands.run(
                         CommandCall.parse(List.of(json), Bytes.EMPTY, CommandCall.Caller.NOBODY), result::complete);
-            } catch (Refusal e) {
+            } catch (CommandException e) {
                 result.complete(Outcome.refused(e.errno(), e.text()));
             }
         });

@@ -75,37 +75,37 @@ public record CommandCall(
     /**
      * Parses a command's JSON.
      *
-     * @throws Refusal if it is not an object with a prefix
+     * @throws CommandException if it is not an object with a prefix
      */
     public static CommandCall parse(List<String> command, Bytes input, Caller sender) {
         if (command.isEmpty() || command.get(0).isEmpty()) {
-            throw new Refusal(Errno.EINVAL, "no command supplied");
+            throw new CommandException(Errno.EINVAL, "no command supplied");
         }
         String text = String.join("", command);
         if (text.length() > MAX_JSON) {
-            throw new Refusal(Errno.EINVAL, "command too long");
+            throw new CommandException(Errno.EINVAL, "command too long");
         }
         Map<String, Object> arguments;
         if (text.strip().startsWith("[")) {
-            throw new Refusal(Errno.EINVAL, "not JSON object " + shown(text));
+            throw new CommandException(Errno.EINVAL, "not JSON object " + shown(text));
         }
         try (JsonParser json = Jackson.factory().createParser(text)) {
             arguments = object(json); // Like Ceph, this ignores text after the object. Ceph's rbd sends some.
         } catch (IOException e) {
-            throw new Refusal(Errno.EINVAL, "unparseable JSON " + shown(text));
+            throw new CommandException(Errno.EINVAL, "unparseable JSON " + shown(text));
         }
         if (!isText(arguments)) {
-            throw new Refusal(Errno.EINVAL, "invalid UTF-8 in command " + shown(text));
+            throw new CommandException(Errno.EINVAL, "invalid UTF-8 in command " + shown(text));
         }
         if (!(arguments.get("prefix") instanceof String prefix)) {
-            throw new Refusal(Errno.EINVAL, "command prefix not found");
+            throw new CommandException(Errno.EINVAL, "command prefix not found");
         }
         if (prefix.isBlank()) {
-            throw new Refusal(Errno.EINVAL, "command prefix must not be empty");
+            throw new CommandException(Errno.EINVAL, "command prefix must not be empty");
         }
         arguments.remove("prefix");
         if (!(arguments.getOrDefault("format", "") instanceof String)) {
-            throw new Refusal(Errno.EINVAL, "bad or missing field 'format'");
+            throw new CommandException(Errno.EINVAL, "bad or missing field 'format'");
         }
         return new CommandCall(prefix.strip().replaceAll("\\s+", " "), arguments, input, sender, command);
     }
@@ -115,7 +115,7 @@ public record CommandCall(
             List<String> command, Bytes input, Caller sender, Consumer<Outcome> reply) {
         try {
             return parse(command, input, sender);
-        } catch (Refusal r) {
+        } catch (CommandException r) {
             reply.accept(Outcome.refused(r.errno(), r.text()));
             return null;
         }
@@ -137,7 +137,7 @@ public record CommandCall(
     /**
      * Returns whether any argument is longer than 512 characters or contains control characters, such as line breaks.
      */
-    public boolean isOdd() {
+    public boolean hasUnprintableArgument() {
         return texts().values().stream()
                 .anyMatch(t -> t.length() > MAX_SHOWN || CONTROL.matcher(t).find());
     }
@@ -158,7 +158,7 @@ public record CommandCall(
                     }
                     list.add(json.getText());
                     if (list.size() > MAX_ELEMENTS) {
-                        throw new Refusal(Errno.EINVAL, "a list has at most " + MAX_ELEMENTS + " elements");
+                        throw new CommandException(Errno.EINVAL, "a list has at most " + MAX_ELEMENTS + " elements");
                     }
                 }
                 map.put(name, list);
@@ -203,7 +203,7 @@ public record CommandCall(
      * that the signature does not contain are ignored.
      */
     public @Nullable String mismatch(CommandSpec spec) {
-        return Mismatch.of(spec, arguments);
+        return ArgumentValidator.of(spec, arguments);
     }
 
     /**
@@ -265,12 +265,12 @@ public record CommandCall(
     /**
      * Checks that the named arguments are present.
      *
-     * @throws Refusal with EINVAL if one is missing
+     * @throws CommandException with EINVAL if one is missing
      */
     public void require(String... names) {
         for (String name : names) {
             if (!has(name)) {
-                throw new Refusal(Errno.EINVAL, Mismatch.missing(name));
+                throw new CommandException(Errno.EINVAL, ArgumentValidator.missing(name));
             }
         }
     }
@@ -329,14 +329,14 @@ public record CommandCall(
      */
     public boolean flag(String name) {
         Object value = arguments.get(name);
-        if (value != null && !(value instanceof Boolean) && !value.equals(Mismatch.switchOf(name))) {
+        if (value != null && !(value instanceof Boolean) && !value.equals(ArgumentValidator.switchOf(name))) {
             throw ofAnotherType(name);
         }
         return value != null && !value.equals(false);
     }
 
-    private static Refusal ofAnotherType(String name) {
-        return new Refusal(Errno.EINVAL, Mismatch.badField(name));
+    private static CommandException ofAnotherType(String name) {
+        return new CommandException(Errno.EINVAL, ArgumentValidator.badField(name));
     }
 
     /**

@@ -11,7 +11,7 @@ import java.util.List;
  * @param flags bits such as {@link #NOFORWARD}
  */
 public record CommandSpec(
-        List<String> words, List<Argument> arguments, String help, String module, String permission, int flags) {
+        List<String> words, List<ArgumentSpec> arguments, String help, String module, String permission, int flags) {
     public static final int NOFORWARD = 1;
     public static final int OBSOLETE = 2;
     public static final int DEPRECATED = 4;
@@ -24,10 +24,10 @@ public record CommandSpec(
     /** Parses a signature in Ceph's notation: words, and arguments such as {@code name=pool,type=CephPoolname}. */
     public static CommandSpec parse(String signature, String help, String module, String permission, int flags) {
         List<String> words = new ArrayList<>();
-        List<Argument> arguments = new ArrayList<>();
+        List<ArgumentSpec> arguments = new ArrayList<>();
         for (String part : signature.trim().split("\\s+")) {
             if (part.indexOf('=') >= 0) {
-                arguments.add(Argument.parse(part));
+                arguments.add(ArgumentSpec.parse(part));
             } else {
                 words.add(part);
             }

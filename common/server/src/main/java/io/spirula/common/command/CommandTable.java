@@ -17,10 +17,12 @@ public final class CommandTable {
     /**
      * A command and its handler.
      *
-     * @param later the handler of a command that completes later; {@code handler} then only refers to it
+     * @param asyncHandler the handler of a command that completes later; {@code handler} then only refers to it
      */
     public record Command(
-            CommandSpec spec, Handler handler, @Nullable LaterHandler later) {}
+            CommandSpec spec,
+            CommandHandler handler,
+            @Nullable AsyncCommandHandler asyncHandler) {}
 
     /**
      * The commands by their first words. Several commands may have the same first words and differ in their arguments.
@@ -28,23 +30,24 @@ public final class CommandTable {
     private final Map<String, List<Command>> byPrefix = new LinkedHashMap<>();
 
     public CommandTable add(
-            String signature, String help, String module, String permission, int flags, Handler handler) {
+            String signature, String help, String module, String permission, int flags, CommandHandler handler) {
         return add(CommandSpec.parse(signature, help, module, permission, flags), handler);
     }
 
-    public CommandTable add(CommandSpec spec, Handler handler) {
+    public CommandTable add(CommandSpec spec, CommandHandler handler) {
         byPrefix.computeIfAbsent(spec.prefix(), p -> new ArrayList<>()).add(new Command(spec, handler, null));
         return this;
     }
 
-    public CommandTable addLater(String signature, String help, String module, String permission, LaterHandler later) {
+    public CommandTable addAsync(
+            String signature, String help, String module, String permission, AsyncCommandHandler later) {
         CommandSpec spec = CommandSpec.parse(signature, help, module, permission, 0);
-        Handler now = call -> Outcome.refused(Errno.EOPNOTSUPP, "this command replies later");
+        CommandHandler now = call -> Outcome.refused(Errno.EOPNOTSUPP, "this command replies later");
         byPrefix.computeIfAbsent(spec.prefix(), p -> new ArrayList<>()).add(new Command(spec, now, later));
         return this;
     }
 
-    public CommandTable add(String signature, String help, String module, String permission, Handler handler) {
+    public CommandTable add(String signature, String help, String module, String permission, CommandHandler handler) {
         return add(signature, help, module, permission, 0, handler);
     }
 
@@ -69,9 +72,10 @@ public final class CommandTable {
             return Outcome.refused(Errno.EINVAL, mismatch);
         }
         try {
-            return NoEffect.noted(
-                    command.handler().handle(call), NoEffect.in(command.spec(), call.limitedTo(command.spec())));
-        } catch (Refusal r) {
+            return IgnoredArguments.withNotice(
+                    command.handler().handle(call),
+                    IgnoredArguments.in(command.spec(), call.limitedTo(command.spec())));
+        } catch (CommandException r) {
             return Outcome.refused(r.errno(), r.text());
         }
     }
@@ -79,11 +83,11 @@ public final class CommandTable {
     /** Runs a command. {@code done} receives the outcome, immediately or later. */
     public void run(CommandCall call, Consumer<Outcome> done) {
         Command command = find(call);
-        if (command == null || command.later() == null || call.mismatch(command.spec()) != null) {
+        if (command == null || command.asyncHandler() == null || call.mismatch(command.spec()) != null) {
             done.accept(run(call));
         } else {
-            List<String> idle = NoEffect.in(command.spec(), call.limitedTo(command.spec()));
-            command.later().handle(call, outcome -> done.accept(NoEffect.noted(outcome, idle)));
+            List<String> ignored = IgnoredArguments.in(command.spec(), call.limitedTo(command.spec()));
+            command.asyncHandler().handle(call, outcome -> done.accept(IgnoredArguments.withNotice(outcome, ignored)));
         }
     }
 
@@ -125,7 +129,7 @@ public final class CommandTable {
 
     private static Json describe(CommandSpec spec) {
         List<Object> signature = new ArrayList<>(spec.words());
-        for (Argument argument : spec.arguments()) {
+        for (ArgumentSpec argument : spec.arguments()) {
             Json attributes = Json.object();
             argument.attributes().forEach(attributes::put);
             signature.add(attributes);

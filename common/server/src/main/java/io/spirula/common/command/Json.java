@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.Numbers;
+import io.spirula.common.format.NumberFormats;
 import io.spirula.common.json.Jackson;
 import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.types.EntityAddr;
@@ -174,7 +174,7 @@ public final class Json {
         }
         BigDecimal rounded =
                 new BigDecimal(value).round(new MathContext(digits)).stripTrailingZeros();
-        return Numbers.notation(rounded, -5, digits);
+        return NumberFormats.notation(rounded, -5, digits);
     }
 
     /** Returns an address in the form of Ceph's entity_addr_t::dump. */

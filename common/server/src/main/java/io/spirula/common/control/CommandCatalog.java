@@ -1,9 +1,9 @@
 package io.spirula.common.control;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandHandler;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.CommandTable;
-import io.spirula.common.command.Handler;
 import io.spirula.common.command.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,31 +28,31 @@ public final class CommandCatalog {
      * A row of {@code commands.tsv}. {@code answer} is the first word of its answer column, and {@code detail} the
      * rest.
      */
-    private record Line(CommandSpec spec, String answer, String detail) {
-        static Line parse(String text) {
+    private record TsvRow(CommandSpec spec, String answer, String detail) {
+        static TsvRow parse(String text) {
             String[] columns = text.split("\t", -1);
             String[] answer = columns[3].split(" ", 2);
             int flags = Integer.parseInt(columns[2]);
             CommandSpec spec = CommandSpec.parse(columns[4], columns[5], columns[0], columns[1], flags);
-            return new Line(spec, answer[0], answer.length > 1 ? answer[1] : "");
+            return new TsvRow(spec, answer[0], answer.length > 1 ? answer[1] : "");
         }
     }
 
-    private final List<Line> lines;
+    private final List<TsvRow> lines;
 
-    private final Map<String, Handler> handlers = new TreeMap<>();
+    private final Map<String, CommandHandler> handlers = new TreeMap<>();
 
     /** Reads the table {@code commands.tsv} in the package of a class. */
     public CommandCatalog(Class<?> owner) {
         lines = read(owner);
     }
 
-    private static List<Line> read(Class<?> owner) {
+    private static List<TsvRow> read(Class<?> owner) {
         try (InputStream in = owner.getResourceAsStream("commands.tsv")) {
             String text = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
             return text.lines()
                     .filter(line -> !line.startsWith("#"))
-                    .map(Line::parse)
+                    .map(TsvRow::parse)
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -60,11 +60,11 @@ public final class CommandCatalog {
     }
 
     public Stream<CommandSpec> specs() {
-        return lines.stream().map(Line::spec);
+        return lines.stream().map(TsvRow::spec);
     }
 
     /** Registers the handler of the command with the given words, such as {@code osd pool create}. */
-    public void on(String prefix, Handler handler) {
+    public void on(String prefix, CommandHandler handler) {
         handlers.put(prefix, handler);
     }
 
@@ -81,13 +81,13 @@ public final class CommandCatalog {
      */
     public void addTo(CommandTable table) {
         Set<String> unused = new TreeSet<>(handlers.keySet());
-        for (Line line : lines) {
+        for (TsvRow line : lines) {
             if (line.answer.equals("handler")) {
                 String name = line.detail.isEmpty() ? line.spec.prefix() : line.detail;
                 table.add(line.spec, Objects.requireNonNull(handlers.get(name), () -> "no handler for " + name));
                 unused.remove(name);
             } else {
-                table.add(line.spec, AbsentCommands.handler(line.answer, line.detail));
+                table.add(line.spec, UnsupportedFeatureCommands.handler(line.answer, line.detail));
             }
         }
         if (!unused.isEmpty()) {

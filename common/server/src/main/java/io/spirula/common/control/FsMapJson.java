@@ -40,7 +40,7 @@ public final class FsMapJson {
                 .map(MdsMap::modified)
                 .max(Comparator.naturalOrder())
                 .orElse(Instant.EPOCH);
-        return Stamps.iso(last).replace('.', ':');
+        return TimestampFormat.iso(last).replace('.', ':');
     }
 
     private static Json flags(MdsMap fs) {
@@ -73,8 +73,8 @@ public final class FsMapJson {
                 .put("flags_state", flags(fs))
                 .put("ever_allowed_features", fs.everAllowedFlags())
                 .put("explicitly_allowed_features", fs.explicitlyAllowedFlags())
-                .put("created", Stamps.iso(fs.created()))
-                .put("modified", Stamps.iso(fs.modified()))
+                .put("created", TimestampFormat.iso(fs.created()))
+                .put("modified", TimestampFormat.iso(fs.modified()))
                 .put("tableserver", 0)
                 .put("root", 0)
                 .put("session_timeout", fs.sessionTimeoutSeconds())
@@ -114,10 +114,10 @@ public final class FsMapJson {
                 .put("state", daemon.state())
                 .put("state_seq", daemon.stateSeq())
                 .put("addr", legacy.hostPortNonce())
-                .put("addrs", MapPrinting.addrs(daemon.addrs()))
+                .put("addrs", ClusterMapJson.addrs(daemon.addrs()))
                 .put("join_fscid", daemon.joinFscid());
         if (daemon.isLaggy()) {
-            json.put("laggy_since", Stamps.iso(daemon.laggySince()));
+            json.put("laggy_since", TimestampFormat.iso(daemon.laggySince()));
         }
         return json.put("export_targets", daemon.exportTargets())
                 .put("features", daemon.features())

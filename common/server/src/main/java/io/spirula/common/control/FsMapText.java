@@ -39,22 +39,22 @@ public final class FsMapText {
                 + "\nfs_name\t" + fs.name()
                 + "\nepoch\t" + fs.epoch()
                 + "\nflags\t" + Integer.toHexString(fs.flags())
-                + "\ncreated\t" + Stamps.iso(fs.created())
-                + "\nmodified\t" + Stamps.iso(fs.modified())
+                + "\ncreated\t" + TimestampFormat.iso(fs.created())
+                + "\nmodified\t" + TimestampFormat.iso(fs.modified())
                 + "\ntableserver\t0\nroot\t0"
                 + "\nsession_timeout\t" + fs.sessionTimeoutSeconds()
                 + "\nsession_autoclose\t" + fs.sessionAutocloseSeconds()
                 + "\nmax_file_size\t" + fs.maxFileSize()
-                + "\nrequired_client_features\t" + Answers.braced(FsFeatures.of(fs.requiredClientFeatures()))
+                + "\nrequired_client_features\t" + CommandOutputs.braced(FsFeatures.of(fs.requiredClientFeatures()))
                 + "\nlast_failure\t0\nlast_failure_osd_epoch\t" + fs.lastFailureOsdEpoch()
                 + "\ncompat\t" + of(fs.compat())
                 + "\nmax_mds\t" + fs.maxMds()
-                + "\nin\t" + Answers.joined(fs.in())
-                + "\nup\t" + Answers.braced(fs.up())
-                + "\nfailed\t" + Answers.joined(fs.failed())
-                + "\ndamaged\t" + Answers.joined(fs.damaged())
-                + "\nstopped\t" + Answers.joined(fs.stopped())
-                + "\ndata_pools\t[" + Answers.joined(fs.dataPools()) + "]"
+                + "\nin\t" + CommandOutputs.joined(fs.in())
+                + "\nup\t" + CommandOutputs.braced(fs.up())
+                + "\nfailed\t" + CommandOutputs.joined(fs.failed())
+                + "\ndamaged\t" + CommandOutputs.joined(fs.damaged())
+                + "\nstopped\t" + CommandOutputs.joined(fs.stopped())
+                + "\ndata_pools\t[" + CommandOutputs.joined(fs.dataPools()) + "]"
                 + "\nmetadata_pool\t" + fs.metadataPool()
                 + "\ninline_data\t" + (fs.inlineData() ? "enabled" : "disabled")
                 + "\nbalancer\t" + fs.balancer()
@@ -67,8 +67,8 @@ public final class FsMapText {
 
     private static String line(MdsInfo d) {
         return "[mds." + d.name() + "{" + d.rank() + ":" + d.gid() + "} state " + d.state() + " seq " + d.stateSeq()
-                + (d.isLaggy() ? " laggy since " + Stamps.iso(d.laggySince()) : "")
-                + (d.exportTargets().isEmpty() ? "" : " export targets " + Answers.joined(d.exportTargets()))
+                + (d.isLaggy() ? " laggy since " + TimestampFormat.iso(d.laggySince()) : "")
+                + (d.exportTargets().isEmpty() ? "" : " export targets " + CommandOutputs.joined(d.exportTargets()))
                 + (d.frozen() ? " frozen" : "")
                 + (d.joinFscid() == FsMap.NONE ? "" : " join_fscid=" + d.joinFscid())
                 + " addr " + d.addrs() + " compat {c=[" + mask(d.compat().compat()) + "],r=["
@@ -81,8 +81,9 @@ public final class FsMapText {
     }
 
     public static String of(CompatSet compat) {
-        return "compat=" + Answers.braced(compat.compat()) + ",rocompat=" + Answers.braced(compat.readOnlyCompat())
-                + ",incompat=" + Answers.braced(compat.incompat());
+        return "compat=" + CommandOutputs.braced(compat.compat()) + ",rocompat="
+                + CommandOutputs.braced(compat.readOnlyCompat()) + ",incompat="
+                + CommandOutputs.braced(compat.incompat());
     }
 
     static String state(MdsInfo daemon) {
@@ -130,7 +131,7 @@ public final class FsMapText {
                 others.merge(d.state(), 1, Integer::sum);
             }
         }
-        out.append(ranks.isEmpty() ? "" : " " + Answers.braced(ranks));
+        out.append(ranks.isEmpty() ? "" : " " + CommandOutputs.braced(ranks));
         others.forEach((state, count) -> out.append(counted(" ", count, " " + state)));
         lostRanks(map).forEach((kind, count) -> out.append(counted(", ", count, " " + kind)));
         return out.toString();

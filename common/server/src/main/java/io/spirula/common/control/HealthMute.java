@@ -32,7 +32,7 @@ public record HealthMute(String code, Instant until, boolean sticky, String summ
     Json json() {
         Json json = Json.object().put("code", code);
         if (ends()) {
-            json.put("ttl", Stamps.iso(until));
+            json.put("ttl", TimestampFormat.iso(until));
         }
         return json.put("sticky", sticky).put("summary", summary).put("count", count);
     }

@@ -1,7 +1,7 @@
 package io.spirula.common.control;
 
 import io.spirula.common.command.CommandCall;
-import io.spirula.common.command.Refusal;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.UpActing;
 import io.spirula.common.types.EntityName;
@@ -55,12 +55,12 @@ public final class OsdIds {
     public static int parse(String text) {
         String number = text.startsWith("osd.") ? text.substring(4) : text;
         if (number.startsWith("-") && number.matches("-\\d{1,9}")) {
-            throw new Refusal(Errno.EINVAL, "expected numerical value, got: " + text + "invalid osd id-22");
+            throw new CommandException(Errno.EINVAL, "expected numerical value, got: " + text + "invalid osd id-22");
         }
         try {
             return Integer.parseInt(number);
         } catch (NumberFormatException e) {
-            throw new Refusal(
+            throw new CommandException(
                     Errno.EINVAL,
                     (number.matches("\\d+")
                                     ? "The option value '" + number + "' seems to be invalid"

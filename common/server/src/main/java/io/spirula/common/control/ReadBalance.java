@@ -1,8 +1,8 @@
 package io.spirula.common.control;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.common.maps.Osd;
 import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.maps.UpActing;
 import io.spirula.common.maps.pool.PgPool;
 import java.util.Collections;
@@ -23,11 +23,11 @@ public final class ReadBalance {
      *
      * @param osds the number of OSDs in the up sets of the pool's PGs
      */
-    private record Primaries(int osds, int mostUp, int mostActing) {
-        static Primaries of(List<UpActing> mappings) {
+    private record PrimaryCounts(int osds, int mostUp, int mostActing) {
+        static PrimaryCounts of(List<UpActing> mappings) {
             Set<Integer> osds = new HashSet<>();
             mappings.forEach(mapping -> osds.addAll(mapping.up()));
-            return new Primaries(
+            return new PrimaryCounts(
                     osds.size(), most(mappings, UpActing::upPrimary), most(mappings, UpActing::actingPrimary));
         }
 
@@ -45,7 +45,7 @@ public final class ReadBalance {
      * Caches the primary counts by pool id for the OSD map of {@link #knownEpoch}, because monitoring tools dump the
      * same map repeatedly.
      */
-    private final Map<Long, Primaries> primaries = new HashMap<>();
+    private final Map<Long, PrimaryCounts> primaries = new HashMap<>();
 
     private int knownEpoch;
 
@@ -59,19 +59,19 @@ public final class ReadBalance {
             knownEpoch = map.epoch();
             primaries.clear();
         }
-        Primaries found = primaries.computeIfAbsent(id, same -> Primaries.of(map.poolToUpActing(id)));
+        PrimaryCounts found = primaries.computeIfAbsent(id, same -> PrimaryCounts.of(map.poolToUpActing(id)));
         if (found.osds > 0) {
             f.object("read_balance", () -> dump(map, pool, found, f));
         }
     }
 
-    private static void dump(OsdMap map, PgPool pool, Primaries found, Formatter f) {
+    private static void dump(OsdMap map, PgPool pool, PrimaryCounts found, Formatter f) {
         double weight = 0;
         double weightedAffinity = 0;
         double affinity = 0;
         int candidates = 0;
-        for (Map.Entry<Integer, Double> share : OsdShares.of(map, pool).entrySet()) {
-            double own = (double) map.osd(share.getKey()).primaryAffinity() / Osd.IN;
+        for (Map.Entry<Integer, Double> share : OsdWeightShares.of(map, pool).entrySet()) {
+            double own = (double) map.osd(share.getKey()).primaryAffinity() / OsdMapEntry.IN;
             weight += share.getValue();
             weightedAffinity += share.getValue() * own;
             affinity += own;

@@ -34,7 +34,7 @@ public record DaemonOptions(Config config, boolean mkfs, Map<String, String> val
     public static final String MAKE_KEY = "--mkkey";
 
     /** Options that are accepted for compatibility and have no effect. */
-    private static final Set<String> TAKEN = Set.of("--osdspec-affinity");
+    private static final Set<String> IGNORED_WITH_VALUE = Set.of("--osdspec-affinity");
 
     /**
      * Parses the command line of a daemon.
@@ -44,7 +44,7 @@ public record DaemonOptions(Config config, boolean mkfs, Map<String, String> val
      */
     public static DaemonOptions parse(
             List<String> arguments, EntityType type, Set<String> valued, Map<String, String> environment) {
-        CommonOptions common = CommonOptions.parse(arguments, type, CommonOptions.Kind.DAEMON, environment);
+        CommonOptions common = CommonOptions.parse(arguments, type, CommonOptions.ProgramKind.DAEMON, environment);
         List<String> rest = new ArrayList<>(common.rest());
         boolean mkfs = false;
         Map<String, String> values = new LinkedHashMap<>();
@@ -56,7 +56,7 @@ public record DaemonOptions(Config config, boolean mkfs, Map<String, String> val
                 mkfs = true;
             } else if (option.equals(MAKE_KEY) && type == EntityType.OSD) {
                 values.put(option, "");
-            } else if (valued.contains(option) || TAKEN.contains(option)) {
+            } else if (valued.contains(option) || IGNORED_WITH_VALUE.contains(option)) {
                 if (equals < 0
                         && (rest.isEmpty() || valued.contains(rest.getFirst().split("=", 2)[0]))) {
                     throw new ConfigException("option " + word + " needs a value");
@@ -116,7 +116,7 @@ public record DaemonOptions(Config config, boolean mkfs, Map<String, String> val
             throw new ConfigException("not a key: " + e.getMessage(), e);
         }
         if (keyring.entries().isEmpty() && usesCephx()) {
-            throw new ConfigException(keyring.complaint(config.name()));
+            throw new ConfigException(keyring.missingKeyMessage(config.name()));
         }
         return keyring;
     }

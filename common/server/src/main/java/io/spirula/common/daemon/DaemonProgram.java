@@ -31,16 +31,16 @@ public final class DaemonProgram {
     private static final int CAUSES_MAX = 16;
 
     /** The program's main method, which returns the exit code. */
-    public interface Body {
+    public interface MainFunction {
         int run() throws InterruptedException;
     }
 
     private final String name;
-    private final Set<Class<? extends RuntimeException>> mendable;
+    private final Set<Class<? extends RuntimeException>> userErrors;
 
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile @Nullable RuntimeException failure;
-    private boolean isToldToStop;
+    private boolean stopRequested;
     private volatile int exitCode;
     private volatile boolean signalled;
 
@@ -48,32 +48,32 @@ public final class DaemonProgram {
      * Creates the runner of a daemon's process.
      *
      * @param name the name of the command
-     * @param mendable the exception types for errors that the user can correct, which are reported in one line without
-     *     a stack trace
+     * @param userErrors the exception types for errors that the user can correct, which are reported in one line
+     *     without a stack trace
      */
-    public DaemonProgram(String name, Set<Class<? extends RuntimeException>> mendable) {
+    public DaemonProgram(String name, Set<Class<? extends RuntimeException>> userErrors) {
         this.name = name;
-        this.mendable = mendable;
+        this.userErrors = userErrors;
     }
 
     /** Runs {@code body} and reports a failure in one line. */
-    public int run(Body body) {
-        endWhenTold();
+    public int run(MainFunction body) {
+        installShutdownHook();
         exitCode = outcome(body);
         stopped.countDown();
         return exitCode;
     }
 
-    private int outcome(Body body) {
+    private int outcome(MainFunction body) {
         try {
             return body.run();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return fail("interrupted");
         } catch (RuntimeException e) {
-            return isMendable(e) ? fail(e.getMessage()) : broken(e);
+            return isUserError(e) ? fail(e.getMessage()) : reportFatal(e);
         } catch (Error e) {
-            return broken(e);
+            return reportFatal(e);
         }
     }
 
@@ -82,7 +82,7 @@ public final class DaemonProgram {
      * the JVM's 143 would be a failure for systemd. SIGHUP reopens the log file after a rotation. Also renames the
      * process from {@code java} to the program's name, by which log rotation sends its signal.
      */
-    public void heedSignals(DaemonLog log) {
+    public void installSignalHandlers(DaemonLog log) {
         ProcessSignals.handle("TERM", this::end);
         ProcessSignals.handle("INT", this::end);
         ProcessSignals.handle("HUP", () -> {
@@ -101,11 +101,11 @@ public final class DaemonProgram {
         System.exit(0);
     }
 
-    private boolean isMendable(Throwable e) {
+    private boolean isUserError(Throwable e) {
         return e instanceof ConfigException
                 || e instanceof MalformedInput
                 || e instanceof UncheckedIOException
-                || mendable.stream().anyMatch(type -> type.isInstance(e));
+                || userErrors.stream().anyMatch(type -> type.isInstance(e));
     }
 
     private int fail(@Nullable String line) {
@@ -120,13 +120,13 @@ public final class DaemonProgram {
      * memory may not be. The daemon recovers from its store when it is restarted.
      */
     public void die(Throwable broken) {
-        if (isMendable(broken)) {
+        if (isUserError(broken)) {
             Runtime.getRuntime().halt(fail(broken.getMessage()));
         }
-        Runtime.getRuntime().halt(broken(broken));
+        Runtime.getRuntime().halt(reportFatal(broken));
     }
 
-    private int broken(Throwable why) {
+    private int reportFatal(Throwable why) {
         if (lacksDescriptors(why)) {
             return fail("the process has run out of file descriptors: raise its limit of open files (ulimit -n)");
         }
@@ -149,12 +149,12 @@ public final class DaemonProgram {
      * Installs the shutdown hook that ends the program in an orderly way, even while it is still starting, and logs the
      * signal.
      */
-    private void endWhenTold() {
+    private void installShutdownHook() {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             if (stopped.getCount() > 0) {
                 LOG.info("stopping on request");
             }
-            tellToStop();
+            requestStop();
             try {
                 if (!stopped.await(STOP_SECONDS, TimeUnit.SECONDS)) {
                     LOG.warn("did not stop within {} s, exiting anyway", STOP_SECONDS);
@@ -179,8 +179,8 @@ public final class DaemonProgram {
         notifyAll();
     }
 
-    private synchronized void tellToStop() {
-        isToldToStop = true;
+    private synchronized void requestStop() {
+        stopRequested = true;
         notifyAll();
     }
 
@@ -190,7 +190,7 @@ public final class DaemonProgram {
      */
     public synchronized boolean prepareRestart() {
         failure = null;
-        return !isToldToStop;
+        return !stopRequested;
     }
 
     /**
@@ -198,7 +198,7 @@ public final class DaemonProgram {
      * time for {@link #run} to return.
      */
     public synchronized void awaitStop() throws InterruptedException {
-        while (!isToldToStop && failure == null) {
+        while (!stopRequested && failure == null) {
             wait();
         }
     }
@@ -207,10 +207,10 @@ public final class DaemonProgram {
     @SuppressWarnings("FutureReturnValueIgnored") // The callback cannot fail.
     synchronized boolean await(CompletableFuture<?> step) throws InterruptedException {
         step.whenComplete((result, error) -> wake());
-        while (!step.isDone() && !isToldToStop && failure == null) {
+        while (!step.isDone() && !stopRequested && failure == null) {
             wait();
         }
-        return !isToldToStop && failure == null;
+        return !stopRequested && failure == null;
     }
 
     private synchronized void wake() {

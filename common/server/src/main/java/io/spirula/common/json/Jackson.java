@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 /** The instances of Jackson that a process shares. Each is created at its first use; any thread may use it. */
 public final class Jackson {
-    private static final class Streaming {
+    private static final class FactoryHolder {
         static final JsonFactory FACTORY = newFactory();
     }
 
-    private static final class Mapping {
+    private static final class MapperHolder {
         static final ObjectMapper MAPPER = new ObjectMapper(newFactory());
     }
 
@@ -28,7 +28,7 @@ public final class Jackson {
 
     /** Returns the factory of parsers and generators. Short commands prefer it, because it loads few classes. */
     public static JsonFactory factory() {
-        return Streaming.FACTORY;
+        return FactoryHolder.FACTORY;
     }
 
     /**
@@ -36,6 +36,6 @@ public final class Jackson {
      * a {@code writer()} or a copy. The first call loads several hundred classes.
      */
     public static ObjectMapper mapper() {
-        return Mapping.MAPPER;
+        return MapperHolder.MAPPER;
     }
 }

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.Numbers;
+import io.spirula.common.format.NumberFormats;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -52,7 +52,7 @@ public final class JsonFormatter implements Formatter {
         }
     }
 
-    private interface Output {
+    private interface WriteAction {
         void write() throws IOException;
     }
 
@@ -120,7 +120,7 @@ public final class JsonFormatter implements Formatter {
 
     @Override
     public Formatter put(String name, double value) {
-        return putRaw(name, Numbers.exact(value));
+        return putRaw(name, NumberFormats.exact(value));
     }
 
     @Override
@@ -133,14 +133,14 @@ public final class JsonFormatter implements Formatter {
         return value(name, () -> out.writeRawValue(json));
     }
 
-    private Formatter value(String name, Output value) {
+    private Formatter value(String name, WriteAction value) {
         if (out.getOutputContext().inObject()) {
             write(() -> out.writeFieldName(name));
         }
         return write(value);
     }
 
-    private Formatter write(Output output) {
+    private Formatter write(WriteAction output) {
         try {
             output.write();
             return this;

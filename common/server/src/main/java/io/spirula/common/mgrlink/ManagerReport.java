@@ -1,8 +1,8 @@
 package io.spirula.common.mgrlink;
 
 import io.spirula.common.command.Json;
-import io.spirula.common.control.PgDigest;
-import io.spirula.common.control.Stamps;
+import io.spirula.common.control.PgMapDigest;
+import io.spirula.common.control.TimestampFormat;
 import io.spirula.common.maps.HealthCheck;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.PgId;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param nanos the time that the manager has spent on this report
  */
 public record ManagerReport(
-        PgDigest digest,
+        PgMapDigest digest,
         List<HealthCheck> checks,
         ServiceMap serviceMap,
         List<ProgressBar> progress,
@@ -28,7 +28,7 @@ public record ManagerReport(
         @Nullable Json pgDump,
         long nanos) {
     public static final ManagerReport EMPTY =
-            new ManagerReport(PgDigest.EMPTY, List.of(), ServiceMap.EMPTY, List.of(), List.of(), null, 0);
+            new ManagerReport(PgMapDigest.EMPTY, List.of(), ServiceMap.EMPTY, List.of(), List.of(), null, 0);
 
     /**
      * The daemons that have registered for a service, such as {@code rgw}.
@@ -41,7 +41,7 @@ public record ManagerReport(
         static final ServiceMap EMPTY = new ServiceMap(
                 Json.object()
                         .put("epoch", 0)
-                        .put("modified", Stamps.iso(Instant.EPOCH))
+                        .put("modified", TimestampFormat.iso(Instant.EPOCH))
                         .put("services", Json.object()),
                 "",
                 List.of());

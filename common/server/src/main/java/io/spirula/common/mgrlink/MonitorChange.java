@@ -22,7 +22,7 @@ public sealed interface MonitorChange {
      * Runs {@code fs subvolume authorize}, {@code deauthorize} or {@code authorized_list} for a subvolume that the
      * manager has found. Reading and changing the keys is one step of the monitor, so no other change is lost.
      */
-    record SubvolumeAccess(CommandCall call, SubvolumePlace place) implements MonitorChange {}
+    record SubvolumeAccess(CommandCall call, SubvolumeLocation location) implements MonitorChange {}
 
     /** Renames the pools of a volume after {@code fs volume rename}, together with the keys that name them. */
     record RenameVolumePools(CommandCall call) implements MonitorChange {}

@@ -4,10 +4,10 @@ import io.spirula.common.auth.AuthenticatedPeer;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.control.Permit;
+import io.spirula.common.control.CommandAuthorizer;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.mon.LogEntry;
-import io.spirula.common.metrics.PerfReading;
+import io.spirula.common.metrics.PerfCounterSample;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -27,7 +27,7 @@ public interface MonitorLink {
     long MANAGER_GLOBAL_ID = 4_099;
 
     /** The authenticated sender of a command to the manager's address. */
-    record Client(AuthenticatedPeer peer, EntityId id, EntityAddrs addrs, EntityAddr socketAddr) {}
+    record CommandSender(AuthenticatedPeer peer, EntityId id, EntityAddrs addrs, EntityAddr socketAddr) {}
 
     /**
      * Reports the manager's addresses, which the manager map publishes while this manager is active. Ceph: MMgrBeacon.
@@ -50,10 +50,10 @@ public interface MonitorLink {
      *
      * @param command an {@code MgrCommand} or a {@code Command}
      */
-    void clientCommand(Client client, Message command, Consumer<Outcome> reply);
+    void clientCommand(CommandSender client, Message command, Consumer<Outcome> reply);
 
     /** Checks, audits and runs any command of the monitors or the manager, for a user of the management API. */
-    void run(CommandCall call, Permit permit, Consumer<Outcome> reply);
+    void run(CommandCall call, CommandAuthorizer permit, Consumer<Outcome> reply);
 
     /** Records a denied request that is not a command in the audit log. */
     void denied(CommandCall.Caller sender, String request);
@@ -73,5 +73,5 @@ public interface MonitorLink {
     void readMonStatus(Consumer<Json> reply);
 
     /** Reads the monitor's performance counters that are exported as Prometheus metrics. */
-    void readCounters(Consumer<List<PerfReading>> reply);
+    void readCounters(Consumer<List<PerfCounterSample>> reply);
 }

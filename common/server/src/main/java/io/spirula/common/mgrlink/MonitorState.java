@@ -3,7 +3,7 @@ package io.spirula.common.mgrlink;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.RotatingSecrets;
 import io.spirula.common.control.ClusterHealth;
-import io.spirula.common.control.DaemonConfigs;
+import io.spirula.common.control.ReportedDaemonConfigs;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.fs.FsMap;
@@ -39,13 +39,13 @@ public record MonitorState(
         OsdMap osdMap,
         FsMap fsMap,
         MgrMap mgrMap,
-        Metadata metadata,
+        ReportedDaemonMetadata metadata,
         ClusterHealth health,
         NavigableMap<String, Bytes> store,
         List<CentralOption> options,
         SortedMap<EntityName, EntityAuth> keys,
         RotatingSecrets serviceSecrets,
-        Map<String, DaemonConfigs.State> monitorConfigs) {
+        Map<String, ReportedDaemonConfigs.ReportedConfig> monitorConfigs) {
     /** The prefix of the config-key entries that belong to the manager's modules. */
     public static final String STORE_PREFIX = "mgr/";
 
@@ -63,7 +63,7 @@ public record MonitorState(
     }
 
     /** The metadata that daemons have reported: of monitors by name, of OSDs by id, and of MDSs by global id. */
-    public record Metadata(
+    public record ReportedDaemonMetadata(
             Map<String, Map<String, String>> monitors,
             Map<Integer, Map<String, String>> osds,
             Map<Long, Map<String, String>> mdss) {

@@ -34,15 +34,15 @@ import java.util.PriorityQueue;
  */
 public final class OpHistory {
     private static final double NANOS = 1e9;
-    private static final Comparator<Done> OLDEST_FIRST = Comparator.comparingLong(Done::startedNanos);
-    private static final Comparator<Done> LONGEST_FIRST = Comparator.comparingLong(op -> -op.nanos);
+    private static final Comparator<OpSnapshot> OLDEST_FIRST = Comparator.comparingLong(OpSnapshot::startedNanos);
+    private static final Comparator<OpSnapshot> LONGEST_FIRST = Comparator.comparingLong(op -> -op.nanos);
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'+0000'").withZone(ZoneOffset.UTC);
 
     /** A snapshot of a finished or in-flight operation, with its events and its duration in nanoseconds. */
-    private record Done(TrackedOp.About about, List<OpTimeline.Event> events, long nanos) {
-        static Done of(TrackedOp op, long nanos) {
-            return new Done(op.about(), op.timeline().events(), nanos);
+    private record OpSnapshot(TrackedOp.OpDescription about, List<OpTimeline.Event> events, long nanos) {
+        static OpSnapshot of(TrackedOp op, long nanos) {
+            return new OpSnapshot(op.about(), op.timeline().events(), nanos);
         }
 
         long startedNanos() {
@@ -78,8 +78,8 @@ public final class OpHistory {
     private final Options options;
 
     private final Clock clock;
-    private final PriorityQueue<Done> longest = new PriorityQueue<>(Comparator.comparingLong(Done::nanos));
-    private final ArrayDeque<Done> slow = new ArrayDeque<>();
+    private final PriorityQueue<OpSnapshot> longest = new PriorityQueue<>(Comparator.comparingLong(OpSnapshot::nanos));
+    private final ArrayDeque<OpSnapshot> slow = new ArrayDeque<>();
     private int size;
     private long keptNanos;
     private int slowSize;
@@ -105,12 +105,12 @@ public final class OpHistory {
 
     public void finished(TrackedOp op, long nanos) {
         if (size > 0 && (longest.size() < size || nanos > longest.element().nanos)) {
-            Done done = Done.of(op, nanos);
+            OpSnapshot done = OpSnapshot.of(op, nanos);
             longest.add(done);
             forget();
         }
         if (nanos >= slowNanos && slowSize > 0) {
-            slow.addLast(Done.of(op, nanos));
+            slow.addLast(OpSnapshot.of(op, nanos));
             while (slow.size() > slowSize) {
                 slow.removeFirst();
             }
@@ -135,7 +135,7 @@ public final class OpHistory {
         return longest(LONGEST_FIRST, filter);
     }
 
-    private Json longest(Comparator<Done> order, List<String> filter) {
+    private Json longest(Comparator<OpSnapshot> order, List<String> filter) {
         forget();
         return Json.object()
                 .put("size", size)
@@ -151,7 +151,8 @@ public final class OpHistory {
                 .put("Ops", shown(slow, LONGEST_FIRST, filter, true));
     }
 
-    private List<Json> shown(Collection<Done> ops, Comparator<Done> order, List<String> filter, boolean finished) {
+    private List<Json> shown(
+            Collection<OpSnapshot> ops, Comparator<OpSnapshot> order, List<String> filter, boolean finished) {
         return ops.stream()
                 .filter(op -> filter.isEmpty() || filter.stream().anyMatch(op.about.address()::contains))
                 .sorted(order)
@@ -176,14 +177,14 @@ public final class OpHistory {
     }
 
     private List<Json> listed(Iterable<? extends TrackedOp> ops, long atLeastNanos, List<String> filter) {
-        List<Done> soFar = new ArrayList<>();
+        List<OpSnapshot> soFar = new ArrayList<>();
         long now = clock.nanoTime();
-        ops.forEach(op -> soFar.add(Done.of(op, now - op.timeline().startNanos())));
+        ops.forEach(op -> soFar.add(OpSnapshot.of(op, now - op.timeline().startNanos())));
         soFar.removeIf(op -> op.nanos < atLeastNanos);
         return shown(soFar, OLDEST_FIRST, filter, false);
     }
 
-    private Json json(Done op, boolean finished) {
+    private Json json(OpSnapshot op, boolean finished) {
         Instant started = clock.now().minusNanos(clock.nanoTime() - op.startedNanos());
         List<Object> events = new ArrayList<>();
         for (int i = 0; i < op.events.size(); i++) {

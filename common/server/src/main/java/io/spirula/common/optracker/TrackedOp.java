@@ -8,13 +8,13 @@ public interface TrackedOp {
     OpTimeline timeline();
 
     /** Returns the request's current description. */
-    About about();
+    OpDescription about();
 
     /**
      * The description of a request, which the op history keeps after the request has finished. It does not contain the
      * payload.
      */
-    interface About {
+    interface OpDescription {
         String description();
 
         /** Returns the address of the request's sender, by which commands filter requests. */

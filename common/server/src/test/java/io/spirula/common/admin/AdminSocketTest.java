@@ -39,7 +39,7 @@ class AdminSocketTest {
     private final Config config =
             Config.of(EntityName.parse("osd.7"), CephConf.parse("[osd]\nosd_max_scrubs = 2\n", "x"));
     private final List<String> logged = new ArrayList<>();
-    private AdminDesk desk;
+    private AdminSocketService service;
 
     @BeforeEach
     void open() {
@@ -52,7 +52,7 @@ class AdminSocketTest {
         counters.add(group);
         new AdminCommands(config, counters).register(commands);
         config.set("admin_socket", path.toString());
-        desk = AdminDesk.open(config, commands, reactor, new DaemonLog() {
+        service = AdminSocketService.open(config, commands, reactor, new DaemonLog() {
             @Override
             public void reopen() {
                 logged.add("reopened");
@@ -67,7 +67,7 @@ class AdminSocketTest {
 
     @AfterEach
     void close() {
-        desk.close();
+        service.close();
         reactor.close();
         assertThat(path).doesNotExist();
     }
@@ -136,7 +136,7 @@ class AdminSocketTest {
     }
 
     @Test
-    void whatIsSetActsAtOnceAndSaysWhereItComesFrom() throws IOException {
+    void configSetAppliesImmediatelyAndShowsItsSource() throws IOException {
         assertThat(ask("{\"prefix\":\"config set\",\"var\":\"osd_max_scrubs\",\"val\":[\"5\"],\"format\":\"json\"}"))
                 .isEqualTo("{\"success\":\"osd_max_scrubs = '5' \"}");
         assertThat(config.get(OSD_MAX_SCRUBS)).isEqualTo(5);
@@ -177,7 +177,7 @@ class AdminSocketTest {
 
     @Test
     void theSocketOfADaemonThatDidNotEndWellIsReplaced() throws IOException {
-        desk.close();
+        service.close();
         Files.writeString(path, "left behind");
         open();
         assertThat(ask("git_version")).contains("618f4408");
@@ -196,17 +196,18 @@ class AdminSocketTest {
 
     @Test
     void aSecondDaemonLeavesTheSocketToTheFirstOne() throws IOException {
-        AdminDesk.open(config, new CommandTable(), reactor, DaemonLog.NONE).close();
+        AdminSocketService.open(config, new CommandTable(), reactor, DaemonLog.NONE)
+                .close();
         assertThat(ask("version")).contains("16.2.15");
     }
 
     @Test
     void theSocketOfADaemonThatCrashedIsReplaced() throws IOException {
-        desk.close();
+        service.close();
         try (ServerSocketChannel crashed = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             crashed.bind(UnixDomainSocketAddress.of(path));
         }
-        desk = AdminDesk.open(config, new CommandTable(), reactor, DaemonLog.NONE);
+        service = AdminSocketService.open(config, new CommandTable(), reactor, DaemonLog.NONE);
         assertThat(ask("{\"prefix\":\"get_command_descriptions\"}")).contains("reopen");
     }
 }

@@ -23,10 +23,10 @@ class DaemonOptionsTest {
     private static final String UUID = "1b7b3c1e-0000-4000-8000-000000000001";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private DaemonOptions parse(EntityType type, String... words) throws Exception {
-        Path conf = Files.writeString(folder.resolve("ceph.conf"), "[global]\nlog to file = true\n");
+        Path conf = Files.writeString(directory.resolve("ceph.conf"), "[global]\nlog to file = true\n");
         return DaemonOptions.parse(List.of(words), type, Set.of("--monmap"), Map.of("CEPH_CONF", conf.toString()));
     }
 
@@ -101,7 +101,7 @@ class DaemonOptionsTest {
     }
 
     @Test
-    void whatIsNoOptionIsNamedInStocksWords() {
+    void anUnknownArgumentIsReportedWithUpstreamsMessage() {
         assertThatThrownBy(() -> parse(EntityType.OSD, "-i", "0", "--nonsense", "1"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessage("unrecognized arg --nonsense");
@@ -112,12 +112,13 @@ class DaemonOptionsTest {
 
     @Test
     void whereNoKeyringIsFoundItIsSaidWhereItWasLookedFor() throws Exception {
-        String list = folder.resolve("a keyring") + "," + folder.resolve("b");
+        String list = directory.resolve("a keyring") + "," + directory.resolve("b");
         DaemonOptions options = parse(EntityType.OSD, "-i", "0", "--keyring", list);
         assertThatThrownBy(() -> options.keyring("unused"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessage("unable to find a keyring on " + list + ": (2) No such file or directory");
-        Files.writeString(folder.resolve("a keyring"), "[osd.0]\n\tkey = AQDmkbtjAAAAABAAzTgLjYbL2Qk9tpXP0oWOsQ==\n");
+        Files.writeString(
+                directory.resolve("a keyring"), "[osd.0]\n\tkey = AQDmkbtjAAAAABAAzTgLjYbL2Qk9tpXP0oWOsQ==\n");
         assertThat(Objects.requireNonNull(
                         options.keyring("unused").key(options.config().name())))
                 .isNotNull();

@@ -28,29 +28,29 @@ class EveryMessageTest {
     /** The largest segment that is truncated at every byte. Longer ones are truncated at this number of places. */
     private static final int CUTS = 1500;
 
-    static List<Recording> recorded() {
-        return Recording.all();
+    static List<RecordedMessage> recorded() {
+        return RecordedMessage.all();
     }
 
     static List<Message> made() {
-        return Stream.concat(MadeMessages.all().stream(), MadeFileSystemMessages.all().stream())
+        return Stream.concat(SampleMessages.all().stream(), SampleFileSystemMessages.all().stream())
                 .toList();
     }
 
     /** Returns the smallest encoded sample of each message type. */
-    static List<Recording> samples() {
-        Map<Integer, Recording> byType = new TreeMap<>();
-        List<Recording> all = new ArrayList<>(recorded());
+    static List<RecordedMessage> samples() {
+        Map<Integer, RecordedMessage> byType = new TreeMap<>();
+        List<RecordedMessage> all = new ArrayList<>(recorded());
         for (Message m : made()) {
-            all.add(new Recording(m.type().toString(), m.type().encode(m)));
+            all.add(new RecordedMessage(m.type().toString(), m.type().encode(m)));
         }
-        for (Recording r : all) {
+        for (RecordedMessage r : all) {
             byType.merge(r.payload().type(), r, (a, b) -> size(a) <= size(b) ? a : b);
         }
         return List.copyOf(byType.values());
     }
 
-    private static int size(Recording r) {
+    private static int size(RecordedMessage r) {
         return r.payload().front().size() + r.payload().data().size();
     }
 
@@ -65,7 +65,7 @@ class EveryMessageTest {
 
     @ParameterizedTest
     @MethodSource("recorded")
-    void aRecordedMessageIsWrittenAgainByteForByte(Recording recorded) {
+    void aRecordedMessageIsWrittenAgainByteForByte(RecordedMessage recorded) {
         Message message = DaemonMessages.REGISTRY.decode(recorded.payload());
         Payload again = message.type().encode(message);
         assertThat(again.front().hex()).isEqualTo(recorded.payload().front().hex());
@@ -78,7 +78,7 @@ class EveryMessageTest {
 
     @ParameterizedTest
     @MethodSource("recorded")
-    void aRecordedMessageSurvivesEncodingAndDecoding(Recording recorded) {
+    void aRecordedMessageSurvivesEncodingAndDecoding(RecordedMessage recorded) {
         Message message = DaemonMessages.REGISTRY.decode(recorded.payload());
         assertThat(DaemonMessages.REGISTRY.decode(message.type().encode(message)))
                 .isEqualTo(message);
@@ -93,7 +93,7 @@ class EveryMessageTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void aSegmentThatEndsEarlyIsRefusedOrLeavesOutWhatIsOptional(Recording sample) {
+    void aSegmentThatEndsEarlyIsRefusedOrLeavesOutWhatIsOptional(RecordedMessage sample) {
         Payload p = sample.payload();
         int step = Math.max(1, p.front().size() / CUTS);
         for (int length = 0; length < p.front().size(); length += step) {
@@ -107,7 +107,7 @@ class EveryMessageTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void damageIsRefusedOrReadAsSomethingElseInLittleMemory(Recording sample) {
+    void damageIsRefusedOrReadAsSomethingElseInLittleMemory(RecordedMessage sample) {
         Payload p = sample.payload();
         Random random = new Random(p.type());
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -140,7 +140,7 @@ class EveryMessageTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void aMessageFindsTheTypeThatDecodedIt(Recording sample) {
+    void aMessageFindsTheTypeThatDecodedIt(RecordedMessage sample) {
         assertThat(DaemonMessages.REGISTRY.decode(sample.payload()).type().code())
                 .isEqualTo(sample.payload().type());
     }
@@ -154,7 +154,7 @@ class EveryMessageTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void aMessageThatNeedsANewerReaderIsRefused(Recording sample) {
+    void aMessageThatNeedsANewerReaderIsRefused(RecordedMessage sample) {
         Payload p = sample.payload();
         Payload newer =
                 new Payload(p.type(), 200, 200, p.priority(), p.tid(), p.dataOffset(), p.front(), p.middle(), p.data());

@@ -31,7 +31,7 @@ import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgHistory;
 import io.spirula.common.pg.PgInfo;
 import io.spirula.common.pg.PgLogEntry;
-import io.spirula.common.pg.PgLogRecord;
+import io.spirula.common.pg.PgLogSlice;
 import io.spirula.common.pg.PgMissing;
 import io.spirula.common.pg.PgNlsResponse;
 import io.spirula.common.pg.PgNotify;
@@ -85,7 +85,7 @@ class StructuresTest {
                 new Sample<>(PgStats.CODEC, info.info().stats()),
                 new Sample<>(ObjectStats.CODEC, info.info().stats().stats()),
                 new Sample<>(PgHistory.CODEC, info.info().history()),
-                new Sample<>(PgLogRecord.CODEC, log.log()),
+                new Sample<>(PgLogSlice.CODEC, log.log()),
                 new Sample<>(PgLogEntry.CODEC, log.log().entries().get(0)),
                 new Sample<>(PgMissing.CODEC, log.missing()),
                 new Sample<>(PgNotify.CODEC, notify.peerInfo()),
@@ -106,7 +106,7 @@ class StructuresTest {
 
     private static <M extends Message> List<M> recorded(Class<M> type) {
         List<M> messages = new ArrayList<>();
-        for (Recording r : Recording.all()) {
+        for (RecordedMessage r : RecordedMessage.all()) {
             Message message = DaemonMessages.REGISTRY.decode(r.payload());
             if (type.isInstance(message)) {
                 messages.add(type.cast(message));

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A request to a bucket of an S3 gateway. The state is that of the whole bucket: its omap has the ETag of each object
  * by the object's key. The result of a write is the status of the response.
  */
-public sealed interface BucketOp extends Operation {
+public sealed interface BucketOp extends ModeledOperation {
     /** The result of a read from a bucket that does not exist. */
     Result NO_BUCKET = new Result(0, ObjectState.ABSENT);
 

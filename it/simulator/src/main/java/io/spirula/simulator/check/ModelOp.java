@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** An operation of the workload, in two forms: as it is sent to an OSD, and as a simple model of its effect. */
-public sealed interface ModelOp extends Operation {
+public sealed interface ModelOp extends ModeledOperation {
     /** The result of an operation on an object that does not exist. */
     Result NOT_THERE = Result.of(-Errno.ENOENT);
 
@@ -49,10 +49,10 @@ public sealed interface ModelOp extends Operation {
     record AppendIf(Bytes name, Bytes expected, Bytes data) implements ModelOp {}
 
     /** A full write with assert_exists: overwrites an object only if it exists. */
-    record WriteIfThere(Bytes data) implements ModelOp {}
+    record WriteIfExists(Bytes data) implements ModelOp {}
 
     /** Several sub-operations in one request, at least one of which writes. If one fails, the request has no effect. */
-    record Compound(List<RequestPart> parts) implements ModelOp {}
+    record Compound(List<SubOp> parts) implements ModelOp {}
 
     record Remove() implements ModelOp {}
 
@@ -79,7 +79,7 @@ public sealed interface ModelOp extends Operation {
                                 .withAttributes(all -> all.put(a.name, a.data))
                                 .withOmap(all -> all.put(a.name, a.data)))
                         : new Effect(before, Result.of(-Errno.ECANCELED));
-            case WriteIfThere w -> ifThere(before, before.withData(w.data));
+            case WriteIfExists w -> ifThere(before, before.withData(w.data));
             case Compound c -> allOrNothing(before, c.parts);
             case Remove r -> ifThere(before, ObjectState.ABSENT);
             case Read r -> new Effect(before, before.exists() ? new Result(0, before) : NOT_THERE);
@@ -94,9 +94,9 @@ public sealed interface ModelOp extends Operation {
         return before.exists() ? done(after) : new Effect(before, NOT_THERE);
     }
 
-    private static Effect allOrNothing(ObjectState before, List<RequestPart> parts) {
+    private static Effect allOrNothing(ObjectState before, List<SubOp> parts) {
         ObjectState now = before;
-        for (RequestPart part : parts) {
+        for (SubOp part : parts) {
             Effect effect = part.on(before, now);
             if (effect.result().code() < 0) {
                 return new Effect(before, effect.result());
@@ -152,7 +152,7 @@ public sealed interface ModelOp extends Operation {
         return io.operate(object, op).thenApply(result -> {
             Bytes contents = result.get(data).compact();
             TreeMap<Bytes, Bytes> named = compact(result.get(attributes));
-            named.computeIfPresent(RequestPart.VERSION, (name, value) -> RequestPart.versionNumber(value));
+            named.computeIfPresent(SubOp.VERSION, (name, value) -> SubOp.versionNumber(value));
             TreeMap<Bytes, Bytes> pairs = compact(result.get(omap).entries());
             return new Result(0, new ObjectState(true, contents, named, pairs));
         });
@@ -183,7 +183,7 @@ public sealed interface ModelOp extends Operation {
                         .append(a.data)
                         .setXattr(a.name.utf8(), a.data)
                         .setOmap(Map.of(a.name, a.data));
-            case WriteIfThere w -> op.assertExists().writeFull(w.data);
+            case WriteIfExists w -> op.assertExists().writeFull(w.data);
             case Compound c -> {
                 c.parts.forEach(part -> part.addTo(op));
                 yield op;

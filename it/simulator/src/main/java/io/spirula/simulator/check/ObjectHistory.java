@@ -28,17 +28,17 @@ public final class ObjectHistory {
      * @param done the writes that have taken effect and were not answered yet, with the reply that each must get
      * @param seen the possible results of each read in progress
      */
-    private record Past(
+    private record Linearization(
             ObjectState state,
-            SortedMap<Integer, Operation.Result> done,
-            SortedMap<Integer, Set<Operation.Result>> seen) {
-        boolean allows(int id, Operation.Result result) {
+            SortedMap<Integer, ModeledOperation.Result> done,
+            SortedMap<Integer, Set<ModeledOperation.Result>> seen) {
+        boolean allows(int id, ModeledOperation.Result result) {
             return result.equals(done.get(id))
                     || seen.getOrDefault(id, Set.of()).contains(result);
         }
     }
 
-    private record Started(String client, Operation op) {}
+    private record InFlightOp(String client, ModeledOperation op) {}
 
     private static final int LAST_EVENTS = 30;
     /**
@@ -51,9 +51,9 @@ public final class ObjectHistory {
 
     private final String object;
     private final boolean inClientsOrder;
-    private final SortedMap<Integer, Started> underWay = new TreeMap<>();
+    private final SortedMap<Integer, InFlightOp> inFlight = new TreeMap<>();
     private final ArrayDeque<String> log = new ArrayDeque<>();
-    private Set<Past> pasts = Set.of(new Past(ObjectState.ABSENT, new TreeMap<>(), new TreeMap<>()));
+    private Set<Linearization> pasts = Set.of(new Linearization(ObjectState.ABSENT, new TreeMap<>(), new TreeMap<>()));
 
     /**
      * @param inClientsOrder whether a client's operations take effect in the order in which it began them. They do
@@ -70,24 +70,24 @@ public final class ObjectHistory {
      *
      * @param client the name of one process; operations of a crashed one may take effect after those of its successor
      */
-    public void begin(int id, String client, Operation op) {
-        underWay.put(id, new Started(client, op));
+    public void begin(int id, String client, ModeledOperation op) {
+        inFlight.put(id, new InFlightOp(client, op));
         note(id + " of " + client + " begins: " + op);
         if (!op.writes()) {
-            look();
+            observeReads();
         }
     }
 
     /** Adds the object's present states to the possible results of the reads in progress. */
-    private void look() {
-        Set<Past> looked = new LinkedHashSet<>();
+    private void observeReads() {
+        Set<Linearization> looked = new LinkedHashSet<>();
         pasts.forEach(past -> looked.add(looked(past)));
         pasts = merged(looked);
     }
 
     /** Returns the number of operations in progress. */
-    public int underWay() {
-        return underWay.size();
+    public int inFlight() {
+        return inFlight.size();
     }
 
     /**
@@ -95,10 +95,10 @@ public final class ObjectHistory {
      *
      * @throws SimulationFailure if the reply is not linearizable
      */
-    public void end(int id, Operation.Result result) {
+    public void end(int id, ModeledOperation.Result result) {
         note(id + " ends: " + result);
-        Set<Past> left = new LinkedHashSet<>();
-        for (Past past : expanded()) {
+        Set<Linearization> left = new LinkedHashSet<>();
+        for (Linearization past : expanded()) {
             if (past.allows(id, result)) {
                 left.add(without(id, past));
             }
@@ -107,11 +107,11 @@ public final class ObjectHistory {
             List<String> states = pasts.stream()
                     .map(p -> p.state + (p.done.isEmpty() ? "" : " with done " + p.done))
                     .toList();
-            throw new SimulationFailure("object " + object + ": " + underWay.get(id) + " was answered " + result
+            throw new SimulationFailure("object " + object + ": " + inFlight.get(id) + " was answered " + result
                     + ", which is not linearizable. Prior states:\n  " + String.join("\n  ", states)
                     + "\nRecent events:\n  " + String.join("\n  ", log));
         }
-        underWay.remove(id);
+        inFlight.remove(id);
         pasts = merged(left);
     }
 
@@ -119,10 +119,10 @@ public final class ObjectHistory {
      * Records that a client has stopped waiting for an operation. The operation may still take effect, even after the
      * client's later ones.
      */
-    public void giveUp(int id) {
+    public void stopWaiting(int id) {
         note(id + " is no longer awaited");
-        underWay.computeIfPresent(id, (i, started) -> new Started(started.client + " without " + i, started.op));
-        look(); // the client's later reads do not wait for it any more
+        inFlight.computeIfPresent(id, (i, started) -> new InFlightOp(started.client + " without " + i, started.op));
+        observeReads(); // the client's later reads do not wait for it any more
     }
 
     /**
@@ -131,9 +131,9 @@ public final class ObjectHistory {
      */
     public void abandon(int id) {
         note(id + " is abandoned");
-        Set<Past> left = new LinkedHashSet<>();
+        Set<Linearization> left = new LinkedHashSet<>();
         expanded().forEach(past -> left.add(without(id, past)));
-        underWay.remove(id);
+        inFlight.remove(id);
         pasts = merged(left);
     }
 
@@ -149,58 +149,58 @@ public final class ObjectHistory {
      * while others write, has more and more of them. With several reads in progress, merged histories allow
      * combinations of results that no single history has, so they are merged only if there are many.
      */
-    private Set<Past> merged(Set<Past> all) {
-        long reads = underWay.values().stream().filter(one -> !one.op.writes()).count();
+    private Set<Linearization> merged(Set<Linearization> all) {
+        long reads = inFlight.values().stream().filter(one -> !one.op.writes()).count();
         if (reads == 0 || reads > 1 && all.size() < MANY_PASTS) {
             return all;
         }
-        Map<Past, SortedMap<Integer, Set<Operation.Result>>> merged = new LinkedHashMap<>();
-        for (Past past : all) {
-            SortedMap<Integer, Set<Operation.Result>> seen =
-                    merged.computeIfAbsent(new Past(past.state, past.done, new TreeMap<>()), p -> new TreeMap<>());
+        Map<Linearization, SortedMap<Integer, Set<ModeledOperation.Result>>> merged = new LinkedHashMap<>();
+        for (Linearization past : all) {
+            SortedMap<Integer, Set<ModeledOperation.Result>> seen = merged.computeIfAbsent(
+                    new Linearization(past.state, past.done, new TreeMap<>()), p -> new TreeMap<>());
             past.seen.forEach((id, results) ->
                     seen.computeIfAbsent(id, i -> new HashSet<>()).addAll(results));
         }
-        Set<Past> pasts = new LinkedHashSet<>();
-        merged.forEach((past, seen) -> pasts.add(new Past(past.state, past.done, seen)));
+        Set<Linearization> pasts = new LinkedHashSet<>();
+        merged.forEach((past, seen) -> pasts.add(new Linearization(past.state, past.done, seen)));
         return pasts;
     }
 
-    private static Past without(int id, Past past) {
-        SortedMap<Integer, Operation.Result> done = new TreeMap<>(past.done);
+    private static Linearization without(int id, Linearization past) {
+        SortedMap<Integer, ModeledOperation.Result> done = new TreeMap<>(past.done);
         done.remove(id);
-        SortedMap<Integer, Set<Operation.Result>> seen = new TreeMap<>(past.seen);
+        SortedMap<Integer, Set<ModeledOperation.Result>> seen = new TreeMap<>(past.seen);
         seen.remove(id);
-        return new Past(past.state, done, seen);
+        return new Linearization(past.state, done, seen);
     }
 
     /** Returns the history with its object state added to the possible results of the reads in progress. */
-    private Past looked(Past past) {
-        SortedMap<Integer, Set<Operation.Result>> seen = new TreeMap<>(past.seen);
-        for (Map.Entry<Integer, Started> e : underWay.entrySet()) {
+    private Linearization looked(Linearization past) {
+        SortedMap<Integer, Set<ModeledOperation.Result>> seen = new TreeMap<>(past.seen);
+        for (Map.Entry<Integer, InFlightOp> e : inFlight.entrySet()) {
             if (!e.getValue().op.writes() && isNext(e.getKey(), e.getValue().client, past)) {
-                Set<Operation.Result> all = new HashSet<>(seen.getOrDefault(e.getKey(), Set.of()));
+                Set<ModeledOperation.Result> all = new HashSet<>(seen.getOrDefault(e.getKey(), Set.of()));
                 all.add(e.getValue().op.on(past.state).result());
                 seen.put(e.getKey(), all);
             }
         }
-        return new Past(past.state, past.done, seen);
+        return new Linearization(past.state, past.done, seen);
     }
 
     /**
      * Returns all histories that are reachable if any of the writes in progress take effect, in any permitted order.
      */
-    private Set<Past> expanded() {
-        Set<Past> all = new LinkedHashSet<>(pasts);
-        ArrayDeque<Past> todo = new ArrayDeque<>(pasts);
+    private Set<Linearization> expanded() {
+        Set<Linearization> all = new LinkedHashSet<>(pasts);
+        ArrayDeque<Linearization> todo = new ArrayDeque<>(pasts);
         while (!todo.isEmpty()) {
-            Past past = todo.remove();
-            for (Map.Entry<Integer, Started> e : underWay.entrySet()) {
+            Linearization past = todo.remove();
+            for (Map.Entry<Integer, InFlightOp> e : inFlight.entrySet()) {
                 if (e.getValue().op.writes() && isNext(e.getKey(), e.getValue().client, past)) {
-                    Operation.Effect effect = e.getValue().op.on(past.state);
-                    SortedMap<Integer, Operation.Result> done = new TreeMap<>(past.done);
+                    ModeledOperation.Effect effect = e.getValue().op.on(past.state);
+                    SortedMap<Integer, ModeledOperation.Result> done = new TreeMap<>(past.done);
                     done.put(e.getKey(), effect.result());
-                    Past next = looked(new Past(effect.next(), done, past.seen));
+                    Linearization next = looked(new Linearization(effect.next(), done, past.seen));
                     if (all.add(next)) {
                         todo.add(next);
                     }
@@ -214,12 +214,12 @@ public final class ObjectHistory {
     }
 
     /** Returns whether an operation may take effect next: it has not yet, and all earlier writes of its client have. */
-    private boolean isNext(int id, String client, Past past) {
+    private boolean isNext(int id, String client, Linearization past) {
         if (past.done.containsKey(id)) {
             return false;
         }
-        for (Map.Entry<Integer, Started> e : underWay.headMap(id).entrySet()) {
-            Started earlier = e.getValue();
+        for (Map.Entry<Integer, InFlightOp> e : inFlight.headMap(id).entrySet()) {
+            InFlightOp earlier = e.getValue();
             if (inClientsOrder
                     && earlier.client.equals(client)
                     && earlier.op.writes()

@@ -30,14 +30,14 @@ public final class ReplicaComparison {
      * @throws SimulationFailure with the first difference
      */
     public static void compare(SimCluster cluster) {
-        for (Map.Entry<PgId, PgStats> group : cluster.pgMap().pgs().entrySet()) {
-            PeeringMap members = PeeringMap.of(cluster.osdMap(), group.getKey());
+        for (Map.Entry<PgId, PgStats> pg : cluster.pgMap().pgs().entrySet()) {
+            PeeringMap members = PeeringMap.of(cluster.osdMap(), pg.getKey());
             if (members.redundancy() instanceof StripeLayout layout) {
-                new ShardComparison(cluster, group.getKey(), layout, members.acting()).compare();
+                new ShardComparison(cluster, pg.getKey(), layout, members.acting()).compare();
                 continue;
             }
-            ShardPgId id = ShardPgId.replica(group.getKey());
-            List<Integer> acting = group.getValue().mapping().acting();
+            ShardPgId id = ShardPgId.replica(pg.getKey());
+            List<Integer> acting = pg.getValue().mapping().acting();
             int first = acting.getFirst();
             var expected = contents(cluster.osds().get(first).store(), id);
             for (int osd : acting.subList(1, acting.size())) {

@@ -35,7 +35,7 @@ public final class WatchHistory {
     private static final int USUAL_SECONDS = 30;
 
     /** The state of one client process's watch on the object, as the checker tracks it. */
-    public final class OneWatch {
+    public final class TrackedWatch {
         private final String process;
         private final long client;
         private final int seconds;
@@ -50,7 +50,7 @@ public final class WatchHistory {
         private @Nullable Watch watch;
         private boolean over;
 
-        private OneWatch(String process, long client, int seconds) {
+        private TrackedWatch(String process, long client, int seconds) {
             this.process = process;
             this.client = client;
             this.seconds = seconds == 0 ? USUAL_SECONDS : seconds;
@@ -76,7 +76,7 @@ public final class WatchHistory {
         /**
          * Updates the time at which the OSD last confirmed the watch. Called after each event of the client's process.
          */
-        public void look() {
+        public void updateConfirmedTime() {
             if (isEstablished()) {
                 try {
                     confirmedNanos = simulation.nowNanos()
@@ -169,7 +169,7 @@ public final class WatchHistory {
 
     private final Simulation simulation;
     private final String object;
-    private final List<OneWatch> watches = new ArrayList<>();
+    private final List<TrackedWatch> watches = new ArrayList<>();
     private final ArrayDeque<String> log = new ArrayDeque<>();
 
     public WatchHistory(Simulation simulation, String object) {
@@ -181,29 +181,29 @@ public final class WatchHistory {
      * @param client the process's number in the cluster
      * @param seconds the requested timeout; 0 for the OSD's default
      */
-    public OneWatch begin(String process, long client, int seconds) {
-        OneWatch watch = new OneWatch(process, client, seconds);
+    public TrackedWatch begin(String process, long client, int seconds) {
+        TrackedWatch watch = new TrackedWatch(process, client, seconds);
         watches.add(watch);
         return watch;
     }
 
     /** Returns the watches on the object that are established and have not ended. */
-    public List<OneWatch> established() {
-        return watches.stream().filter(OneWatch::isEstablished).toList();
+    public List<TrackedWatch> established() {
+        return watches.stream().filter(TrackedWatch::isEstablished).toList();
     }
 
     /**
      * Checks that a completed notify has reached each live watcher, or reports it as missed. {@code before} contains
      * the watches at the start of the notify.
      */
-    public void completed(String process, Bytes asked, List<OneWatch> before, NotifyReplies replies) {
+    public void completed(String process, Bytes asked, List<TrackedWatch> before, NotifyReplies replies) {
         note(process + "'s notification " + asked + " is complete: " + replies);
         for (NotifyReplies.Reply reply : replies.replies()) {
             if (!reply.payload().equals(asked)) {
                 fail("a watcher answered " + reply.payload() + " to " + asked);
             }
         }
-        for (OneWatch watch : before) {
+        for (TrackedWatch watch : before) {
             boolean answered = replies.replies().stream().anyMatch(r -> watch.is(r.watcher()));
             if (answered && !watch.texts.contains(asked)) {
                 fail(watch + " answered " + asked + " without receiving it");
@@ -215,9 +215,9 @@ public final class WatchHistory {
     }
 
     /** Checks the object's list of watchers. {@code before} contains the watches at the time of the request. */
-    public void listed(List<OneWatch> before, List<ListWatchersResponse.Watcher> list) {
+    public void listed(List<TrackedWatch> before, List<ListWatchersResponse.Watcher> list) {
         note("listed: " + list);
-        for (OneWatch watch : before) {
+        for (TrackedWatch watch : before) {
             if (watch.isFresh() && !watch.isIn(list)) {
                 fail(watch + " is not in " + list);
             }
@@ -225,7 +225,7 @@ public final class WatchHistory {
     }
 
     /** Checks that a watch is no longer listed after an OSD has acknowledged its unwatch. */
-    public void listedAfterEnd(OneWatch ended, List<ListWatchersResponse.Watcher> list) {
+    public void listedAfterEnd(TrackedWatch ended, List<ListWatchersResponse.Watcher> list) {
         if (ended.isIn(list)) {
             fail(ended + " has been ended and is in " + list);
         }
@@ -233,7 +233,7 @@ public final class WatchHistory {
 
     /** Returns whether a list contains exactly the current watches. */
     public boolean isExactly(List<ListWatchersResponse.Watcher> list) {
-        List<OneWatch> now = established();
+        List<TrackedWatch> now = established();
         return list.size() == now.size() && now.stream().allMatch(w -> w.isIn(list));
     }
 

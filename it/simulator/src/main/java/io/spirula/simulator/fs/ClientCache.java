@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.Message;
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientCapRelease;
 import io.spirula.common.message.cephfs.ClientCaps;
@@ -20,9 +20,9 @@ import io.spirula.common.message.cephfs.FileSize;
 import io.spirula.common.message.cephfs.FileTimes;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.InodeStat;
-import io.spirula.common.message.cephfs.Listing;
 import io.spirula.common.message.cephfs.MdsOp;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
+import io.spirula.common.message.cephfs.ReaddirPage;
 import io.spirula.simulator.SimulationFailure;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientCache {
     /** A cached inode. */
-    static final class Node {
+    static final class CachedInode {
         final long ino;
         long directory = FilePath.ROOT_INO;
 
@@ -60,7 +60,7 @@ final class ClientCache {
          * The non-auth capabilities by rank, left from ranks that were authoritative for the inode before. They grant
          * nothing.
          */
-        private final Map<Integer, Remnant> remnants = new TreeMap<>();
+        private final Map<Integer, NonAuthCap> remnants = new TreeMap<>();
 
         long capId;
         int caps;
@@ -70,7 +70,7 @@ final class ClientCache {
         int dirty;
         long maxSize;
         long wantedMaxSize;
-        Ownership owner = new Ownership(0, 0, 0);
+        ModeAndOwner owner = new ModeAndOwner(0, 0, 0);
         FileSize size = FileSize.EMPTY;
         InlineData inline = InlineData.OMITTED;
         Bytes name = Bytes.EMPTY;
@@ -78,7 +78,7 @@ final class ClientCache {
         /** The tasks to run when the dirty attributes are durable. */
         final List<Runnable> whenFlushed = new ArrayList<>();
 
-        Node(long ino) {
+        CachedInode(long ino) {
             this.ino = ino;
         }
 
@@ -86,25 +86,25 @@ final class ClientCache {
             return (caps & bits) == bits;
         }
 
-        private ClientCaps.State state(int flushed) {
-            return new ClientCaps.State(ino, 0, capId, seq, replySeq, caps, wanted, flushed);
+        private ClientCaps.CapState state(int flushed) {
+            return new ClientCaps.CapState(ino, 0, capId, seq, replySeq, caps, wanted, flushed);
         }
     }
 
-    private record Remnant(long id, int seq) {}
+    private record NonAuthCap(long id, int seq) {}
 
-    private record Key(long directory, Bytes name) {}
+    private record DentryKey(long directory, Bytes name) {}
 
     /** @param covered whether the directory's capability Fs has been held since the name was learnt */
-    private record Name(long ino, int rank, long leaseEndNanos, boolean covered) {
-        Name withoutLease() {
-            return new Name(ino, rank, 0, covered);
+    private record CachedDentry(long ino, int rank, long leaseEndNanos, boolean covered) {
+        CachedDentry withoutLease() {
+            return new CachedDentry(ino, rank, 0, covered);
         }
     }
 
-    private record Flush(ClientCaps message, List<Runnable> then) {}
+    private record CapFlush(ClientCaps message, List<Runnable> then) {}
 
-    final Map<Long, Node> nodes = new TreeMap<>();
+    final Map<Long, CachedInode> nodes = new TreeMap<>();
 
     /** Whether a migration may end the capabilities of open files, because they exceed a limit. */
     boolean mayLoseOpenFiles;
@@ -112,8 +112,8 @@ final class ClientCache {
     /** Whether the client behaves like the kernel client (Linux's fs/ceph) instead of libcephfs. */
     boolean isKernel;
 
-    private final Map<Key, Name> names = new LinkedHashMap<>();
-    private final NavigableMap<Long, Flush> flushes = new TreeMap<>();
+    private final Map<DentryKey, CachedDentry> names = new LinkedHashMap<>();
+    private final NavigableMap<Long, CapFlush> flushes = new TreeMap<>();
     private final BiConsumer<Integer, Message> send;
     private final BooleanSupplier isLost;
     private long lastFlush;
@@ -131,16 +131,17 @@ final class ClientCache {
      * Returns the cached inode of a dentry if a lease or the directory's Fs capability still covers it, or else null.
      */
     @Nullable
-    Node find(long directory, Bytes name, long nowNanos, IntPredicate isValid) {
-        Name known = names.get(new Key(directory, name));
-        Node node = known != null && (known.covered || nowNanos < known.leaseEndNanos) && isValid.test(known.rank)
-                ? nodes.get(known.ino)
-                : null;
+    CachedInode find(long directory, Bytes name, long nowNanos, IntPredicate isValid) {
+        CachedDentry known = names.get(new DentryKey(directory, name));
+        CachedInode node =
+                known != null && (known.covered || nowNanos < known.leaseEndNanos) && isValid.test(known.rank)
+                        ? nodes.get(known.ino)
+                        : null;
         return node != null && isValid.test(node.rank) ? node : null;
     }
 
     void forget(long directory, Bytes name) {
-        names.remove(new Key(directory, name));
+        names.remove(new DentryKey(directory, name));
     }
 
     void take(int rank, ClientReply reply, long sentNanos) {
@@ -148,30 +149,32 @@ final class ClientCache {
         if (target != null && target.snap() != InodeStat.HEAD) {
             return;
         }
-        Node node = target == null ? null : take(rank, target);
+        CachedInode node = target == null ? null : take(rank, target);
         if (node != null && reply.code() == MdsOp.READDIR.code()) {
-            Listing.CODEC.fromBytes(reply.extra()).entries().forEach(entry -> take(rank, entry.inode()));
+            ReaddirPage.CODEC.fromBytes(reply.extra()).entries().forEach(entry -> take(rank, entry.inode()));
         }
         ClientReply.Dentry dentry = reply.dentry();
         if (dentry != null && dentry.directory().snap() == InodeStat.HEAD) {
-            Node directory = take(rank, dentry.directory());
-            var key = new Key(directory.ino, dentry.name());
+            CachedInode directory = take(rank, dentry.directory());
+            var key = new DentryKey(directory.ino, dentry.name());
             names.remove(key);
             if (node != null) {
                 node.directory = directory.ino;
                 node.name = dentry.name();
                 long leaseEnd = sentNanos + dentry.lease().durationMs() * 1_000_000L;
                 names.put(
-                        key, new Name(node.ino, rank, leaseEnd, directory.rank == rank && directory.has(FILE_SHARED)));
+                        key,
+                        new CachedDentry(
+                                node.ino, rank, leaseEnd, directory.rank == rank && directory.has(FILE_SHARED)));
             }
         }
     }
 
-    private Node take(int rank, InodeStat stat) {
-        Node node = nodes.computeIfAbsent(stat.ino(), Node::new);
-        InodeStat.Grant cap = stat.cap();
+    private CachedInode take(int rank, InodeStat stat) {
+        CachedInode node = nodes.computeIfAbsent(stat.ino(), CachedInode::new);
+        InodeStat.CapGrant cap = stat.cap();
         int before = node.rank;
-        if (cap.caps() != 0 && add(node, rank, new Remnant(cap.id(), cap.seq()), cap.migrateSeq(), cap.caps())) {
+        if (cap.caps() != 0 && add(node, rank, new NonAuthCap(cap.id(), cap.seq()), cap.migrateSeq(), cap.caps())) {
             expect(before == rank || flushesOf(node).isEmpty(), "a flush is never acknowledged", node);
             node.wanted |= cap.wanted();
             take(node, cap.seq(), cap.caps(), stat.owner(), stat.size());
@@ -180,8 +183,8 @@ final class ClientCache {
     }
 
     /** Adds or replaces a rank's capability. Returns whether it is the authoritative one. */
-    private boolean add(Node node, int rank, Remnant cap, int migrateSeq, int bits) {
-        Remnant old = node.rank == rank ? new Remnant(node.capId, node.seq) : node.remnants.remove(rank);
+    private boolean add(CachedInode node, int rank, NonAuthCap cap, int migrateSeq, int bits) {
+        NonAuthCap old = node.rank == rank ? new NonAuthCap(node.capId, node.seq) : node.remnants.remove(rank);
         expect(old == null || old.id == cap.id || old.seq < cap.seq, "a capability changes its id", node);
         if (node.rank >= 0 && node.rank != rank) {
             boolean isNewer = migrateSeq > node.migrateSeq;
@@ -190,7 +193,7 @@ final class ClientCache {
                 node.remnants.put(rank, cap);
                 return false;
             }
-            node.remnants.put(node.rank, new Remnant(node.capId, node.seq));
+            node.remnants.put(node.rank, new NonAuthCap(node.capId, node.seq));
         }
         node.rank = rank;
         node.migrateSeq = migrateSeq;
@@ -199,7 +202,7 @@ final class ClientCache {
         return true;
     }
 
-    private void expect(boolean condition, String otherwise, Node node) {
+    private void expect(boolean condition, String otherwise, CachedInode node) {
         if (!condition && !isLost.getAsBoolean()) {
             throw new SimulationFailure(otherwise + " on " + node.name + " (0x" + Long.toHexString(node.ino)
                     + ") of rank " + node.rank + ", which is wanted with " + CapBits.text(node.wanted) + " and has "
@@ -207,13 +210,13 @@ final class ClientCache {
         }
     }
 
-    private List<Flush> flushesOf(Node node) {
+    private List<CapFlush> flushesOf(CachedInode node) {
         return flushes.values().stream()
                 .filter(f -> f.message.cap().ino() == node.ino)
                 .toList();
     }
 
-    private void take(Node node, int seq, int caps, Ownership owner, FileSize size) {
+    private void take(CachedInode node, int seq, int caps, ModeAndOwner owner, FileSize size) {
         boolean flushing = flushes.values().stream()
                 .anyMatch(f ->
                         f.message.cap().ino() == node.ino && f.message.cap().dirty() != FILE_WRITE);
@@ -228,16 +231,17 @@ final class ClientCache {
         node.size = isCut || size.bytes() > node.size.bytes() ? size : node.size;
         node.seq = seq;
         node.caps = caps;
-        if (node.owner.type() == Ownership.DIRECTORY && !node.has(FILE_SHARED)) {
-            names.replaceAll((key, known) ->
-                    key.directory == node.ino ? new Name(known.ino, known.rank, known.leaseEndNanos, false) : known);
+        if (node.owner.type() == ModeAndOwner.DIRECTORY && !node.has(FILE_SHARED)) {
+            names.replaceAll((key, known) -> key.directory == node.ino
+                    ? new CachedDentry(known.ino, known.rank, known.leaseEndNanos, false)
+                    : known);
         }
     }
 
     void handle(int rank, ClientCaps message) {
-        ClientCaps.State cap = message.cap();
-        ClientCaps.Attributes told = message.inode();
-        Node node = nodes.get(cap.ino());
+        ClientCaps.CapState cap = message.cap();
+        ClientCaps.CapInodeAttributes told = message.inode();
+        CachedInode node = nodes.get(cap.ino());
         if (message.op() == ClientCaps.FLUSH_ACK) {
             if (node != null && node.rank == rank) {
                 acknowledged(node, message);
@@ -251,8 +255,8 @@ final class ClientCache {
         } else if (message.op() == ClientCaps.EXPORT) {
             exported(rank, node, cap.id(), message.move());
         } else if (message.op() == ClientCaps.IMPORT) {
-            ClientCaps.Move move = message.move();
-            boolean isCurrent = add(node, rank, new Remnant(cap.id(), cap.seq()), move.migrateSeq(), cap.caps());
+            ClientCaps.CapPeer move = message.move();
+            boolean isCurrent = add(node, rank, new NonAuthCap(cap.id(), cap.seq()), move.migrateSeq(), cap.caps());
             node.remnants.computeIfPresent(move.rank(), (r, old) -> old.id == move.id() ? null : old);
             expect(isCurrent, "an import is not authoritative", node);
             take(node, cap.seq(), cap.caps(), told.owner(), told.size());
@@ -268,8 +272,8 @@ final class ClientCache {
         }
     }
 
-    private void acknowledged(Node node, ClientCaps message) {
-        Flush flush = flushes.get(message.tid());
+    private void acknowledged(CachedInode node, ClientCaps message) {
+        CapFlush flush = flushes.get(message.tid());
         if (flush != null) {
             long oldest = flushesOf(node).getFirst().message.tid();
             expect(oldest == message.tid(), "an acknowledgement overtakes another", node);
@@ -278,21 +282,21 @@ final class ClientCache {
         }
     }
 
-    private void exported(int rank, Node node, long id, ClientCaps.Move move) {
+    private void exported(int rank, CachedInode node, long id, ClientCaps.CapPeer move) {
         expect((move.id() == 0) == (move.rank() < 0), "clients disagree on whether a capability ends", node);
         node.remnants.computeIfPresent(rank, (r, old) -> old.id == id ? null : old);
         if (node.rank == rank && node.capId == id) {
             expect(mayLoseOpenFiles || move.id() != 0 || isUnused(node), "a capability ends that is in use", node);
             expect(node.caps <= PIN || move.id() == 0, "issued capabilities move to another rank", node);
             if (move.id() != 0) {
-                node.remnants.putIfAbsent(move.rank(), new Remnant(move.id(), 0));
+                node.remnants.putIfAbsent(move.rank(), new NonAuthCap(move.id(), 0));
             }
             node.rank = -1;
             take(node, 0, 0, node.owner, node.size);
         }
     }
 
-    private boolean isUnused(Node node) {
+    private boolean isUnused(CachedInode node) {
         return node.dirty == 0
                 && (node.wanted & ANY_FILE) == 0
                 && flushesOf(node).isEmpty();
@@ -301,7 +305,7 @@ final class ClientCache {
     /** Drops the capabilities of a session that has ended. Returns whether none of them was in use. */
     boolean closed(int rank) {
         boolean unused = true;
-        for (Node node : nodes.values()) {
+        for (CachedInode node : nodes.values()) {
             node.remnants.remove(rank);
             if (node.rank == rank) {
                 unused &= isUnused(node);
@@ -313,7 +317,8 @@ final class ClientCache {
     }
 
     void handle(int rank, ClientLease message) {
-        names.computeIfPresent(new Key(message.directory(), message.name()), (key, known) -> known.withoutLease());
+        names.computeIfPresent(
+                new DentryKey(message.directory(), message.name()), (key, known) -> known.withoutLease());
         send.accept(rank, new ClientLease(ClientLease.RELEASE, message.directory(), message.seq(), 0, message.name()));
     }
 
@@ -321,8 +326,8 @@ final class ClientCache {
      * Returns the capability releases to embed in a request. The kernel client releases Fs on a directory with a
      * request that changes it, unless it has Fx.
      */
-    List<ClientRequest.Release> releaseFor(int rank, ClientRequest request) {
-        Node node = nodes.get(request.path().ino());
+    List<ClientRequest.CapRelease> releaseFor(int rank, ClientRequest request) {
+        CachedInode node = nodes.get(request.path().ino());
         boolean changesNames = request.op() == MdsOp.CREATE || request.op() == MdsOp.RENAME;
         if (!isKernel
                 || !changesNames
@@ -332,23 +337,23 @@ final class ClientCache {
             return List.of();
         }
         take(node, node.seq, node.caps & ~FILE_SHARED, node.owner, node.size);
-        return List.of(new ClientRequest.Release(
+        return List.of(new ClientRequest.CapRelease(
                 node.ino, node.capId, node.caps, node.wanted, node.seq, node.replySeq, 0, Bytes.EMPTY));
     }
 
     /** Sends the MDS a cap update with the held and wanted capabilities of an inode, and flushes its dirty metadata. */
-    void update(Node node) {
+    void update(CachedInode node) {
         FileTimes times = FileTimes.at(Instant.EPOCH);
         FileSize size = isKernel ? new FileSize(node.size.bytes(), 0, 0) : node.size;
-        var attributes = new ClientCaps.Attributes(
+        var attributes = new ClientCaps.CapInodeAttributes(
                 node.owner, 1, 0, Bytes.EMPTY, size, times, FileLayout.NONE, node.inline, 0, -1, -1);
         long oldest = flushes.isEmpty() ? lastFlush + 1 : flushes.firstKey();
         long tid = node.dirty == 0 ? 0 : ++lastFlush;
-        ClientCaps.State state = node.state(node.dirty);
+        ClientCaps.CapState state = node.state(node.dirty);
         var message = new ClientCaps(
-                tid, ClientCaps.UPDATE, state, 0, attributes, node.wantedMaxSize, 0, oldest, Caller.ROOT, 0);
+                tid, ClientCaps.UPDATE, state, 0, attributes, node.wantedMaxSize, 0, oldest, CallerCredentials.ROOT, 0);
         if (node.dirty != 0) {
-            flushes.put(lastFlush, new Flush(message, List.copyOf(node.whenFlushed)));
+            flushes.put(lastFlush, new CapFlush(message, List.copyOf(node.whenFlushed)));
         }
         node.dirty = 0;
         node.whenFlushed.clear();
@@ -362,7 +367,7 @@ final class ClientCache {
                 .filter(node -> !isUnused(node))
                 .forEach(node -> kept.addAll(List.of(node.ino, node.directory)));
         Map<Integer, List<ClientCapRelease.Item>> released = new TreeMap<>();
-        for (Node node : List.copyOf(nodes.values())) {
+        for (CachedInode node : List.copyOf(nodes.values())) {
             if (!kept.contains(node.ino)) {
                 nodes.remove(node.ino);
                 released.computeIfAbsent(node.rank, rank -> new ArrayList<>())
@@ -375,20 +380,30 @@ final class ClientCache {
         released.forEach((rank, items) -> send.accept(rank, new ClientCapRelease(items, 0)));
     }
 
-    private void repeat(Flush flush) {
+    private void repeat(CapFlush flush) {
         ClientCaps old = flush.message;
-        Node node = requireNonNull(nodes.get(old.cap().ino()));
-        ClientCaps.State state = node.state(old.cap().dirty());
+        CachedInode node = requireNonNull(nodes.get(old.cap().ino()));
+        ClientCaps.CapState state = node.state(old.cap().dirty());
         send.accept(
                 node.rank,
-                new ClientCaps(old.tid(), old.op(), state, 0, old.inode(), 0, 0, flushes.firstKey(), Caller.ROOT, 0));
+                new ClientCaps(
+                        old.tid(),
+                        old.op(),
+                        state,
+                        0,
+                        old.inode(),
+                        0,
+                        0,
+                        flushes.firstKey(),
+                        CallerCredentials.ROOT,
+                        0));
     }
 
     /** Sends the unacknowledged cap flushes and all capabilities to an MDS that takes over a rank. */
     void reconnect(int rank) {
-        List<ClientReconnect.Held> held = new ArrayList<>();
-        for (Node node : nodes.values()) {
-            Remnant remnant = node.remnants.computeIfPresent(rank, (r, old) -> new Remnant(old.id, 0));
+        List<ClientReconnect.ReconnectedCap> held = new ArrayList<>();
+        for (CachedInode node : nodes.values()) {
+            NonAuthCap remnant = node.remnants.computeIfPresent(rank, (r, old) -> new NonAuthCap(old.id, 0));
             if (node.rank == rank) {
                 node.seq = 0;
                 node.replySeq = 0;
@@ -399,7 +414,8 @@ final class ClientCache {
                 var path = new FilePath(node.directory, node.name);
                 long id = remnant == null ? node.capId : remnant.id;
                 int bits = remnant == null ? node.caps : PIN;
-                held.add(new ClientReconnect.Held(node.ino, path, id, node.wanted, bits, 1, List.of(), List.of(), 0));
+                held.add(new ClientReconnect.ReconnectedCap(
+                        node.ino, path, id, node.wanted, bits, 1, List.of(), List.of(), 0));
             }
         }
         names.replaceAll((key, known) -> known.rank == rank ? known.withoutLease() : known);

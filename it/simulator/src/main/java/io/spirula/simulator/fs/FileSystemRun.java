@@ -3,7 +3,7 @@ package io.spirula.simulator.fs;
 import static io.spirula.common.message.cephfs.CapBits.*;
 
 import io.spirula.common.message.cephfs.FilePath;
-import io.spirula.simulator.SeedRuns;
+import io.spirula.simulator.SeedRunner;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.SimHost;
 import io.spirula.simulator.SimOsd;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * have several ranks, between which subtrees move; their faults are mostly injected during a migration.
  */
 public final class FileSystemRun {
-    private static final Duration PATIENCE = Duration.ofMinutes(15);
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
     private static final int USERS = 3;
     private static final int FAULTS = 8;
 
@@ -41,10 +41,10 @@ public final class FileSystemRun {
     private final RandomGenerator random;
     private final SimCluster cluster;
     private final List<SimMds> servers = new ArrayList<>();
-    private final List<User> users = new ArrayList<>();
-    private final List<Register> owners = new ArrayList<>();
-    private @Nullable PinnedTree tree;
-    private Register size = new Register("size", List.of(FilePath.ROOT_INO));
+    private final List<FileWorkload> users = new ArrayList<>();
+    private final List<MonotonicRegister> owners = new ArrayList<>();
+    private @Nullable ExportPinWorkload tree;
+    private MonotonicRegister size = new MonotonicRegister("size", List.of(FilePath.ROOT_INO));
 
     private FileSystemRun(long seed) {
         simulation = new Simulation(seed);
@@ -80,8 +80,8 @@ public final class FileSystemRun {
 
     /** Runs {@code [--seed N] [--runs K] [--jobs J] [--keep-going] [--quiesce]}, and returns the exit code. */
     public static int run(List<String> words) {
-        SeedRuns seeds = SeedRuns.parse(words, "--quiesce");
-        SeedRuns.Result result = seeds.options().remove("--quiesce") != null
+        SeedRunner seeds = SeedRunner.parse(words, "--quiesce");
+        SeedRunner.Result result = seeds.options().remove("--quiesce") != null
                 ? seeds.run(
                         FileSystemRun::withQuiesce, seed -> "replay: it/simulator/simulate fs --quiesce --seed " + seed)
                 : seeds.run(FileSystemRun::of, seed -> "replay: it/simulator/simulate fs --seed " + seed);
@@ -101,18 +101,20 @@ public final class FileSystemRun {
                 simulation.runUntil(() -> servers.stream().anyMatch(SimMds::isMigrating), Duration.ofSeconds(15));
                 simulation.runFor(Duration.ofNanos(random.nextInt(1 << random.nextInt(20, 28))));
             }
-            strike();
+            injectFault();
             if (random.nextInt(3) > 0) {
                 long before = operations();
                 simulation.runUntil(() -> operations() > before + 30, Duration.ofSeconds(100));
             }
         }
         afterFaults.run();
-        await("the operations end", () -> users.stream().filter(User::stop).count() == users.size());
+        await(
+                "the operations end",
+                () -> users.stream().filter(FileWorkload::stop).count() == users.size());
         await("a daemon is active", () -> servers.stream().anyMatch(SimMds::isActive));
         servers.forEach(SimMds::restart);
         boolean[] done = {false};
-        User reader = newUser();
+        FileWorkload reader = newUser();
         reader.client.host.execute(() -> reader.readAll(0, () -> done[0] = true));
         await("a new client reads everything", () -> done[0] || reader.client.isLost());
         if (tree != null && !reader.client.isLost()) {
@@ -125,7 +127,7 @@ public final class FileSystemRun {
     }
 
     private long operations() {
-        return users.stream().mapToLong(User::operations).sum();
+        return users.stream().mapToLong(FileWorkload::operations).sum();
     }
 
     private void createFileSystem() {
@@ -135,15 +137,15 @@ public final class FileSystemRun {
         options.put("mds_log_segment_size", random.nextBoolean() ? "4096" : "65536");
         options.put("mds_cache_memory_limit", random.nextBoolean() ? "1024" : "1G");
         boolean hasRanks = random.nextInt(3) > 0;
-        var fs = new SimFileSystem(cluster, options, List.of(), hasRanks ? PinnedTree.MOST_RANKS + 1 : 2);
+        var fs = new SimFileSystem(cluster, options, List.of(), hasRanks ? ExportPinWorkload.MOST_RANKS + 1 : 2);
         servers.addAll(fs.servers);
         if (hasRanks) {
-            var first = new ModelClient(cluster, 0);
-            tree = new PinnedTree(simulation, fs, first);
+            var first = new SimCephFsClient(cluster, 0);
+            tree = new ExportPinWorkload(simulation, fs, first);
             size = tree.size;
             await(
                     "all ranks are active",
-                    () -> servers.stream().filter(SimMds::isActive).count() == PinnedTree.MOST_RANKS);
+                    () -> servers.stream().filter(SimMds::isActive).count() == ExportPinWorkload.MOST_RANKS);
             addUser(first).next();
         }
         fs.set("allow_standby_replay", Boolean.toString(random.nextBoolean()));
@@ -152,22 +154,22 @@ public final class FileSystemRun {
         }
     }
 
-    private User newUser() {
-        var client = new ModelClient(cluster, users.size());
+    private FileWorkload newUser() {
+        var client = new SimCephFsClient(cluster, users.size());
         return addUser(random.nextBoolean() ? client.asKernel() : client);
     }
 
-    private User addUser(ModelClient client) {
+    private FileWorkload addUser(SimCephFsClient client) {
         List<Long> directories = tree == null ? List.of(FilePath.ROOT_INO) : tree.directories;
-        users.add(new User(client, simulation.newRandom(), owners, size, directories));
+        users.add(new FileWorkload(client, simulation.newRandom(), owners, size, directories));
         return users.getLast();
     }
 
-    private ModelClient anyClient() {
+    private SimCephFsClient anyClient() {
         return users.get(users.size() - 1 - random.nextInt(USERS)).client;
     }
 
-    private void strike() {
+    private void injectFault() {
         List<SimMds> choice = Stream.of(
                         servers.stream().filter(SimMds::isMigrating).toList(),
                         servers.stream().filter(SimMds::isActive).toList())
@@ -211,22 +213,22 @@ public final class FileSystemRun {
     }
 
     private void await(String what, BooleanSupplier condition) {
-        if (!simulation.runUntil(condition, PATIENCE)) {
+        if (!simulation.runUntil(condition, TIMEOUT)) {
             throw new SimulationFailure("timed out waiting until " + what + "; " + cluster.state());
         }
     }
 
     private void checkCapabilities(SimHost host) {
-        for (User one : users) {
+        for (FileWorkload one : users) {
             if (one.client.host == host) {
                 users.stream().filter(other -> other != one).forEach(other -> compare(one.client, other.client));
             }
         }
     }
 
-    private static void compare(ModelClient one, ModelClient other) {
+    private static void compare(SimCephFsClient one, SimCephFsClient other) {
         one.cache.nodes.forEach((ino, mine) -> {
-            ClientCache.Node theirs = other.cache.nodes.get(ino);
+            ClientCache.CachedInode theirs = other.cache.nodes.get(ino);
             if (theirs != null
                     && (excludes(mine.caps, theirs.caps) || excludes(theirs.caps, mine.caps))
                     && one.mayUseCache(mine.rank)

@@ -4,8 +4,8 @@ import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.InodeStat;
-import io.spirula.common.message.cephfs.Listing;
 import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.message.cephfs.ReaddirPage;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.SimHost;
@@ -32,29 +32,29 @@ final class QuiesceOperator {
     private static final List<String> PINNED = List.of("a", "b", "a/inner", "spread", "spread/x");
 
     /** The time after which a round counts as stuck, because a daemon or the reader has failed. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration ROUND_TIMEOUT = Duration.ofSeconds(60);
 
-    private record File(long ino, int uid, long bytes, int links) {}
+    private record FileStat(long ino, int uid, long bytes, int links) {}
 
     private final SimCluster cluster;
     private final List<SimMds> servers;
-    private final List<User> users;
+    private final List<FileWorkload> users;
     private final RandomGenerator random;
     private final List<String> paths;
-    private ModelClient reader;
+    private SimCephFsClient reader;
     private Round round;
     private int rounds;
     private int releases;
     private boolean stopping;
 
     /** @param users a view of all users */
-    QuiesceOperator(SimCluster cluster, List<SimMds> servers, List<User> users, boolean hasPinnedTree) {
+    QuiesceOperator(SimCluster cluster, List<SimMds> servers, List<FileWorkload> users, boolean hasPinnedTree) {
         this.cluster = cluster;
         this.servers = servers;
         this.users = users;
         random = cluster.simulation().newRandom();
         paths = hasPinnedTree ? PINNED : List.of("");
-        reader = new ModelClient(cluster, 100);
+        reader = new SimCephFsClient(cluster, 100);
         round = new Round();
         cluster.later(Duration.ZERO, round::quiesce);
     }
@@ -87,7 +87,7 @@ final class QuiesceOperator {
         final Set<Long> writable = new TreeSet<>();
         boolean isQuiesced;
 
-        void observe(User user) {
+        void observe(FileWorkload user) {
             user.client.cache.nodes.forEach((ino, node) -> {
                 if (((node.caps | node.dirty) & CapBits.ANY_WRITE) != 0 && !user.client.isLost()) {
                     writable.add(ino);
@@ -108,7 +108,7 @@ final class QuiesceOperator {
         }
 
         void quiesce() {
-            cluster.later(PATIENCE, this::end);
+            cluster.later(ROUND_TIMEOUT, this::end);
             tell(inclusion(), outcome -> {
                 if (outcome.result() != 0 || random.nextInt(30) == 0) {
                     end();
@@ -125,7 +125,7 @@ final class QuiesceOperator {
          * Includes the set's roots again, as ceph-csi does, and then releases the set. The inclusion must not revive a
          * set whose quiesce was interrupted.
          */
-        void release(Map<String, File> first) {
+        void release(Map<String, FileStat> first) {
             tell(
                     inclusion(),
                     ignored -> walk(last -> {
@@ -139,8 +139,8 @@ final class QuiesceOperator {
                     }));
         }
 
-        void check(Map<String, File> first, Map<String, File> last) {
-            writable.retainAll(first.values().stream().map(File::ino).toList());
+        void check(Map<String, FileStat> first, Map<String, FileStat> last) {
+            writable.retainAll(first.values().stream().map(FileStat::ino).toList());
             if (!first.equals(last) || !writable.isEmpty()) {
                 cluster.simulation()
                         .fail(new SimulationFailure(id + " of " + members + " is released, but clients could change "
@@ -151,7 +151,7 @@ final class QuiesceOperator {
 
         void end() {
             if (round == this && !stopping) {
-                reader = reader.isLost() ? new ModelClient(cluster, 100 + rounds % 100) : reader;
+                reader = reader.isLost() ? new SimCephFsClient(cluster, 100 + rounds % 100) : reader;
                 round = new Round();
                 cluster.later(Duration.ofMillis(random.nextInt(4000)), round::quiesce);
             }
@@ -177,11 +177,11 @@ final class QuiesceOperator {
             }
         }
 
-        void walk(Consumer<Map<String, File>> then) {
+        void walk(Consumer<Map<String, FileStat>> then) {
             walk(new ArrayDeque<>(members), new TreeMap<>(), then);
         }
 
-        void walk(Deque<String> unread, Map<String, File> found, Consumer<Map<String, File>> then) {
+        void walk(Deque<String> unread, Map<String, FileStat> found, Consumer<Map<String, FileStat>> then) {
             String path = unread.poll();
             if (path == null) {
                 then.accept(found);
@@ -192,9 +192,9 @@ final class QuiesceOperator {
                 var _ = reader.call(MdsOp.READDIR, all, path, "", "")
                         .thenAccept(reply -> proceed(() -> {
                             if (reply.result() != 0) {
-                                found.put(path, new File(reply.result(), 0, 0, 0));
+                                found.put(path, new FileStat(reply.result(), 0, 0, 0));
                             } else {
-                                Listing.CODEC
+                                ReaddirPage.CODEC
                                         .fromBytes(reply.extra())
                                         .entries()
                                         .forEach(e -> add(path, e, unread, found));
@@ -204,12 +204,12 @@ final class QuiesceOperator {
             });
         }
 
-        void add(String directory, Listing.Entry entry, Deque<String> unread, Map<String, File> found) {
+        void add(String directory, ReaddirPage.Entry entry, Deque<String> unread, Map<String, FileStat> found) {
             InodeStat inode = entry.inode();
             String path = (directory.isEmpty() ? "" : directory + "/") + entry.name();
             found.put(
                     path,
-                    new File(inode.ino(), inode.owner().uid(), inode.size().bytes(), inode.links()));
+                    new FileStat(inode.ino(), inode.owner().uid(), inode.size().bytes(), inode.links()));
             if (inode.isDirectory()) {
                 unread.add(path);
             }

@@ -18,7 +18,7 @@ import java.util.Map;
 
 /** A file system with its metadata servers in a simulated cluster. Its calls step the simulation. */
 final class SimFileSystem {
-    static final Duration PATIENCE = Duration.ofMinutes(15);
+    static final Duration TIMEOUT = Duration.ofMinutes(15);
 
     final List<SimMds> servers = new ArrayList<>();
 
@@ -31,16 +31,16 @@ final class SimFileSystem {
 
     SimFileSystem(SimCluster cluster, Map<String, String> options, List<FsHook> hooks, int daemons) {
         simulation = cluster.simulation();
-        rados = simulation.await(cluster.connect(cluster.operator()), PATIENCE);
+        rados = simulation.await(cluster.connect(cluster.operator()), TIMEOUT);
         for (int i = 0; i < daemons; i++) {
             servers.add(new SimMds(cluster, i, options, hooks));
             register(servers.get(i).keyring());
         }
         for (String pool : List.of("metadata", "data")) {
-            simulation.await(rados.async().createPool(pool), PATIENCE);
+            simulation.await(rados.async().createPool(pool), TIMEOUT);
         }
         command(creation(), "");
-        set("session_timeout", Long.toString(ModelClient.SESSION_TIMEOUT.toSeconds()));
+        set("session_timeout", Long.toString(SimCephFsClient.SESSION_TIMEOUT.toSeconds()));
         servers.forEach(SimMds::restart);
     }
 
@@ -66,12 +66,12 @@ final class SimFileSystem {
     /** Removes the objects of the metadata pool whose names match a regular expression. */
     void remove(String pattern) {
         AsyncIoCtx metadata =
-                simulation.await(rados.async().ioCtx("metadata"), PATIENCE).async();
+                simulation.await(rados.async().ioCtx("metadata"), TIMEOUT).async();
         for (ObjectCursor at = ObjectCursor.START; !at.isEnd(); ) {
-            AsyncIoCtx.Listing page = simulation.await(metadata.list(at, 1000), PATIENCE);
+            AsyncIoCtx.Listing page = simulation.await(metadata.list(at, 1000), TIMEOUT);
             page.objects().stream()
                     .filter(object -> object.name().utf8().matches(pattern))
-                    .forEach(object -> simulation.await(metadata.remove(object.name()), PATIENCE));
+                    .forEach(object -> simulation.await(metadata.remove(object.name()), TIMEOUT));
             at = page.next();
         }
     }
@@ -88,7 +88,7 @@ final class SimFileSystem {
 
     void command(Json command, String input) {
         CommandResult result = simulation.await(
-                rados.async().monCommand(Json.render(command, "json").utf8(), Bytes.of(input)), PATIENCE);
+                rados.async().monCommand(Json.render(command, "json").utf8(), Bytes.of(input)), TIMEOUT);
         if (result.code() != 0) {
             throw new SimulationFailure("a command fails: " + result);
         }

@@ -20,60 +20,60 @@ final class HostFaults {
      * injections only remove some records, as the rebuild of a damaged database does. The other replicas are complete
      * when it happens.
      */
-    static void loseDisk(Stage stage, RandomGenerator random) {
-        SimOsd osd = stage.anyOsd(random);
+    static void loseDisk(FaultContext context, RandomGenerator random) {
+        SimOsd osd = context.anyOsd(random);
         osd.crash();
         if (random.nextBoolean()) {
-            stage.note("osd." + osd.id() + " loses records");
+            context.note("osd." + osd.id() + " loses records");
             osd.loseRecords(random);
-            stage.damage(Stage.aWhile(random, 40), osd::restart);
+            context.damage(FaultContext.randomDuration(random, 40), osd::restart);
             return;
         }
-        stage.note("osd." + osd.id() + " loses its disk");
+        context.note("osd." + osd.id() + " loses its disk");
         osd.replaceDisk();
         if (random.nextBoolean()) {
-            stage.later(
+            context.later(
                     Duration.ofSeconds(2),
-                    () -> stage.command("osd lost", "id", osd.id(), "yes_i_really_mean_it", true));
+                    () -> context.command("osd lost", "id", osd.id(), "yes_i_really_mean_it", true));
         }
-        stage.damage(Stage.aWhile(random, 40), () -> {
-            stage.note("osd." + osd.id() + " starts on an empty disk");
+        context.damage(FaultContext.randomDuration(random, 40), () -> {
+            context.note("osd." + osd.id() + " starts on an empty disk");
             osd.restart();
         });
     }
 
     /** Shrinks an OSD's disk for a while, so that it is nearfull, backfillfull or full. */
-    static void fillDisk(Stage stage, RandomGenerator random) {
-        SimOsd osd = stage.anyOsd(random);
+    static void fillDisk(FaultContext context, RandomGenerator random) {
+        SimOsd osd = context.anyOsd(random);
         ObjectStore.Usage usage = osd.usage();
         long used = usage.totalBytes() - usage.availableBytes();
         double ratio = FILL_RATIOS[random.nextInt(FILL_RATIOS.length)];
-        stage.note("osd." + osd.id() + " is full to " + ratio);
+        context.note("osd." + osd.id() + " is full to " + ratio);
         osd.resizeDisk(Math.max(1, (long) (used / ratio)));
-        stage.trouble(Stage.aWhile(random, 40), () -> osd.resizeDisk(SimOsd.DISK_BYTES));
+        context.healAfter(FaultContext.randomDuration(random, 40), () -> osd.resizeDisk(SimOsd.DISK_BYTES));
     }
 
     /**
      * Slows an OSD's disk down, so that much data is not synced. Sometimes the disk then stops answering for a while.
      */
-    static void slowDisk(Stage stage, RandomGenerator random) {
-        SimOsd osd = stage.anyOsd(random);
+    static void slowDisk(FaultContext context, RandomGenerator random) {
+        SimOsd osd = context.anyOsd(random);
         int times = random.nextInt(5, 200);
-        stage.note("osd." + osd.id() + "'s disk is " + times + " times slower");
+        context.note("osd." + osd.id() + "'s disk is " + times + " times slower");
         osd.disk().slowness(times);
         if (random.nextBoolean()) {
-            osd.disk().patience(Stage.aWhile(random, 20));
+            osd.disk().maxSubmitStall(FaultContext.randomDuration(random, 20));
         }
         if (random.nextInt(4) == 0) {
-            Duration span = Stage.aWhile(random, 100);
-            stage.note("osd." + osd.id() + "'s disk does not answer for " + span);
+            Duration span = FaultContext.randomDuration(random, 100);
+            context.note("osd." + osd.id() + "'s disk does not answer for " + span);
             osd.disk().hang();
-            stage.trouble(span, osd.disk()::answerAgain);
-            stage.letLast(span);
+            context.healAfter(span, osd.disk()::answerAgain);
+            context.postponeHealing(span);
         }
-        stage.trouble(Stage.aWhile(random, 40), () -> {
+        context.healAfter(FaultContext.randomDuration(random, 40), () -> {
             osd.disk().slowness(1);
-            osd.disk().patience(Duration.ZERO);
+            osd.disk().maxSubmitStall(Duration.ZERO);
         });
     }
 
@@ -81,12 +81,12 @@ final class HostFaults {
      * Makes an OSD's disk refuse writes, because it is full or broken. The OSD cannot store data any more and leaves
      * the cluster. Later the disk accepts writes again, with its old content, and the OSD is started.
      */
-    static void failDisk(Stage stage, RandomGenerator random) {
-        SimOsd osd = stage.anyOsd(random);
+    static void failDisk(FaultContext context, RandomGenerator random) {
+        SimOsd osd = context.anyOsd(random);
         StoreException.Kind why = random.nextBoolean() ? StoreException.Kind.IO : StoreException.Kind.NO_SPACE;
-        stage.note("osd." + osd.id() + "'s disk fails all writes: " + why);
+        context.note("osd." + osd.id() + "'s disk fails all writes: " + why);
         osd.failDisk(new StoreException(why, "a write failed"));
-        stage.trouble(Stage.aWhile(random, 40), () -> {
+        context.healAfter(FaultContext.randomDuration(random, 40), () -> {
             osd.crash(); // in case it has not shut down yet
             osd.restart();
         });
@@ -96,25 +96,25 @@ final class HostFaults {
      * Stops an OSD's process and continues it: as SIGSTOP does, or together with its clock, as the suspension of a
      * virtual machine does. In the second case no time has passed for the OSD, and all its timers are as they were.
      */
-    static void stall(Stage stage, RandomGenerator random, boolean withClock) {
-        SimOsd osd = stage.anyOsd(random);
-        Duration span = Stage.aWhile(random, 60);
+    static void stall(FaultContext context, RandomGenerator random, boolean withClock) {
+        SimOsd osd = context.anyOsd(random);
+        Duration span = FaultContext.randomDuration(random, 60);
         if (withClock) {
-            stage.note("osd." + osd.id() + " is suspended for " + span);
+            context.note("osd." + osd.id() + " is suspended for " + span);
             osd.host().suspend(span);
         } else {
-            stage.note("osd." + osd.id() + " is paused for " + span);
+            context.note("osd." + osd.id() + " is paused for " + span);
             osd.host().stall(span);
         }
     }
 
     /** Skews a host's wall clock by up to 30 seconds for a while. */
-    static void skewClock(Stage stage, RandomGenerator random) {
-        List<SimHost> hosts = stage.daemonHosts();
+    static void skewClock(FaultContext context, RandomGenerator random) {
+        List<SimHost> hosts = context.daemonHosts();
         SimHost host = hosts.get(random.nextInt(hosts.size()));
         Duration skew = Duration.ofMillis(random.nextLong(-MOST_SKEW_MILLIS, MOST_SKEW_MILLIS));
-        stage.note(host + "'s clock is wrong by " + skew);
+        context.note(host + "'s clock is wrong by " + skew);
         host.setClockSkew(skew);
-        stage.trouble(Stage.aWhile(random, 60), () -> host.setClockSkew(Duration.ZERO));
+        context.healAfter(FaultContext.randomDuration(random, 60), () -> host.setClockSkew(Duration.ZERO));
     }
 }

@@ -17,7 +17,7 @@ public record Nemesis(String name, Kind kind, int weight, Fault fault) {
      */
     public enum Kind {
         /** A transient fault that neither moves nor damages durable data. */
-        PASSING,
+        TRANSIENT,
         /**
          * A fault that leaves durable data intact, but makes OSDs drop requests, so that a client's later requests
          * overtake them.
@@ -32,11 +32,11 @@ public record Nemesis(String name, Kind kind, int weight, Fault fault) {
          * A fault after which one OSD's replicas are lost, old or damaged. All others must be complete, which is
          * certain only when the cluster is clean, and no other OSD may be affected until it is clean again.
          */
-        DAMAGES_COPIES
+        DAMAGES_REPLICAS
     }
 
     /** Injects one fault into a simulated cluster. */
     public interface Fault {
-        void strike(Stage stage, RandomGenerator random);
+        void inject(FaultContext context, RandomGenerator random);
     }
 }

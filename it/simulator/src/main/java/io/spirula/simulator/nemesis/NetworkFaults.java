@@ -23,34 +23,34 @@ final class NetworkFaults {
      * each other as long as the OSD's lease allows, often so long that the other OSDs continue without it. At the end
      * both may crash, so that no client repeats the requests that only the OSD has processed.
      */
-    static void split(Stage stage, RandomGenerator random) {
-        SimOsd osd = stage.anyOsd(random);
-        List<? extends Stage.Client> clients = random.nextBoolean()
-                ? List.of(stage.anyClient(random))
-                : stage.clients().stream().filter(c -> random.nextInt(3) > 0).toList();
+    static void split(FaultContext context, RandomGenerator random) {
+        SimOsd osd = context.anyOsd(random);
+        List<? extends FaultContext.CrashableClient> clients = random.nextBoolean()
+                ? List.of(context.anyClient(random))
+                : context.clients().stream().filter(c -> random.nextInt(3) > 0).toList();
         List<SimHost> here = new ArrayList<>(List.of(osd.host()));
         clients.forEach(c -> here.add(c.host()));
-        List<SimHost> there = stage.daemonHosts();
-        stage.clients().forEach(c -> there.add(c.host()));
+        List<SimHost> there = context.daemonHosts();
+        context.clients().forEach(c -> there.add(c.host()));
         there.removeAll(here);
         boolean crashing = random.nextBoolean();
         boolean noticed = random.nextBoolean();
-        Duration lasts = noticed ? NOTICED.plusMillis(random.nextInt(10_000)) : Stage.aWhile(random, 80);
-        Duration away = Stage.aWhile(random, 40);
-        stage.note(here + " are cut off from " + there + " for " + lasts + (crashing ? ", and crash then" : ""));
-        SimNetwork network = stage.cluster().network();
+        Duration lasts = noticed ? NOTICED.plusMillis(random.nextInt(10_000)) : FaultContext.randomDuration(random, 80);
+        Duration away = FaultContext.randomDuration(random, 40);
+        context.note(here + " are cut off from " + there + " for " + lasts + (crashing ? ", and crash then" : ""));
+        SimNetwork network = context.cluster().network();
         here.forEach(host -> network.isolate(host, there));
         if (noticed) {
-            stage.letLast(lasts.plusSeconds(1));
+            context.postponeHealing(lasts.plusSeconds(1));
             for (int i = 0; i < BURSTS; i++) {
-                stage.later(Duration.ofMillis(random.nextLong(lasts.toMillis())), stage::hurry);
+                context.later(Duration.ofMillis(random.nextLong(lasts.toMillis())), context::startBursts);
             }
         }
-        stage.trouble(lasts, () -> {
+        context.healAfter(lasts, () -> {
             if (crashing) {
-                clients.forEach(Stage.Client::crash);
-                stage.crashFor(osd, away);
-                clients.forEach(c -> stage.trouble(Duration.ofMillis(100), c::restart));
+                clients.forEach(FaultContext.CrashableClient::crash);
+                context.crashFor(osd, away);
+                clients.forEach(c -> context.healAfter(Duration.ofMillis(100), c::restart));
             }
             here.forEach(host -> network.rejoin(host, there));
         });
@@ -61,42 +61,44 @@ final class NetworkFaults {
      * reconnecting for a while in which the others continue: the requests that it then resends may have been executed
      * long ago.
      */
-    static void loseLink(Stage stage, RandomGenerator random) {
-        Stage.Client client = stage.anyClient(random);
+    static void loseLink(FaultContext context, RandomGenerator random) {
+        FaultContext.CrashableClient client = context.anyClient(random);
         SimHost host = client.host();
-        List<SimHost> osds = stage.osds().stream().map(osd -> osd.host()).toList();
+        List<SimHost> osds = context.osds().stream().map(osd -> osd.host()).toList();
         Duration lasts = Duration.ofMillis(random.nextInt(3_000));
-        stage.note(host + " is disconnected from all OSDs for " + lasts);
-        SimNetwork network = stage.cluster().network();
+        context.note(host + " is disconnected from all OSDs for " + lasts);
+        SimNetwork network = context.cluster().network();
         network.isolate(host, osds);
         osds.forEach(osd -> network.breakLinks(host, osd));
         for (int i = 0; i < BURSTS; i++) {
-            stage.later(Duration.ofMillis(random.nextLong(lasts.toMillis() + 1)), stage::hurry);
+            context.later(Duration.ofMillis(random.nextLong(lasts.toMillis() + 1)), context::startBursts);
         }
-        stage.trouble(lasts, () -> network.rejoin(host, osds));
+        context.healAfter(lasts, () -> network.rejoin(host, osds));
     }
 
     /**
      * Ends an OSD's sessions with another OSD, although both keep running and the map does not change. Messages in
      * flight between them are lost, in both directions.
      */
-    static void forgetSession(Stage stage, RandomGenerator random) {
-        SimOsd osd = stage.anyOsd(random);
-        SimOsd other = stage.anyOsd(random);
+    static void forgetSession(FaultContext context, RandomGenerator random) {
+        SimOsd osd = context.anyOsd(random);
+        SimOsd other = context.anyOsd(random);
         for (int i = random.nextInt(1, MOST_FORGOTTEN_SESSIONS + 1); i > 0 && osd != other; i--) {
-            stage.later(Stage.aWhile(random, 2), () -> {
-                stage.note("osd." + osd.id() + " forgets its sessions with osd." + other.id());
-                stage.hurry();
-                stage.cluster().network().forgetSessions(osd.host(), other.host());
+            context.later(FaultContext.randomDuration(random, 2), () -> {
+                context.note("osd." + osd.id() + " forgets its sessions with osd." + other.id());
+                context.startBursts();
+                context.cluster().network().forgetSessions(osd.host(), other.host());
             });
         }
     }
 
     /** Delays messages, some much more than others, so that those of different connections overtake each other. */
-    static void slowDown(Stage stage, RandomGenerator random) {
+    static void slowDown(FaultContext context, RandomGenerator random) {
         Duration most = Duration.ofMillis(random.nextInt(10, random.nextInt(3) == 0 ? 2_000 : 200));
-        stage.note("messages take up to " + most);
-        stage.cluster().network().setDelays(Duration.ofNanos(50_000), most);
-        stage.trouble(Stage.aWhile(random, 40), () -> stage.cluster().network().resetDelays());
+        context.note("messages take up to " + most);
+        context.cluster().network().setDelays(Duration.ofNanos(50_000), most);
+        context.healAfter(
+                FaultContext.randomDuration(random, 40),
+                () -> context.cluster().network().resetDelays());
     }
 }

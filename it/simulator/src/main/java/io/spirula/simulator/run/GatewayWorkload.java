@@ -10,15 +10,15 @@ import io.spirula.rgw.gateway.StorageUsage;
 import io.spirula.rgw.store.BlobStore;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.xml.XmlElement;
-import io.spirula.simulator.Commands;
+import io.spirula.simulator.MonCommandJson;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.SimulationFailure;
 import io.spirula.simulator.check.BucketOp;
+import io.spirula.simulator.check.ModeledOperation;
 import io.spirula.simulator.check.ObjectHistory;
-import io.spirula.simulator.check.Operation;
-import io.spirula.simulator.run.Session.Board;
+import io.spirula.simulator.run.RandomOpClient.OperationTracker;
 import io.spirula.simulator.run.SimClient.ClientProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,14 +55,14 @@ final class GatewayWorkload {
             GatewayPools.INDEX,
             GatewayPools.DATA));
 
-    final Board board;
-    final List<GatewaySession> sessions = new ArrayList<>();
-    final List<Target> targets = new ArrayList<>();
+    final OperationTracker board;
+    final List<SimGateway> sessions = new ArrayList<>();
+    final List<WorkloadObject> targets = new ArrayList<>();
     /** The IDs of the DeleteBucket operations on {@link #FLEETING} whose outcome is unknown. */
     private final List<Integer> interrupted = new ArrayList<>();
 
     /** All objects that clients have sent, by ETag. */
-    private final Map<String, Content> contents = new HashMap<>();
+    private final Map<String, ObjectContent> contents = new HashMap<>();
 
     /**
      * An S3 object that the workload reads and writes.
@@ -70,7 +70,7 @@ final class GatewayWorkload {
      * @param bucket the bucket's path
      * @param history the history of this object, or of the whole bucket if clients also create and delete it
      */
-    record Target(String bucket, String key, ObjectHistory history) {
+    record WorkloadObject(String bucket, String key, ObjectHistory history) {
         String path() {
             return bucket + "/" + key;
         }
@@ -84,7 +84,7 @@ final class GatewayWorkload {
         }
 
         /** Returns the common prefix that stands for the key in a list with the delimiter "/", or an empty text. */
-        String folder() {
+        String commonPrefix() {
             return key.substring(0, key.indexOf('/') + 1);
         }
 
@@ -94,22 +94,22 @@ final class GatewayWorkload {
         }
     }
 
-    GatewayWorkload(int gateways, SimCluster cluster, SplittableRandom random, Board board) {
+    GatewayWorkload(int gateways, SimCluster cluster, SplittableRandom random, OperationTracker board) {
         this.board = board;
         for (int i = random.nextInt(2, 24); i > 0; i--) {
             String key = (i % 3 == 0 ? "" : "folder" + i % 4 + "/") + "key" + i;
             ObjectHistory history = new ObjectHistory(key, false);
             history.begin(0, "", new BucketOp.CreateBucket());
-            history.end(0, Operation.Result.of(200));
-            targets.add(new Target(MAIN, key, history));
+            history.end(0, ModeledOperation.Result.of(200));
+            targets.add(new WorkloadObject(MAIN, key, history));
         }
         ObjectHistory fleeting = new ObjectHistory(FLEETING, false);
-        FLEETING_KEYS.forEach(key -> targets.add(new Target(FLEETING, key, fleeting)));
+        FLEETING_KEYS.forEach(key -> targets.add(new WorkloadObject(FLEETING, key, fleeting)));
         RadosStoreSettings settings = RadosStoreSettings.DEFAULT
                 .withShardBytes(4096L << random.nextInt(4))
                 .withTakeover(Duration.ofMillis(random.nextInt(500, 5_000)));
         for (int i = 0; i < gateways; i++) {
-            sessions.add(new GatewaySession(i, cluster, random.split(), this, settings));
+            sessions.add(new SimGateway(i, cluster, random.split(), this, settings));
         }
     }
 
@@ -126,7 +126,7 @@ final class GatewayWorkload {
     }
 
     /** Returns all objects of one bucket. */
-    List<Target> targets(String bucket) {
+    List<WorkloadObject> targets(String bucket) {
         return targets.stream().filter(target -> target.bucket.equals(bucket)).toList();
     }
 
@@ -135,23 +135,23 @@ final class GatewayWorkload {
         if (sessions.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        GatewaySession first = sessions.getFirst();
-        return Loop.each(POOLS, pool -> create(operator, pool))
+        SimGateway first = sessions.getFirst();
+        return AsyncLoop.each(POOLS, pool -> create(operator, pool))
                 .thenCompose(x -> first.open())
                 .thenCompose(x -> first.gateway().users().replace(null, S3Client.USER))
                 .thenCompose(x -> first.client().send("PUT", MAIN))
                 .thenAccept(answer -> {
                     answer.expect(200, "the bucket's creation");
                     first.serve();
-                    sessions.stream().skip(1).forEach(GatewaySession::start);
+                    sessions.stream().skip(1).forEach(SimGateway::start);
                 });
     }
 
     private static CompletableFuture<?> create(Rados operator, String pool) {
-        int groups = pool.equals(GatewayPools.INDEX) || pool.equals(GatewayPools.DATA) ? 2 : 1; // few, for a short run
-        String enable = Commands.json("osd pool application enable", "pool", pool, "app", "rgw");
+        int pgNum = pool.equals(GatewayPools.INDEX) || pool.equals(GatewayPools.DATA) ? 2 : 1; // few, for a short run
+        String enable = MonCommandJson.json("osd pool application enable", "pool", pool, "app", "rgw");
         return operator.async()
-                .monCommand(Commands.json("osd pool create", "pool", pool, "pg_num", groups))
+                .monCommand(MonCommandJson.json("osd pool create", "pool", pool, "pg_num", pgNum))
                 .thenCompose(x -> operator.async().monCommand(enable));
     }
 
@@ -160,7 +160,7 @@ final class GatewayWorkload {
      *
      * @param inParts whether it is uploaded in these parts, with numbers from 2 on, or in one request
      */
-    record Content(String etag, List<Bytes> parts, boolean inParts) {
+    record ObjectContent(String etag, List<Bytes> parts, boolean inParts) {
         /** Up to this size, an object that is not uploaded in parts is stored in the bucket's index. */
         private static final int INLINE_BYTES = 16 << 10;
 
@@ -193,17 +193,17 @@ final class GatewayWorkload {
     }
 
     /** Returns new data for an object that is uploaded in one request. */
-    Content newContent(RandomGenerator random) {
+    ObjectContent newContent(RandomGenerator random) {
         int kind = random.nextInt(400);
         int size = kind == 0
                 ? BlobStore.PIECE_BYTES + 10
                 : kind < 10 ? 0 : kind < 280 ? 100 : random.nextInt(1, kind < 340 ? 16 << 10 : 48 << 10);
         Bytes data = data(random, size);
-        return remember(new Content(md5(data).hex(), List.of(data), false));
+        return remember(new ObjectContent(md5(data).hex(), List.of(data), false));
     }
 
     /** Returns new data for an object that is uploaded in parts. Only the last part may be small. */
-    Content newParts(RandomGenerator random) {
+    ObjectContent newParts(RandomGenerator random) {
         List<Bytes> parts = new ArrayList<>();
         if (random.nextInt(25) == 0) {
             parts.add(data(random, 5 << 20));
@@ -211,10 +211,10 @@ final class GatewayWorkload {
         parts.add(data(random, random.nextInt(1, 30_000)));
         String etag = md5(Bytes.concat(parts.stream().map(GatewayWorkload::md5).toList()))
                         .hex() + "-" + parts.size();
-        return remember(new Content(etag, parts, true));
+        return remember(new ObjectContent(etag, parts, true));
     }
 
-    private Content remember(Content content) {
+    private ObjectContent remember(ObjectContent content) {
         contents.put(content.etag, content);
         return content;
     }
@@ -230,12 +230,12 @@ final class GatewayWorkload {
      *
      * @throws SimulationFailure if the body is not the one that was uploaded with this ETag
      */
-    Operation.Result found(Target target, S3Client.Answer answer) {
+    ModeledOperation.Result found(WorkloadObject target, S3Client.BufferedResponse answer) {
         if (answer.status() == 404) {
             return answer.code().equals("NoSuchKey") ? BucketOp.found(target.name(), null) : BucketOp.NO_BUCKET;
         }
         answer.expect(200, "GET of " + target);
-        Content content = contents.get(answer.etag());
+        ObjectContent content = contents.get(answer.etag());
         if (content == null || !content.body().equals(answer.body())) {
             throw new SimulationFailure(target + " has the ETag " + answer.etag() + " and other data: " + answer);
         }
@@ -251,12 +251,12 @@ final class GatewayWorkload {
         private static final Listing NO_BUCKET = new Listing(Map.of(), Set.of("there is no bucket"));
 
         /** Returns the list's result for an object, or null if the object is hidden below a common prefix. */
-        Operation.@Nullable Result found(Target target) {
+        ModeledOperation.@Nullable Result found(WorkloadObject target) {
             if (this == NO_BUCKET) {
                 return BucketOp.NO_BUCKET;
             }
             String etag = etags.get(target.key);
-            return prefixes.contains(target.folder())
+            return prefixes.contains(target.commonPrefix())
                     ? null
                     : BucketOp.found(target.name(), etag == null ? null : Bytes.of(etag));
         }
@@ -268,7 +268,7 @@ final class GatewayWorkload {
         String query = bucket + "?list-type=2&max-keys=" + pageSize + (withDelimiter ? "&delimiter=%2F" : "");
         String[] token = {""};
         @Nullable Listing[] result = {listing};
-        return Loop.whileTrue(() -> client.send("GET", query + token[0]).thenApply(answer -> {
+        return AsyncLoop.whileTrue(() -> client.send("GET", query + token[0]).thenApply(answer -> {
                     if (answer.isUndecided() || answer.code().equals("NoSuchBucket")) {
                         result[0] = answer.status() == 404 && token[0].isEmpty() ? Listing.NO_BUCKET : null;
                         return false;
@@ -299,20 +299,20 @@ final class GatewayWorkload {
         if (sessions.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        Map<Target, Content> objects = new LinkedHashMap<>();
-        GatewaySession last = sessions.getLast();
+        Map<WorkloadObject, ObjectContent> objects = new LinkedHashMap<>();
+        SimGateway last = sessions.getLast();
         S3Client client = last.client();
         return completeDeletions(client)
-                .thenCompose(x -> Loop.each(List.of(MAIN, FLEETING), bucket -> abortUploads(client, bucket)))
-                .thenCompose(x -> Loop.each(sessions, session -> readAll(session, objects)))
-                .thenCompose(x -> Loop.each(sessions, session -> compareLists(session.client(), objects)))
+                .thenCompose(x -> AsyncLoop.each(List.of(MAIN, FLEETING), bucket -> abortUploads(client, bucket)))
+                .thenCompose(x -> AsyncLoop.each(sessions, session -> readAll(session, objects)))
+                .thenCompose(x -> AsyncLoop.each(sessions, session -> compareLists(session.client(), objects)))
                 .thenCompose(x -> compareUsage(last, objects))
                 .thenCompose(x -> last.gateway().garbageCollector().collect(true))
                 .thenCompose(x -> comparePool(operator, GatewayPools.DATA, objects))
                 .thenCompose(x -> readAll(last, objects))
-                .thenCompose(x -> Loop.each(targets, target -> delete(client, target.path())))
+                .thenCompose(x -> AsyncLoop.each(targets, target -> delete(client, target.path())))
                 .thenCompose(x -> compareUsage(last, Map.of()))
-                .thenCompose(x -> Loop.each(List.of(MAIN, FLEETING), bucket -> delete(client, bucket)))
+                .thenCompose(x -> AsyncLoop.each(List.of(MAIN, FLEETING), bucket -> delete(client, bucket)))
                 .thenCompose(x -> last.gateway().garbageCollector().collect(true))
                 .thenCompose(x -> comparePool(operator, GatewayPools.DATA, Map.of()))
                 .thenCompose(x -> comparePool(operator, GatewayPools.INDEX, Map.of()));
@@ -324,8 +324,8 @@ final class GatewayWorkload {
 
     /** Creates the bucket {@link #FLEETING}. Writes to it first, which completes interrupted deletions. */
     private CompletableFuture<Void> completeDeletions(S3Client client) {
-        Target target = targets(FLEETING).getFirst();
-        Content content = newContent(new SplittableRandom(0));
+        WorkloadObject target = targets(FLEETING).getFirst();
+        ObjectContent content = newContent(new SplittableRandom(0));
         BucketOp put = new BucketOp.Put(target.name(), Bytes.of(content.etag), false);
         return write(target, put, () -> client.send("PUT", target.path(), content.body()))
                 .thenAccept(x -> interrupted.forEach(target.history::abandon))
@@ -333,25 +333,25 @@ final class GatewayWorkload {
     }
 
     private CompletableFuture<Void> write(
-            Target target, BucketOp op, Supplier<CompletableFuture<S3Client.Answer>> request) {
+            WorkloadObject target, BucketOp op, Supplier<CompletableFuture<S3Client.BufferedResponse>> request) {
         int id = board.nextOperation();
         target.history.begin(id, "the last client", op);
-        return request.get().thenAccept(answer -> target.history.end(id, Operation.Result.of(answer.status())));
+        return request.get().thenAccept(answer -> target.history.end(id, ModeledOperation.Result.of(answer.status())));
     }
 
     /** Aborts the uploads that clients have left. */
     private static CompletableFuture<Void> abortUploads(S3Client client, String bucket) {
         return client.send("GET", bucket + "?uploads")
                 .thenApply(answer -> answer.expect(200, "the list of uploads").xml("ListMultipartUploadsResult"))
-                .thenCompose(list -> Loop.each(list.all("Upload"), upload -> {
+                .thenCompose(list -> AsyncLoop.each(list.all("Upload"), upload -> {
                     String path = bucket + "/" + upload.required("Key") + "?uploadId=" + upload.required("UploadId");
                     return client.send("DELETE", path).thenAccept(aborted -> aborted.expect(204, "the last abort"));
                 }));
     }
 
-    private CompletableFuture<Void> readAll(GatewaySession session, Map<Target, Content> objects) {
+    private CompletableFuture<Void> readAll(SimGateway session, Map<WorkloadObject, ObjectContent> objects) {
         objects.clear();
-        return Loop.each(targets, target -> {
+        return AsyncLoop.each(targets, target -> {
             int id = board.nextOperation();
             target.history.begin(id, session.host().name(), new BucketOp.Get(target.name()));
             return session.client().send("GET", target.path()).thenAccept(answer -> {
@@ -363,17 +363,17 @@ final class GatewayWorkload {
         });
     }
 
-    private CompletableFuture<Void> compareLists(S3Client client, Map<Target, Content> objects) {
-        return Loop.each(List.of(MAIN, FLEETING), bucket -> {
+    private CompletableFuture<Void> compareLists(S3Client client, Map<WorkloadObject, ObjectContent> objects) {
+        return AsyncLoop.each(List.of(MAIN, FLEETING), bucket -> {
             Listing all = new Listing(new TreeMap<>(), new TreeSet<>());
             Listing top = new Listing(new TreeMap<>(), new TreeSet<>());
             objects.forEach((target, content) -> {
                 if (target.bucket.equals(bucket)) {
                     all.etags.put(target.key, content.etag);
-                    if (target.folder().isEmpty()) {
+                    if (target.commonPrefix().isEmpty()) {
                         top.etags.put(target.key, content.etag);
                     } else {
-                        top.prefixes.add(target.folder());
+                        top.prefixes.add(target.commonPrefix());
                     }
                 }
             });
@@ -384,8 +384,9 @@ final class GatewayWorkload {
         });
     }
 
-    private static CompletableFuture<Void> compareUsage(GatewaySession session, Map<Target, Content> objects) {
-        return Loop.each(List.of(MAIN, FLEETING), bucket -> {
+    private static CompletableFuture<Void> compareUsage(
+            SimGateway session, Map<WorkloadObject, ObjectContent> objects) {
+        return AsyncLoop.each(List.of(MAIN, FLEETING), bucket -> {
             StorageUsage expected = objects.entrySet().stream()
                     .filter(e -> e.getKey().bucket.equals(bucket))
                     .map(e -> StorageUsage.ofObject(e.getValue().body().size()))
@@ -401,8 +402,10 @@ final class GatewayWorkload {
      * Checks that a pool has exactly as many RADOS objects as the given S3 objects need, so that none has leaked.
      * Earlier reads have shown that none is missing.
      */
-    private static CompletableFuture<Void> comparePool(Rados operator, String pool, Map<Target, Content> objects) {
-        long expected = objects.values().stream().mapToLong(Content::pieces).sum();
+    private static CompletableFuture<Void> comparePool(
+            Rados operator, String pool, Map<WorkloadObject, ObjectContent> objects) {
+        long expected =
+                objects.values().stream().mapToLong(ObjectContent::pieces).sum();
         return operator.async()
                 .ioCtx(pool)
                 .thenCompose(io -> names(io.async(), ObjectCursor.START, new ArrayList<>()))

@@ -8,8 +8,8 @@ import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.s3.S3Service;
 import io.spirula.rgw.s3.object.HttpTime;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Loop;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.simulator.SimHost;
 import io.spirula.simulator.SimulationFailure;
@@ -34,7 +34,7 @@ record S3Client(SimHost host, RandomGenerator random, S3Service service) {
      *
      * @param status the status; 0 if the body ended before its announced length
      */
-    record Answer(int status, Headers headers, Bytes body) {
+    record BufferedResponse(int status, Headers headers, Bytes body) {
         /** Returns the ETag in the response's headers, without quotes. */
         String etag() {
             return headers.get("etag", "").replace("\"", "");
@@ -49,7 +49,7 @@ record S3Client(SimHost host, RandomGenerator random, S3Service service) {
          *
          * @throws SimulationFailure if the status is not {@code expected}
          */
-        Answer expect(int expected, String what) {
+        BufferedResponse expect(int expected, String what) {
             if (status != expected) {
                 throw new SimulationFailure(what + " was answered " + this + " instead of " + expected);
             }
@@ -78,7 +78,7 @@ record S3Client(SimHost host, RandomGenerator random, S3Service service) {
         }
     }
 
-    CompletableFuture<Answer> send(String method, String target) {
+    CompletableFuture<BufferedResponse> send(String method, String target) {
         return send(method, target, Bytes.EMPTY);
     }
 
@@ -88,7 +88,7 @@ record S3Client(SimHost host, RandomGenerator random, S3Service service) {
      * @param target the path, and the query if there is one; all characters are sent as they are
      * @param headers alternating names and values
      */
-    CompletableFuture<Answer> send(String method, String target, Bytes body, String... headers) {
+    CompletableFuture<BufferedResponse> send(String method, String target, Bytes body, String... headers) {
         int question = target.indexOf('?');
         String path = question < 0 ? target : target.substring(0, question);
         String query = question < 0 ? "" : target.substring(question + 1);
@@ -106,14 +106,14 @@ record S3Client(SimHost host, RandomGenerator random, S3Service service) {
                 .thenCompose(this::read);
     }
 
-    private CompletableFuture<Answer> read(Response response) {
+    private CompletableFuture<BufferedResponse> read(Response response) {
         List<Bytes> pieces = new ArrayList<>();
-        return Loop.whileTrue(() -> response.body().next().thenApply(piece -> {
+        return AsyncLoop.whileTrue(() -> response.body().next().thenApply(piece -> {
                     pieces.add(piece);
                     return !piece.isEmpty();
                 }))
-                .handle((x, error) ->
-                        new Answer(error == null ? response.status() : 0, response.headers(), Bytes.concat(pieces)));
+                .handle((x, error) -> new BufferedResponse(
+                        error == null ? response.status() : 0, response.headers(), Bytes.concat(pieces)));
     }
 
     private static String sign(String text) {

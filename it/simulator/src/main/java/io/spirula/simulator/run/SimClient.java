@@ -66,9 +66,12 @@ abstract class SimClient {
         });
     }
 
-    /** Opens the pool of a {@link Run} without any deadlines. */
+    /** Opens the pool of a {@link ClusterRun} without any deadlines. */
     void connectPatiently() {
-        expect("the connection of " + host, open(cluster.patientClient(host), Run.POOL), opened -> io = opened);
+        expect(
+                "the connection of " + host,
+                open(cluster.clientWithoutTimeouts(host), ClusterRun.POOL),
+                opened -> io = opened);
     }
 
     IoCtx connected() {

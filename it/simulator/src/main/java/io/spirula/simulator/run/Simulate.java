@@ -1,6 +1,6 @@
 package io.spirula.simulator.run;
 
-import io.spirula.simulator.SeedRuns;
+import io.spirula.simulator.SeedRunner;
 import io.spirula.simulator.fs.FileSystemRun;
 import io.spirula.simulator.store.SimulateStore;
 import io.spirula.simulator.zones.SimulateZones;
@@ -11,10 +11,10 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The simulator's program: {@code Simulate [--seed N] [--runs K] [--jobs J] [--keep-going] [--quiet] [--shrink]} and
- * the options of {@link Settings} run K seeds from N on, J at a time. It ends with exit code 1 at the first failure (or
- * continues), and prints the command that repeats it; with {@code --shrink}, that of the smallest failing run that was
- * found. With {@code fs} as the first word, it simulates a {@linkplain FileSystemRun file system} instead, and with
- * {@code large}, a {@linkplain LargeRun cluster of several racks}.
+ * the options of {@link RunSettings} run K seeds from N on, J at a time. It ends with exit code 1 at the first failure
+ * (or continues), and prints the command that repeats it; with {@code --shrink}, that of the smallest failing run that
+ * was found. With {@code fs} as the first word, it simulates a {@linkplain FileSystemRun file system} instead, and with
+ * {@code large}, a {@linkplain LargeClusterRun cluster of several racks}.
  */
 public final class Simulate {
     private Simulate() {}
@@ -24,7 +24,7 @@ public final class Simulate {
         System.exit(
                 switch (words.isEmpty() ? "" : words.getFirst()) {
                     case "fs" -> FileSystemRun.run(words.subList(1, words.size()));
-                    case "large" -> LargeRun.run(words.subList(1, words.size()));
+                    case "large" -> LargeClusterRun.run(words.subList(1, words.size()));
                     case "store" -> SimulateStore.run(words.subList(1, words.size()));
                     default -> run(words);
                 });
@@ -37,24 +37,24 @@ public final class Simulate {
         if (words.contains("--zones")) {
             return SimulateZones.run(words);
         }
-        SeedRuns seeds = SeedRuns.parse(words, "--quiet", "--shrink");
+        SeedRunner seeds = SeedRunner.parse(words, "--quiet", "--shrink");
         boolean quiet = seeds.options().remove("--quiet") != null;
         boolean shrink = seeds.options().remove("--shrink") != null;
-        Settings settings = Settings.DEFAULT;
+        RunSettings settings = RunSettings.DEFAULT;
         for (Map.Entry<String, String> option : seeds.options().entrySet()) {
             settings = settings.with(option.getKey(), option.getValue());
         }
-        Settings all = settings;
+        RunSettings all = settings;
         AtomicLong events = new AtomicLong();
         AtomicLong operations = new AtomicLong();
-        Map<String, Integer> strikes = new ConcurrentSkipListMap<>();
+        Map<String, Integer> faults = new ConcurrentSkipListMap<>();
         long began = System.nanoTime();
-        SeedRuns.Result result = seeds.run(
+        SeedRunner.Result result = seeds.run(
                 seed -> {
-                    Run.Summary summary = Run.of(seed, all);
+                    ClusterRun.Summary summary = ClusterRun.of(seed, all);
                     events.addAndGet(summary.events());
                     operations.addAndGet(summary.operations());
-                    summary.strikes().forEach((name, times) -> strikes.merge(name, times, Integer::sum));
+                    summary.faults().forEach((name, times) -> faults.merge(name, times, Integer::sum));
                     return quiet ? "" : summary.line();
                 },
                 seed -> shrink ? shrink(seed, all) : "replay: " + replay(seed, all));
@@ -65,20 +65,21 @@ public final class Simulate {
                 (System.nanoTime() - began) / 1e9,
                 events.get(),
                 operations.get(),
-                strikes,
+                faults,
                 result.failed());
         return result.exitCode();
     }
 
-    private static String shrink(long seed, Settings settings) {
-        Shrink found = Shrink.of(seed, settings, line -> System.out.println("seed " + seed + " " + line));
+    private static String shrink(long seed, RunSettings settings) {
+        FailureShrinker found =
+                FailureShrinker.of(seed, settings, line -> System.out.println("seed " + seed + " " + line));
         return found == null
                 ? "it does not fail again: the run is not deterministic"
                 : "failure of the smallest failing run: " + found.failure + "\nreplay: " + replay(seed, found.smallest);
     }
 
     /** Returns the command that runs a seed again. */
-    public static String replay(long seed, Settings settings) {
+    public static String replay(long seed, RunSettings settings) {
         return "it/simulator/simulate --seed " + seed + settings;
     }
 }

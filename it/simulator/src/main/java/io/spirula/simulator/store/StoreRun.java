@@ -11,17 +11,17 @@ import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.disk.BlockIo;
 import io.spirula.osd.store.extent.ExtentStore;
-import io.spirula.osd.store.extent.Recount;
+import io.spirula.osd.store.extent.RefcountRebuilder;
 import io.spirula.osd.store.extent.StoreCheck;
 import io.spirula.osd.store.extent.StoreOptions;
 import io.spirula.osd.store.journal.JournalReplay;
-import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.ColumnFamily;
 import io.spirula.osd.store.memory.MemoryCollections;
 import io.spirula.osd.store.memory.MemoryObject;
 import io.spirula.osd.store.simulated.SimulatedDevices;
 import io.spirula.osd.store.simulated.SimulatedDisk;
 import io.spirula.osd.store.simulated.SimulatedWorkers;
-import io.spirula.osd.store.space.DamagedCounts;
+import io.spirula.osd.store.space.DamagedRefcountsException;
 import io.spirula.simulator.SimHost;
 import io.spirula.simulator.Simulation;
 import io.spirula.simulator.SimulationFailure;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * that it has acknowledged. At the end all objects are removed, and all space has to return.
  */
 public final class StoreRun {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** The memory limit of the store's consistency check, which is so small that the check needs several passes. */
     private static final int CHECK_BYTES = 256;
@@ -173,7 +173,7 @@ public final class StoreRun {
     }
 
     private void requireExpectedFailure() {
-        boolean isCounts = failure != null && failure.getCause() instanceof DamagedCounts;
+        boolean isCounts = failure != null && failure.getCause() instanceof DamagedRefcountsException;
         if (failure != null && !devices.disk().hasFailed() && !(isCounts && hasRottenCounts)) {
             throw new SimulationFailure("the store has failed: " + failure.getMessage(), failure);
         }
@@ -182,9 +182,9 @@ public final class StoreRun {
     private void settle() {
         boolean hasSettled = simulation.runUntil(
                 () -> failure != null || readsInProgress == 0 && pools.stream().allMatch(PoolModel::isSettled),
-                PATIENCE);
+                TIMEOUT);
         if (!hasSettled) {
-            throw new SimulationFailure("transactions or reads have not ended after " + PATIENCE);
+            throw new SimulationFailure("transactions or reads have not ended after " + TIMEOUT);
         }
     }
 
@@ -198,7 +198,7 @@ public final class StoreRun {
             case 5 -> store.reclaim(1 + random.nextInt(5), () -> {});
             case 6 -> share(pool, object, pool.besides(object));
             case 7 -> rot();
-            case 8 -> store.forgetCached();
+            case 8 -> store.dropCaches();
             default -> write(pool, smallShare);
         }
     }
@@ -214,7 +214,8 @@ public final class StoreRun {
             }
             return;
         }
-        try (ObjectStore.Staged staged = random.nextInt(6) == 0 ? stage(transaction) : ObjectStore.Staged.NONE) {
+        try (ObjectStore.StagedWrites staged =
+                random.nextInt(6) == 0 ? stage(transaction) : ObjectStore.StagedWrites.NONE) {
             boolean writesAgain = random.nextInt(8) == 0 && fits(transaction); // The staged data keeps its space.
             pool.submit(store, writesAgain ? transaction : transaction.use(staged));
         }
@@ -229,17 +230,17 @@ public final class StoreRun {
         return promised + PoolModel.neededBytes(transaction) <= store.usage().availableBytes();
     }
 
-    private ObjectStore.Staged stage(Transaction transaction) {
+    private ObjectStore.StagedWrites stage(Transaction transaction) {
         List<ObjectChange.Write> writes = new ArrayList<>();
         for (Transaction.Op op : transaction.ops()) {
             if (op instanceof Transaction.Change(CollectionId _, ObjectChange.Write write)) {
                 writes.add(write);
             }
         }
-        List<ObjectStore.Staged> ready = new ArrayList<>();
+        List<ObjectStore.StagedWrites> ready = new ArrayList<>();
         store.stage(writes, ready::add);
-        simulation.runUntil(() -> !ready.isEmpty() || failure != null, PATIENCE);
-        return ready.isEmpty() ? ObjectStore.Staged.NONE : ready.getFirst();
+        simulation.runUntil(() -> !ready.isEmpty() || failure != null, TIMEOUT);
+        return ready.isEmpty() ? ObjectStore.StagedWrites.NONE : ready.getFirst();
     }
 
     /** Writes the same data to two objects, and tells the store so, as recovery does with clones. */
@@ -262,15 +263,15 @@ public final class StoreRun {
         if (!rots || random.nextInt(4) > 0) {
             return;
         }
-        Family family = random.nextBoolean() ? Family.EXTENTS : Family.SPACE;
+        ColumnFamily family = random.nextBoolean() ? ColumnFamily.EXTENTS : ColumnFamily.SPACE;
         List<byte[]> keys = new ArrayList<>();
         devices.database().forEach(family, new byte[0], new byte[] {-1}, (key, _) -> keys.add(key));
         if (random.nextInt(4) > 0 || keys.isEmpty()) {
             devices.data().rot(random.nextLong(Math.max(1, devices.data().length())));
             hasRottenData = true;
         } else if (devices.database().rot(family, keys.get(random.nextInt(keys.size())))) {
-            hasRottenShards |= family == Family.EXTENTS;
-            hasRottenCounts |= family == Family.SPACE;
+            hasRottenShards |= family == ColumnFamily.EXTENTS;
+            hasRottenCounts |= family == ColumnFamily.SPACE;
         }
         count("rot");
     }
@@ -335,7 +336,7 @@ public final class StoreRun {
 
     private void compareData(ObjectStore in, CollectionId id, ObjectId object, long offset, Bytes expected) {
         boolean isForClient = random.nextBoolean();
-        ObjectStore.ReadDone done = new ObjectStore.ReadDone() {
+        ObjectStore.ReadCallback done = new ObjectStore.ReadCallback() {
             @Override
             public void done(Bytes data) {
                 readsInProgress--;
@@ -423,7 +424,7 @@ public final class StoreRun {
     private void recount() {
         JournalReplay.run(devices.journal(), devices.database())
                 .finish(new BlockIo(devices.data(), () -> 0), devices.newIdentifier());
-        Recount.correct(devices.database(), devices.regionPages(), CHECK_BYTES, _ -> {});
+        RefcountRebuilder.correct(devices.database(), devices.regionPages(), CHECK_BYTES, _ -> {});
         devices.database().flush(true);
         hasRottenCounts = false;
         count("recounts");
@@ -457,8 +458,8 @@ public final class StoreRun {
                 compareData(in, id, object, 0, contents.data.read(0, 0));
             });
         }
-        if (!simulation.runUntil(() -> readsInProgress == 0, PATIENCE)) {
-            throw new SimulationFailure("reads have not ended after " + PATIENCE);
+        if (!simulation.runUntil(() -> readsInProgress == 0, TIMEOUT)) {
+            throw new SimulationFailure("reads have not ended after " + TIMEOUT);
         }
     }
 
@@ -466,9 +467,9 @@ public final class StoreRun {
         pools.forEach(pool -> pool.submit(store, pool.clearing()));
         settle();
         for (boolean[] done = {false}; store.reclaim(5, () -> done[0] = true); done[0] = false) {
-            require(simulation.runUntil(() -> done[0], PATIENCE), true, "the end of a reclaim");
+            require(simulation.runUntil(() -> done[0], TIMEOUT), true, "the end of a reclaim");
         }
-        simulation.runFor(PATIENCE);
+        simulation.runFor(TIMEOUT);
         requireExpectedFailure();
         if (!hasRottenShards) {
             require(store.usage().dataBytes(), 0L, "the data of the empty store");

@@ -9,14 +9,14 @@ import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.VersionReplacedException;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
@@ -52,7 +52,7 @@ final class RealmRun {
     private final SimRealm realm;
     private final Simulation simulation;
     private final RandomGenerator random;
-    private final RealmClients clients;
+    private final MultisiteWorkload clients;
     private final SortedMap<String, Integer> counts = new TreeMap<>();
     private boolean isOver;
 
@@ -60,7 +60,7 @@ final class RealmRun {
         simulation = new Simulation(seed);
         random = simulation.newRandom();
         realm = new SimRealm(simulation, zones, random.nextInt(1, 3), onClusters);
-        clients = new RealmClients(simulation.newRandom());
+        clients = new MultisiteWorkload(simulation.newRandom());
     }
 
     /**
@@ -78,7 +78,7 @@ final class RealmRun {
 
     private SortedMap<String, Integer> run() {
         ObjectGateway first = realm.zones.getFirst().gateway();
-        realm.await(RealmClients.createBuckets(first));
+        realm.await(MultisiteWorkload.createBuckets(first));
         for (int i = random.nextInt(60); i > 0; i--) {
             realm.await(request(first));
         }
@@ -87,7 +87,7 @@ final class RealmRun {
                 zone -> zone.pageEntries = random.nextBoolean() ? Integer.MAX_VALUE : random.nextInt(5, 20));
         act();
         for (int i = random.nextInt(3, 14); i > 0; i--) {
-            strike();
+            injectFault();
             simulation.runFor(Duration.ofMillis(random.nextInt(8_000)));
         }
         heal();
@@ -113,7 +113,7 @@ final class RealmRun {
 
     private CompletableFuture<Boolean> request(ObjectGateway gateway) {
         return clients.act(gateway).handle((x, error) -> {
-            Throwable cause = error == null ? null : Failures.cause(error);
+            Throwable cause = error == null ? null : FutureFailures.cause(error);
             count(cause == null ? "requests" : "refused requests");
             if (cause != null
                     && !(cause instanceof StoreException
@@ -151,10 +151,10 @@ final class RealmRun {
         });
     }
 
-    private void strike() {
+    private void injectFault() {
         SimZone zone = any(realm.zones);
         SimZone.Gateway gateway = any(zone.gateways);
-        SimLink link = any(List.copyOf(realm.links.values()));
+        SimZoneLink link = any(List.copyOf(realm.links.values()));
         String fault = any(List.of(
                 "cut one way",
                 "flapping",
@@ -192,7 +192,7 @@ final class RealmRun {
                 zone.isFull = true;
                 later(() -> zone.isFull = false);
             }
-            case "flaky store" -> sicken(zone);
+            case "flaky store" -> makeStoreFlaky(zone);
             case "promotion" ->
                 Optional.ofNullable(gateway.site)
                         .ifPresent(site -> realm.inBackground(
@@ -204,7 +204,7 @@ final class RealmRun {
         later(link::heal);
     }
 
-    private void flap(SimLink link, int times) {
+    private void flap(SimZoneLink link, int times) {
         link.isCut = times % 2 == 1 && !isOver;
         if (times > 0) {
             realm.operator.schedule(Duration.ofMillis(random.nextInt(700)), () -> flap(link, times - 1));
@@ -220,9 +220,9 @@ final class RealmRun {
         });
     }
 
-    private void sicken(SimZone zone) {
-        zone.isIll = true;
-        later(() -> zone.isIll = false);
+    private void makeStoreFlaky(SimZone zone) {
+        zone.isFlaky = true;
+        later(() -> zone.isFlaky = false);
         if (zone.cluster != null) {
             SimOsd osd = any(zone.cluster.osds());
             osd.crash();
@@ -235,26 +235,26 @@ final class RealmRun {
      * replicate those writes.
      */
     private static CompletableFuture<Void> loseLog(ObjectGateway gateway) {
-        return gateway.buckets().find("", RealmClients.VERSIONED).thenCompose(bucket -> {
+        return gateway.buckets().find("", MultisiteWorkload.VERSIONED).thenCompose(bucket -> {
             if (bucket == null) {
                 return CompletableFuture.allOf();
             }
             Table table = gateway.store().table(bucket.table());
             return ScanPosition.start(TableSection.PENDING)
                     .scan(table, 1000)
-                    .thenCompose(page -> Loop.each(
+                    .thenCompose(page -> AsyncLoop.each(
                             page.entries(),
                             entry -> table.commit(new RowChange(entry.row())
-                                    .remove(new Cell(TableSection.PENDING, entry.column())))));
+                                    .remove(new TableCell(TableSection.PENDING, entry.column())))));
         });
     }
 
     private void heal() {
         isOver = true;
-        realm.links.values().forEach(SimLink::heal);
+        realm.links.values().forEach(SimZoneLink::heal);
         for (SimZone zone : realm.zones) {
             zone.isFull = false;
-            zone.isIll = false;
+            zone.isFlaky = false;
             zone.gateways.stream().filter(gateway -> !gateway.host.isUp()).forEach(SimZone.Gateway::start);
         }
         realm.until("all gateways run", () -> realm.zones.stream().allMatch(SimZone::isServing));
@@ -333,22 +333,22 @@ final class RealmRun {
      * logs. That holds only for two zones: a third one may forward a change that is still in another zone's log.
      */
     private void checkLogs() {
-        long mended = realm.zones.stream()
+        long repaired = realm.zones.stream()
                 .flatMap(zone -> requireNonNull(zone.site().status()).peers().stream())
                 .mapToLong(SyncStatus.Peer::mended)
                 .sum();
         require(
-                mended == 0 || realm.zones.size() > 2 || counts.containsKey("lost log"),
-                "the logs have missed " + mended + " versions");
+                repaired == 0 || realm.zones.size() > 2 || counts.containsKey("lost log"),
+                "the logs have missed " + repaired + " versions");
     }
 
     private void collectGarbage(SimZone zone) {
-        ObjectListing.Range all = new ObjectListing.Range(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, null, 1000);
+        ObjectListing.Query all = new ObjectListing.Query(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, null, 1000);
         realm.await(zone.gateway().buckets().each(bucket -> {
             MultipartUploads uploads = zone.gateway().objects(bucket).uploads();
             return uploads.list(all)
-                    .thenCompose(
-                            page -> Loop.each(page.uploads(), entry -> uploads.abort(entry.key(), entry.upload())));
+                    .thenCompose(page ->
+                            AsyncLoop.each(page.uploads(), entry -> uploads.abort(entry.key(), entry.upload())));
         }));
         realm.await(zone.gateway().garbageCollector().collect(true));
     }
@@ -357,12 +357,14 @@ final class RealmRun {
         Map<Bytes, ObjectVersion> written = new LinkedHashMap<>();
         for (Bytes key : clients.keys()) {
             written.put(
-                    key, realm.await(clients.put(any(realm.zones).objects(RealmClients.PLAIN), key, clients.data(10))));
+                    key,
+                    realm.await(clients.put(any(realm.zones).objects(MultisiteWorkload.PLAIN), key, clients.data(10))));
         }
         realm.untilCaughtUp();
         for (SimZone zone : realm.zones) {
             written.forEach((key, version) -> require(
-                    version.equals(realm.await(zone.objects(RealmClients.PLAIN).find(key, null))),
+                    version.equals(
+                            realm.await(zone.objects(MultisiteWorkload.PLAIN).find(key, null))),
                     "the last write of " + key.utf8() + " is lost in zone " + zone.name));
         }
     }

@@ -12,13 +12,13 @@ import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.stream.ByteAccumulator;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.sync.MultisiteAgent;
-import io.spirula.rgw.sync.Transport;
+import io.spirula.rgw.sync.ZoneTransport;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncStatus;
-import io.spirula.rgw.zone.ZoneStore;
+import io.spirula.rgw.zone.ZoneConfigStore;
 import io.spirula.simulator.SimHost;
 import io.spirula.simulator.Simulation;
 import io.spirula.simulator.SimulationFailure;
@@ -43,7 +43,7 @@ final class SimRealm {
             .withKey(new User.AccessKey("sync-key", "secret", "", true))
             .withSetting(UserSettingNames.SYSTEM, "true");
 
-    private static final Duration PATIENCE = Duration.ofMinutes(20);
+    private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
     final Simulation simulation;
     final List<SimZone> zones = new ArrayList<>();
@@ -52,7 +52,7 @@ final class SimRealm {
     final SimHost operator;
 
     /** The links by the names of their ends. */
-    final SortedMap<String, SimLink> links = new TreeMap<>();
+    final SortedMap<String, SimZoneLink> links = new TreeMap<>();
 
     /** Starts zones with the names a, b and so on. They do not know each other yet. */
     SimRealm(Simulation simulation, int zoneCount, int gatewayCount, boolean onClusters) {
@@ -64,10 +64,10 @@ final class SimRealm {
         zones.forEach(SimZone::start);
         zones.forEach(from -> zones.stream()
                 .filter(to -> to != from)
-                .forEach(to -> links.put(from.name + to.name, new SimLink(simulation, operator))));
+                .forEach(to -> links.put(from.name + to.name, new SimZoneLink(simulation, operator))));
     }
 
-    SimLink link(SimZone from, SimZone to) {
+    SimZoneLink link(SimZone from, SimZone to) {
         return requireNonNull(links.get(from.name + to.name));
     }
 
@@ -76,12 +76,12 @@ final class SimRealm {
     }
 
     <T> T await(CompletableFuture<T> future) {
-        return simulation.await(future, PATIENCE);
+        return simulation.await(future, TIMEOUT);
     }
 
     /** Runs until a condition holds, which is polled every 100 ms. */
     void until(String what, BooleanSupplier condition) {
-        long end = simulation.nowNanos() + PATIENCE.toNanos();
+        long end = simulation.nowNanos() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (simulation.nowNanos() > end) {
                 throw new SimulationFailure("timed out waiting until " + what + ": "
@@ -98,21 +98,21 @@ final class SimRealm {
         SimZone master = zones.getFirst();
         await(master.gateway().users().replace(null, SYSTEM));
         Period first = Period.first("realm", "realm", "first");
-        await(master.site().store().put(ZoneStore.PERIOD, first));
+        await(master.site().store().put(ZoneConfigStore.PERIOD, first));
         for (SimZone zone : zones) {
-            RealmMembership.Self self = new RealmMembership.Self(zone.name, "sync-key", "secret");
+            RealmMembership.ZoneIdentity self = new RealmMembership.ZoneIdentity(zone.name, "sync-key", "secret");
             if (zone != master) {
                 await(zone.site().periods().pull(master.gateways.getFirst().endpoint(), self, false));
             }
-            await(zone.site().store().put(ZoneStore.SELF, self));
-            Period.Member member = new Period.Member(
+            await(zone.site().store().put(ZoneConfigStore.SELF, self));
+            Period.Zone member = new Period.Zone(
                     zone.name,
                     zone.name,
                     zone.gateways.stream().map(SimZone.Gateway::endpoint).toList());
             await(commitPeriod(zone.site(), period -> {
-                Period.Group group = period.group(zone.group);
+                Period.ZoneGroup group = period.group(zone.group);
                 return period.with(
-                        (group.id().isEmpty() ? Period.Group.named(zone.group, zone.group) : group).with(member));
+                        (group.id().isEmpty() ? Period.ZoneGroup.named(zone.group, zone.group) : group).with(member));
             }));
         }
         Predicate<MultisiteAgent> knowsAll = site -> site.membership().peers().size() == zones.size() - 1;
@@ -120,14 +120,14 @@ final class SimRealm {
     }
 
     /** Changes the master zone group and commits the period. */
-    static CompletableFuture<Period> commit(MultisiteAgent site, UnaryOperator<Period.Group> edit) {
+    static CompletableFuture<Period> commit(MultisiteAgent site, UnaryOperator<Period.ZoneGroup> edit) {
         return commitPeriod(site, period -> period.with(edit.apply(period.masterGroup())));
     }
 
     static CompletableFuture<Period> commitPeriod(MultisiteAgent site, UnaryOperator<Period> edit) {
         return site.store()
                 .membership()
-                .thenCompose(now -> site.store().put(ZoneStore.DRAFT, edit.apply(now.period())))
+                .thenCompose(now -> site.store().put(ZoneConfigStore.DRAFT, edit.apply(now.period())))
                 .thenCompose(x -> site.periods().commit(false));
     }
 
@@ -158,17 +158,17 @@ final class SimRealm {
     }
 
     /** Returns the transport of a gateway's current process. */
-    Transport transport(SimZone.Gateway from) {
+    ZoneTransport transport(SimZone.Gateway from) {
         long process = from.host.incarnation();
         return (endpoint, authorization, body, timeout) -> {
             SimZone.Gateway to = gateways()
                     .filter(gateway -> gateway.endpoint().equals(endpoint))
                     .findFirst()
                     .orElseThrow();
-            CompletableFuture<Transport.Reply> reply = new CompletableFuture<>();
-            SimLink forth = link(from.zone(), to.zone());
+            CompletableFuture<ZoneTransport.Reply> reply = new CompletableFuture<>();
+            SimZoneLink forth = link(from.zone(), to.zone());
             if (body.size() > forth.maxBodyBytes) {
-                from.host.execute(() -> reply.complete(new Transport.Reply(413, Bytes.of("too large"))));
+                from.host.execute(() -> reply.complete(new ZoneTransport.Reply(413, Bytes.of("too large"))));
                 return reply;
             }
             from.host.schedule(timeout, () -> {
@@ -176,15 +176,15 @@ final class SimRealm {
                     reply.completeExceptionally(new IOException("no answer in time"));
                 }
             });
-            Consumer<Transport.Reply> respond =
+            Consumer<ZoneTransport.Reply> respond =
                     answer -> link(to.zone(), from.zone()).send(answer.body(), back -> {
                         if (from.host.incarnation() == process) {
-                            from.host.execute(() -> reply.complete(new Transport.Reply(answer.status(), back)));
+                            from.host.execute(() -> reply.complete(new ZoneTransport.Reply(answer.status(), back)));
                         }
                     });
             forth.send(body, arrived -> {
                 if (forth.isRefused()) {
-                    respond.accept(new Transport.Reply(503, Bytes.of("try again later")));
+                    respond.accept(new ZoneTransport.Reply(503, Bytes.of("try again later")));
                 } else {
                     inBackground(
                             "a call of another zone",
@@ -198,22 +198,23 @@ final class SimRealm {
     /** Observes background work that may fail because of injected faults. Any other failure fails the run. */
     void inBackground(String what, CompletableFuture<?> work) {
         simulation.whenDone(work, (x, error) -> {
-            Throwable cause = error == null ? null : Failures.cause(error);
+            Throwable cause = error == null ? null : FutureFailures.cause(error);
             if (cause != null && !(cause instanceof StoreException || cause instanceof S3Exception)) {
                 throw new SimulationFailure(what + " fails with " + cause, cause);
             }
         });
     }
 
-    private static CompletableFuture<Transport.Reply> serve(SimZone.Gateway gateway, String authorization, Bytes body) {
+    private static CompletableFuture<ZoneTransport.Reply> serve(
+            SimZone.Gateway gateway, String authorization, Bytes body) {
         MultisiteAgent site = gateway.site;
         if (site == null) {
-            return completedFuture(new Transport.Reply(502, Bytes.of("the gateway is down")));
+            return completedFuture(new ZoneTransport.Reply(502, Bytes.of("the gateway is down")));
         }
         Headers headers = new Headers().set("authorization", authorization);
-        Request request = new Request("POST", Transport.PATH, "", headers, ByteSource.of(body), "192.0.2.7", false);
+        Request request = new Request("POST", ZoneTransport.PATH, "", headers, ByteSource.of(body), "192.0.2.7", false);
         return site.handle(request)
                 .thenCompose(response -> ByteAccumulator.all(response.body(), size -> {})
-                        .thenApply(all -> new Transport.Reply(response.status(), all)));
+                        .thenApply(all -> new ZoneTransport.Reply(response.status(), all)));
     }
 }

@@ -16,10 +16,10 @@ import io.spirula.rgw.store.MemoryStore;
 import io.spirula.rgw.store.rados.GatewayPools;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
-import io.spirula.simulator.Commands;
+import io.spirula.simulator.MonCommandJson;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.SimHost;
 import java.time.Duration;
@@ -55,7 +55,7 @@ final class SimZone {
     String group = "group";
 
     boolean isFull;
-    boolean isIll;
+    boolean isFlaky;
     Duration clockAhead = Duration.ZERO;
 
     /** The most entries that a scan returns. */
@@ -92,7 +92,7 @@ final class SimZone {
         void start() {
             host.restart();
             CompletableFuture<MultisiteAgent> opening = openStore()
-                    .thenApply(store -> new ZoneStorage(store, SimZone.this, host, random))
+                    .thenApply(store -> new FaultInjectingZoneStore(store, SimZone.this, host, random))
                     .thenCompose(
                             store -> ObjectGateway.open(store, this, random, GARBAGE_DELAY, EncryptionSettings.DEFAULT))
                     .thenCompose(gateway -> MultisiteAgent.open(gateway, host, realm.transport(this), limits));
@@ -100,7 +100,7 @@ final class SimZone {
                 if (error != null) {
                     host.schedule(Duration.ofSeconds(1), this::start);
                 } else {
-                    opened.gateway().remember();
+                    opened.gateway().enableCache();
                     opened.start();
                     site = opened;
                 }
@@ -150,10 +150,10 @@ final class SimZone {
     void start() {
         if (cluster != null) {
             List<String> creations = POOLS.stream()
-                    .map(pool -> Commands.json("osd pool create", "pool", pool, "pg_num", 1))
+                    .map(pool -> MonCommandJson.json("osd pool create", "pool", pool, "pg_num", 1))
                     .toList();
             var operator = cluster.connect(cluster.operator());
-            realm.await(operator.thenCompose(rados -> Loop.each(creations, rados.async()::monCommand)));
+            realm.await(operator.thenCompose(rados -> AsyncLoop.each(creations, rados.async()::monCommand)));
         }
         gateways.forEach(Gateway::start);
         realm.until("the gateways of zone " + name + " run", this::isServing);

@@ -1,20 +1,20 @@
 package io.spirula.simulator.zones;
 
-import io.spirula.simulator.SeedRuns;
+import io.spirula.simulator.SeedRunner;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * The simulator's program for realms: {@code --zones N [--store memory|cluster]} and the options of {@link SeedRuns}.
+ * The simulator's program for realms: {@code --zones N [--store memory|cluster]} and the options of {@link SeedRunner}.
  */
 public final class SimulateZones {
     private SimulateZones() {}
 
     /** Runs the multisite simulation with the given command line. Returns the exit code: 1 if a seed failed. */
     public static int run(List<String> words) {
-        SeedRuns seeds = SeedRuns.parse(words, "--quiet");
+        SeedRunner seeds = SeedRunner.parse(words, "--quiet");
         boolean quiet = seeds.options().remove("--quiet") != null;
         int zones = Integer.parseInt(seeds.options().getOrDefault("--zones", "2"));
         String store = seeds.options().getOrDefault("--store", "memory");
@@ -25,7 +25,7 @@ public final class SimulateZones {
                     "the options for realms are --zones N, from 2 on, and --store memory|cluster");
         }
         Map<String, Integer> totals = new ConcurrentSkipListMap<>();
-        SeedRuns.Result result = seeds.run(
+        SeedRunner.Result result = seeds.run(
                 seed -> {
                     SortedMap<String, Integer> counts = RealmRun.of(seed, zones, store.equals("cluster"));
                     counts.forEach((name, times) -> totals.merge(name, times, Integer::sum));

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * @param blobs the ids of the blobs that versions use
  */
 record ZoneContents(List<String> lines, Set<String> ids, Set<String> blobs) {
-    static ZoneContents read(SimRealm realm, SimZone zone, RealmClients clients) {
+    static ZoneContents read(SimRealm realm, SimZone zone, MultisiteWorkload clients) {
         ZoneContents contents = new ZoneContents(new ArrayList<>(), new TreeSet<>(), new TreeSet<>());
         ObjectGateway gateway = zone.gateway();
         int pageEntries = zone.pageEntries;
@@ -47,15 +47,15 @@ record ZoneContents(List<String> lines, Set<String> ids, Set<String> blobs) {
         return contents;
     }
 
-    private void read(SimRealm realm, BucketObjects objects, Bucket bucket, RealmClients clients) {
+    private void read(SimRealm realm, BucketObjects objects, Bucket bucket, MultisiteWorkload clients) {
         StorageUsage usage = StorageUsage.NONE;
         for (ObjectListing.Entry entry : realm.await(objects.listVersions(
-                        new ObjectListing.Range(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, null, 100_000)))
+                        new ObjectListing.Query(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, null, 100_000)))
                 .entries()) {
             ObjectVersion version = entry.version();
             String name = bucket.name() + "/" + entry.key().utf8() + " " + version.id();
-            lines.add(name + (entry.latest() ? " latest " : " ") + version.moved("", ObjectVersion.Content.NONE) + " "
-                    + version.acl().hex());
+            lines.add(name + (entry.latest() ? " latest " : " ") + version.moved("", ObjectVersion.DataLocation.NONE)
+                    + " " + version.acl().hex());
             ids.add(version.id());
             if (!version.equals(realm.await(objects.find(entry.key(), version.id())))) {
                 throw new SimulationFailure(name + " is listed, and cannot be found by its id");
@@ -64,7 +64,7 @@ record ZoneContents(List<String> lines, Set<String> ids, Set<String> blobs) {
                 continue;
             }
             usage = usage.plus(StorageUsage.ofObject(version.size()));
-            DataKey key = version.attribute(ObjectAttributeNames.ENCRYPTION) == null ? null : RealmClients.KEY;
+            DataKey key = version.attribute(ObjectAttributeNames.ENCRYPTION) == null ? null : MultisiteWorkload.KEY;
             Bytes data = realm.await(objects.read(entry.key(), version, key, 0, version.size())
                     .thenCompose(source -> ByteAccumulator.all(source, size -> {})));
             if (!data.equals(clients.contents.getOrDefault(version.etag(), Bytes.EMPTY))) {

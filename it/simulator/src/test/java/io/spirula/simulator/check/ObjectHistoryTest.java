@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which histories of an object the simulator's checker accepts. */
 class ObjectHistoryTest {
-    private static final Operation.Result DONE = Operation.Result.DONE;
+    private static final ModeledOperation.Result DONE = ModeledOperation.Result.DONE;
 
     private final ObjectHistory history = new ObjectHistory("o", true);
 
@@ -48,7 +48,7 @@ class ObjectHistoryTest {
         write(1, "a");
         history.begin(2, "client.1", new ModelOp.Append(Bytes.of("b")));
         history.begin(3, "client.1", new ModelOp.Read());
-        history.giveUp(2);
+        history.stopWaiting(2);
         history.abandon(2);
         assertThatCode(() -> history.end(3, seen("a"))).doesNotThrowAnyException();
     }
@@ -127,10 +127,9 @@ class ObjectHistoryTest {
     @Test
     void theChangesBeforeAFailedGuardMayNotRemain() {
         write(1, "a");
-        List<RequestPart> parts =
-                List.of(new RequestPart.Append(Bytes.of("b")), new RequestPart.IfCounter(Bytes.of("1")));
+        List<SubOp> parts = List.of(new SubOp.Append(Bytes.of("b")), new SubOp.IfCounter(Bytes.of("1")));
         history.begin(2, "client.1", new ModelOp.Compound(parts));
-        history.end(2, Operation.Result.of(-Errno.ECANCELED));
+        history.end(2, ModeledOperation.Result.of(-Errno.ECANCELED));
         history.begin(3, "client.1", new ModelOp.Read());
         assertThatThrownBy(() -> history.end(3, seen("ab"))).isInstanceOf(SimulationFailure.class);
     }
@@ -140,7 +139,7 @@ class ObjectHistoryTest {
         history.end(id, DONE);
     }
 
-    private static Operation.Result seen(String data) {
-        return new Operation.Result(0, new ObjectState(true, Bytes.of(data), new TreeMap<>(), new TreeMap<>()));
+    private static ModeledOperation.Result seen(String data) {
+        return new ModeledOperation.Result(0, new ObjectState(true, Bytes.of(data), new TreeMap<>(), new TreeMap<>()));
     }
 }

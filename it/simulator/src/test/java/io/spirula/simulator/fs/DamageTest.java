@@ -18,9 +18,9 @@ import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.FileSize;
 import io.spirula.common.message.cephfs.InodeStat;
-import io.spirula.common.message.cephfs.Listing;
 import io.spirula.common.message.cephfs.MdsOp;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
+import io.spirula.common.message.cephfs.ReaddirPage;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.EntityType;
@@ -56,7 +56,7 @@ class DamageTest {
     private final AsyncIoCtx metadata =
             await(fs.rados.async().ioCtx("metadata")).async();
     private final AsyncIoCtx data = await(fs.rados.async().ioCtx("data")).async();
-    private ModelClient client = new ModelClient(cluster, 0);
+    private SimCephFsClient client = new SimCephFsClient(cluster, 0);
     private int clients = 1;
 
     @Test
@@ -67,7 +67,8 @@ class DamageTest {
         await(metadata.setOmap(
                 Bytes.of("directory." + Long.toHexString(directory)), Map.of(Bytes.of("junk"), Bytes.of("junk"))));
 
-        assertThat(call(MdsOp.MKDIR, new RequestArgs.Make(0, 0), "d/e", "").result())
+        assertThat(call(MdsOp.MKDIR, new RequestArgs.MknodMkdir(0, 0), "d/e", "")
+                        .result())
                 .isEqualTo(-Errno.EROFS);
         assertThat(tell("damage ls").findValuesAsText("ino")).containsExactly(Long.toString(directory));
         tell(Json.object().put("prefix", "damage rm").put("damage_id", directory));
@@ -185,7 +186,7 @@ class DamageTest {
             client.call(
                     MdsOp.MKNOD,
                     0,
-                    new RequestArgs.Make(0, 0),
+                    new RequestArgs.MknodMkdir(0, 0),
                     FilePath.of(directory, "f" + count),
                     FilePath.NONE,
                     reply -> {},
@@ -434,7 +435,7 @@ class DamageTest {
     private FileSize truncate(String path, long bytes) {
         var args = new RequestArgs.Setattr(
                 RequestArgs.Setattr.LENGTH,
-                new Ownership(0, 0, 0),
+                new ModeAndOwner(0, 0, 0),
                 Instant.EPOCH,
                 Instant.EPOCH,
                 Instant.EPOCH,
@@ -463,7 +464,7 @@ class DamageTest {
 
     private void replaceClient() {
         client.host.crash();
-        client = new ModelClient(cluster, clients++);
+        client = new SimCephFsClient(cluster, clients++);
     }
 
     /** Creates a file that has only its last byte. */
@@ -471,7 +472,7 @@ class DamageTest {
         long ino = target(MdsOp.CREATE, WRITE, path, "").ino();
         pass(1);
         await(data.write(object(ino, (bytes - 1) >> 22), (bytes - 1) % (4 << 20), Bytes.of("x")));
-        ClientCache.Node file = requireNonNull(client.cache.nodes.get(ino));
+        ClientCache.CachedInode file = requireNonNull(client.cache.nodes.get(ino));
         file.size = file.size.withBytes(bytes);
         file.dirty = FILE_WRITE;
         client.cache.update(file);
@@ -487,9 +488,10 @@ class DamageTest {
         ClientReply reply =
                 call(MdsOp.READDIR, new RequestArgs.Readdir(0, 0, 0, 0, 0), path.replaceFirst("/$", ""), "");
         List<String> lines = new ArrayList<>();
-        for (Listing.Entry entry : Listing.CODEC.fromBytes(reply.extra()).entries()) {
+        for (ReaddirPage.Entry entry :
+                ReaddirPage.CODEC.fromBytes(reply.extra()).entries()) {
             String name = path + entry.name().utf8();
-            if (entry.inode().owner().type() == Ownership.DIRECTORY) {
+            if (entry.inode().owner().type() == ModeAndOwner.DIRECTORY) {
                 lines.add(name + "/");
                 lines.addAll(tree(name + "/"));
             } else {
@@ -526,7 +528,7 @@ class DamageTest {
     }
 
     private long mkdir(String path) {
-        return target(MdsOp.MKDIR, new RequestArgs.Make(0, 0), path, "").ino();
+        return target(MdsOp.MKDIR, new RequestArgs.MknodMkdir(0, 0), path, "").ino();
     }
 
     private InodeStat stat(String path) {
@@ -548,6 +550,6 @@ class DamageTest {
     }
 
     private <T> T await(CompletableFuture<T> result) {
-        return simulation.await(result, SimFileSystem.PATIENCE);
+        return simulation.await(result, SimFileSystem.TIMEOUT);
     }
 }

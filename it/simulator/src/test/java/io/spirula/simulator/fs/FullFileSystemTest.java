@@ -33,7 +33,7 @@ class FullFileSystemTest {
     @Test
     void beyondTheFailsafeRatioFilesCanBeDeletedButNotCreated() {
         var fs = new Tenants(1 << 30);
-        ModelClient tenant = fs.client("allow rw");
+        SimCephFsClient tenant = fs.client("allow rw");
         target(fs.make(fs.admin, MdsOp.MKNOD, "f", "100666"));
         target(fs.mkdir(fs.admin, "d"));
         SimOsd osd = fs.cluster.osds().getFirst();

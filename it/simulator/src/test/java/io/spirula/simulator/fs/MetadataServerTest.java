@@ -30,7 +30,7 @@ class MetadataServerTest {
             new SimCluster(simulation, 1, new TreeMap<>(Map.of("osd pool default pg num", "2")));
     private final Guard guard = new Guard();
     private final SimFileSystem fs = new SimFileSystem(cluster, Map.of(), List.of(guard));
-    private final ModelClient client = new ModelClient(cluster, 0);
+    private final SimCephFsClient client = new SimCephFsClient(cluster, 0);
 
     private static final class Guard implements FsHook {
         final List<String> committed = new ArrayList<>();
@@ -92,11 +92,11 @@ class MetadataServerTest {
         mkdir(client, "d");
         client.ignoresRevocations = true;
 
-        assertThat(mkdir(new ModelClient(cluster, 1), "e")).isZero();
+        assertThat(mkdir(new SimCephFsClient(cluster, 1), "e")).isZero();
         assertThat(client.isLost()).isTrue();
         simulation.runFor(Duration.ofSeconds(5));
         var log = fs.rados.async().monCommand("{\"prefix\": \"log last\"}", Bytes.EMPTY);
-        assertThat(simulation.await(log, SimFileSystem.PATIENCE).output().utf8())
+        assertThat(simulation.await(log, SimFileSystem.TIMEOUT).output().utf8())
                 .containsPattern("evicting client user0 \\(\\d+\\), which does not release");
     }
 
@@ -107,7 +107,7 @@ class MetadataServerTest {
         client.host.crash();
 
         CompletableFuture<ClientReply> waiting =
-                new ModelClient(cluster, 1).call(MdsOp.MKDIR, new RequestArgs.Make(0, 0), "e", "", "");
+                new SimCephFsClient(cluster, 1).call(MdsOp.MKDIR, new RequestArgs.MknodMkdir(0, 0), "e", "", "");
         simulation.runFor(Duration.ofSeconds(100));
         assertThat(waiting).isNotDone();
         simulation.runFor(Duration.ofSeconds(40));
@@ -116,11 +116,11 @@ class MetadataServerTest {
 
     @Test
     void oneOfTwoRenamesThatTogetherMakeACycleFails() {
-        ModelClient other = new ModelClient(cluster, 1);
+        SimCephFsClient other = new SimCephFsClient(cluster, 1);
         long[] inodes = Stream.of("d", "e")
-                .map(name -> other.call(MdsOp.MKDIR, new RequestArgs.Make(0, 0), name, "", ""))
+                .map(name -> other.call(MdsOp.MKDIR, new RequestArgs.MknodMkdir(0, 0), name, "", ""))
                 .mapToLong(reply -> requireNonNull(
-                                simulation.await(reply, SimFileSystem.PATIENCE).target())
+                                simulation.await(reply, SimFileSystem.TIMEOUT).target())
                         .ino())
                 .toArray();
         mkdir(client, "first");
@@ -148,7 +148,7 @@ class MetadataServerTest {
 
     @Test
     void aChangeThatIsNotDurableIsHiddenFromOtherClientsAndReplayed() {
-        ModelClient other = new ModelClient(cluster, 1);
+        SimCephFsClient other = new SimCephFsClient(cluster, 1);
         mkdir(other, "first");
         mkdir(client, "d");
         simulation.runFor(Duration.ofSeconds(1));
@@ -180,11 +180,11 @@ class MetadataServerTest {
         assertThat(fs.servers).noneMatch(SimMds::isActive);
         fs.set("down", "false");
 
-        assertThat(mkdir(new ModelClient(cluster, 1), "d")).isEqualTo(-Errno.EEXIST);
+        assertThat(mkdir(new SimCephFsClient(cluster, 1), "d")).isEqualTo(-Errno.EEXIST);
     }
 
-    private int mkdir(ModelClient by, String path) {
-        return await(by.call(MdsOp.MKDIR, new RequestArgs.Make(0, 0), path, "", ""));
+    private int mkdir(SimCephFsClient by, String path) {
+        return await(by.call(MdsOp.MKDIR, new RequestArgs.MknodMkdir(0, 0), path, "", ""));
     }
 
     private int setHooks(String names) {
@@ -192,6 +192,6 @@ class MetadataServerTest {
     }
 
     private int await(CompletableFuture<ClientReply> reply) {
-        return simulation.await(reply, SimFileSystem.PATIENCE).result();
+        return simulation.await(reply, SimFileSystem.TIMEOUT).result();
     }
 }

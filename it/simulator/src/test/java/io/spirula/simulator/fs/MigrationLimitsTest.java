@@ -15,7 +15,7 @@ class MigrationLimitsTest {
     private static final MemoryLimits LIMITS = new MemoryLimits(24 << 20);
 
     private final Tenants fs = new Tenants(LIMITS.heapBytes());
-    private final ModelClient tenant = fs.client("allow rwp path=/own");
+    private final SimCephFsClient tenant = fs.client("allow rwp path=/own");
 
     @BeforeEach
     void startTwoRanks() {

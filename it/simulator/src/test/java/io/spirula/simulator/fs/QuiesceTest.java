@@ -16,7 +16,7 @@ import io.spirula.common.message.cephfs.ClientSession;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.Errno;
 import io.spirula.simulator.SimCluster;
@@ -37,14 +37,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Quiesces {@code g/sub/data} in the simulator. {@code g/sub} is a subvolume, and there are two ranks. */
 class QuiesceTest {
     private static final String DATA = "g/sub/data";
-    private static final RequestArgs MAKE = new RequestArgs.Make(0, 0);
+    private static final RequestArgs MAKE = new RequestArgs.MknodMkdir(0, 0);
 
     private final Simulation simulation = new Simulation(1);
     private final SimCluster cluster =
             new SimCluster(simulation, 1, new TreeMap<>(Map.of("osd pool default pg num", "2")));
     private final SimFileSystem fs = new SimFileSystem(cluster, Map.of("mds_bal_interval", "0"), List.of(), 3);
-    private final ModelClient writer = new ModelClient(cluster, 0);
-    private final ModelClient other = new ModelClient(cluster, 1);
+    private final SimCephFsClient writer = new SimCephFsClient(cluster, 0);
+    private final SimCephFsClient other = new SimCephFsClient(cluster, 1);
 
     @BeforeEach
     void createASubvolume() {
@@ -55,8 +55,8 @@ class QuiesceTest {
 
     @Test
     void writersFlushAndStopUntilTheReleaseWhileReadsAndSnapshotsGoOn() {
-        ClientCache.Node file = write(DATA + "/d/f");
-        ClientCache.Node outside = write("elsewhere/f");
+        ClientCache.CachedInode file = write(DATA + "/d/f");
+        ClientCache.CachedInode outside = write("elsewhere/f");
 
         assertThat(await(quiesce()).result()).isZero();
 
@@ -77,10 +77,10 @@ class QuiesceTest {
             call(other, MdsOp.MKNOD, MAKE, "g/sub/" + name, "");
         }
         call(other, MdsOp.LINK, RequestArgs.NONE, DATA + "/link", "g/sub/linked");
-        ClientCache.Node linked = write("g/sub/linked");
+        ClientCache.CachedInode linked = write("g/sub/linked");
         assertThat(await(quiesce()).result()).isZero();
         var chmod = new RequestArgs.Setattr(
-                RequestArgs.Setattr.MODE, new Ownership(0, 0, 0), Instant.EPOCH, Instant.EPOCH, Instant.EPOCH, 0, 0);
+                RequestArgs.Setattr.MODE, new ModeAndOwner(0, 0, 0), Instant.EPOCH, Instant.EPOCH, Instant.EPOCH, 0, 0);
         var truncate = new RequestArgs.Open(RequestArgs.Open.TRUNCATE, 0, FileLayout.NONE, 0);
 
         List<CompletableFuture<ClientReply>> changes = List.of(
@@ -108,7 +108,7 @@ class QuiesceTest {
 
     @Test
     void theDirectoriesAboveKeepTheirNamesAndTheManagerDoesNotWait() {
-        var manager = new ModelClient(cluster, 2);
+        var manager = new SimCephFsClient(cluster, 2);
         manager.metadata.put(ClientSession.NO_QUIESCE_WAIT, "true");
         await(quiesce());
 
@@ -123,7 +123,7 @@ class QuiesceTest {
     void aSubtreeOfAnotherRankReturnsForThePauseAndStays(String pinned) {
         set(pinned, "ceph.dir.pin", "1");
         awaitRank(DATA + "/d", 1);
-        ClientCache.Node file = write(DATA + "/d/f");
+        ClientCache.CachedInode file = write(DATA + "/d/f");
 
         assertThat(await(quiesce()).result()).isZero();
 
@@ -180,7 +180,7 @@ class QuiesceTest {
 
     @Test
     void aFlushWithoutCapabilitiesMakesTheSetFail() {
-        ClientCache.Node file = write(DATA + "/f");
+        ClientCache.CachedInode file = write(DATA + "/f");
         await(quiesce());
         file.dirty = FILE_WRITE;
         writer.cache.update(file);
@@ -202,7 +202,7 @@ class QuiesceTest {
 
     @Test
     void aSetFailsWithItsDaemon() {
-        ClientCache.Node file = write(DATA + "/f");
+        ClientCache.CachedInode file = write(DATA + "/f");
         await(quiesce());
 
         holderOf(0).restart();
@@ -282,17 +282,17 @@ class QuiesceTest {
     }
 
     /** Opens a file, and writes five bytes without a flush. */
-    private ClientCache.Node write(String path) {
+    private ClientCache.CachedInode write(String path) {
         var create = new RequestArgs.Open(RequestArgs.Open.READ_WRITE | RequestArgs.Open.CREATE, 0, FileLayout.NONE, 0);
         long ino = Tenants.target(call(writer, MdsOp.CREATE, create, path, "")).ino();
-        ClientCache.Node file = requireNonNull(writer.cache.nodes.get(ino));
+        ClientCache.CachedInode file = requireNonNull(writer.cache.nodes.get(ino));
         await(() -> file.has(FILE_WRITE));
         file.size = file.size.withBytes(5);
         file.dirty = FILE_WRITE;
         return file;
     }
 
-    private ClientCache.Node node(ModelClient client, String path) {
+    private ClientCache.CachedInode node(SimCephFsClient client, String path) {
         return client.cache.nodes.values().stream()
                 .filter(node -> path.endsWith("/" + node.name.utf8()))
                 .findFirst()
@@ -316,7 +316,7 @@ class QuiesceTest {
                 .isZero();
     }
 
-    private ClientReply call(ModelClient by, MdsOp op, RequestArgs args, String path, String path2) {
+    private ClientReply call(SimCephFsClient by, MdsOp op, RequestArgs args, String path, String path2) {
         ClientReply reply = await(by.call(op, args, path, path2, ""));
         assertThat(reply.result()).as(op + " " + path).isZero();
         return reply;

@@ -7,11 +7,11 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.InodeStat;
-import io.spirula.common.message.cephfs.Listing;
 import io.spirula.common.message.cephfs.MdsOp;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
+import io.spirula.common.message.cephfs.ReaddirPage;
+import io.spirula.common.message.cephfs.RecursiveStats;
 import io.spirula.common.message.cephfs.RequestArgs;
-import io.spirula.common.message.cephfs.TreeStats;
 import io.spirula.common.types.Errno;
 import io.spirula.simulator.SimCluster;
 import io.spirula.simulator.Simulation;
@@ -56,7 +56,7 @@ class RandomNamespaceTest {
             Map.of("mds_cache_memory_limit", "1024", "mds_log_segment_size", "8192", "mds_bal_interval", "0"),
             List.of(),
             4);
-    private final ModelClient client = new ModelClient(cluster, 0);
+    private final SimCephFsClient client = new SimCephFsClient(cluster, 0);
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
@@ -113,7 +113,7 @@ class RandomNamespaceTest {
 
     private RequestArgs arguments(MdsOp op) {
         if (op == MdsOp.SETATTR) {
-            var owner = new Ownership(0, random.nextInt(100), 0);
+            var owner = new ModeAndOwner(0, random.nextInt(100), 0);
             int mask = random.nextBoolean() ? RequestArgs.Setattr.LENGTH : RequestArgs.Setattr.UID;
             return new RequestArgs.Setattr(
                     mask, owner, Instant.EPOCH, Instant.EPOCH, Instant.EPOCH, random.nextInt(9 << 20), 0);
@@ -129,7 +129,7 @@ class RandomNamespaceTest {
     private List<String> walk(String root) {
         List<String> lines = new ArrayList<>();
         Map<Long, InodeStat> inodes = new TreeMap<>();
-        TreeStats stats = walk(root, lines, inodes).tree();
+        RecursiveStats stats = walk(root, lines, inodes).tree();
         List<InodeStat> files =
                 inodes.values().stream().filter(inode -> !inode.isDirectory()).toList();
         assertThat(stats.files()).isEqualTo(files.size());
@@ -142,7 +142,8 @@ class RandomNamespaceTest {
     private InodeStat walk(String path, List<String> lines, Map<Long, InodeStat> inodes) {
         ClientReply reply = call(MdsOp.READDIR, new RequestArgs.Readdir(0, 0, 0, 0, 0), path, "");
         assertThat(reply.result()).as(path).isZero();
-        for (Listing.Entry entry : Listing.CODEC.fromBytes(reply.extra()).entries()) {
+        for (ReaddirPage.Entry entry :
+                ReaddirPage.CODEC.fromBytes(reply.extra()).entries()) {
             InodeStat inode = entry.inode();
             inodes.put(inode.ino(), inode);
             lines.add(
@@ -155,6 +156,6 @@ class RandomNamespaceTest {
     }
 
     private ClientReply call(MdsOp op, RequestArgs args, String path, String path2) {
-        return simulation.await(client.call(op, args, path, path2, ""), SimFileSystem.PATIENCE);
+        return simulation.await(client.call(op, args, path, path2, ""), SimFileSystem.TIMEOUT);
     }
 }

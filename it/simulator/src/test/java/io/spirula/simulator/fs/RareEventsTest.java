@@ -19,9 +19,9 @@ import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.FileSize;
 import io.spirula.common.message.cephfs.InlineData;
 import io.spirula.common.message.cephfs.InodeStat;
-import io.spirula.common.message.cephfs.Listing;
 import io.spirula.common.message.cephfs.MdsOp;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
+import io.spirula.common.message.cephfs.ReaddirPage;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.EntityName;
 import io.spirula.common.types.Errno;
@@ -49,14 +49,14 @@ class RareEventsTest {
     private final SimCluster cluster =
             new SimCluster(simulation, 1, new TreeMap<>(Map.of("osd pool default pg num", "2")));
     private final SimFileSystem fs = new SimFileSystem(cluster, Map.of("mds_log_segment_size", "65536"), List.of());
-    private final ModelClient client = new ModelClient(cluster, 0);
-    private final ModelClient other = new ModelClient(cluster, 1);
+    private final SimCephFsClient client = new SimCephFsClient(cluster, 0);
+    private final SimCephFsClient other = new SimCephFsClient(cluster, 1);
 
     @Test
     void aRepeatedTransactionIdDoesNotOpenAFileOutsideTheClientsPath() {
         mkdir(client, "d");
         create(client, "f");
-        ModelClient tenant = tenant("allow r, allow rw path=/d");
+        SimCephFsClient tenant = tenant("allow r, allow rw path=/d");
         assertThat(await(setxattr(tenant, "d", "user.k", "v")).result()).isZero();
         pass(1);
 
@@ -69,7 +69,7 @@ class RareEventsTest {
     @CsvSource({"0x2000, 2777", "0x4000, 4777", "0x6000, 777", "0x6020, 777", "0x400, 777"})
     void aWriterClearsSetuidAndSetgidForAllClients(int mask, String expectedMode) {
         FilePath file = FilePath.of(create(client, "f").ino);
-        var owner = new Ownership(Integer.parseInt("6777", 8), 0, 0);
+        var owner = new ModeAndOwner(Integer.parseInt("6777", 8), 0, 0);
         Instant time = Instant.EPOCH;
         target(call(
                 client,
@@ -79,7 +79,7 @@ class RareEventsTest {
 
         target(call(other, MdsOp.SETATTR, new RequestArgs.Setattr(mask, owner, time, time, time, 0, 0), file));
 
-        assertThat(Integer.toOctalString(stat(client, "f").owner().mode() & ~Ownership.TYPE))
+        assertThat(Integer.toOctalString(stat(client, "f").owner().mode() & ~ModeAndOwner.TYPE))
                 .isEqualTo(expectedMode);
     }
 
@@ -95,7 +95,7 @@ class RareEventsTest {
     @Test
     void aFlushDoesNotChangeAFileThatTheKeysUserMayNotWrite() {
         long ino = create(client, "f").ino;
-        ModelClient tenant = tenant("allow r, allow rw uid=1000");
+        SimCephFsClient tenant = tenant("allow r, allow rw uid=1000");
         stat(tenant, "f");
 
         flushSize(tenant, requireNonNull(tenant.cache.nodes.get(ino)), 5);
@@ -106,8 +106,8 @@ class RareEventsTest {
     @Test
     void aWriterKeepsAFileThroughAFailoverAlthoughItWasMovedOutOfItsPath() {
         mkdir(client, "d");
-        ModelClient tenant = tenant("allow r, allow rw path=/d");
-        ClientCache.Node file = create(tenant, "d/f");
+        SimCephFsClient tenant = tenant("allow r, allow rw path=/d");
+        ClientCache.CachedInode file = create(tenant, "d/f");
         assertThat(await(client.call(MdsOp.RENAME, RequestArgs.NONE, "f", "d/f", ""))
                         .result())
                 .isZero();
@@ -122,16 +122,16 @@ class RareEventsTest {
 
     @Test
     void aReaderThatHasMissedARevocationDoesNotKeepItsCacheThroughAFailover() {
-        long ino = target(other.call(MdsOp.MKNOD, new RequestArgs.Make(0, 0), "f", "", ""))
+        long ino = target(other.call(MdsOp.MKNOD, new RequestArgs.MknodMkdir(0, 0), "f", "", ""))
                 .ino();
         stat(client, "f");
-        ClientCache.Node cached = requireNonNull(client.cache.nodes.get(ino));
+        ClientCache.CachedInode cached = requireNonNull(client.cache.nodes.get(ino));
         assertThat(cached.has(FILE_SHARED)).isTrue();
         pass(1);
         SimMds first = active();
         cluster.network().isolate(client.host, List.of(first.host));
         target(other.call(MdsOp.OPEN, WRITE, "f", "", ""));
-        ClientCache.Node written = requireNonNull(other.cache.nodes.get(ino));
+        ClientCache.CachedInode written = requireNonNull(other.cache.nodes.get(ino));
         pass(40);
         assertThat(written.has(FILE_WRITE)).isTrue();
         flushSize(other, written, 5);
@@ -156,13 +156,13 @@ class RareEventsTest {
                         .put("yes_i_really_really_mean_it", true),
                 "");
         AsyncIoCtx pool = simulation
-                .await(fs.rados.async().ioCtx("data"), SimFileSystem.PATIENCE)
+                .await(fs.rados.async().ioCtx("data"), SimFileSystem.TIMEOUT)
                 .async();
         pass(20);
         boolean hasEnded = false;
         for (int events = 0; !hasEnded; events += 3) {
             String name = "f" + events;
-            ClientCache.Node file = create(client, name);
+            ClientCache.CachedInode file = create(client, name);
             file.inline = new InlineData(2, Bytes.of("small"));
             flushSize(client, file, 5);
             CompletableFuture<ClientReply> opened = other.call(MdsOp.OPEN, WRITE, name, "", "");
@@ -175,9 +175,9 @@ class RareEventsTest {
             hasEnded = isShared.getAsBoolean();
             active().restart();
 
-            assertThat(simulation.runUntil(isShared, SimFileSystem.PATIENCE)).isTrue();
+            assertThat(simulation.runUntil(isShared, SimFileSystem.TIMEOUT)).isTrue();
             Bytes object = Bytes.of(FileLayout.objectName(file.ino, 0));
-            assertThat(simulation.await(pool.read(object, 0, 99), SimFileSystem.PATIENCE))
+            assertThat(simulation.await(pool.read(object, 0, 99), SimFileSystem.TIMEOUT))
                     .isEqualTo(Bytes.of("small"));
             assertThat(stat(other, name).inline()).isEqualTo(InlineData.NONE);
         }
@@ -185,7 +185,7 @@ class RareEventsTest {
 
     @Test
     void aFlushWithoutTheNumberOfTheLastTruncationSetsTheSize() {
-        ClientCache.Node file = create(client, "f");
+        ClientCache.CachedInode file = create(client, "f");
         file.size = new FileSize(0, 0, 0); // The kernel's client sends these zeros.
 
         flushSize(client, file, 5);
@@ -195,7 +195,7 @@ class RareEventsTest {
 
     @Test
     void aWriterThatAsksForALargerRangeDuringAFailoverGetsIt() {
-        ClientCache.Node file = create(client, "f");
+        ClientCache.CachedInode file = create(client, "f");
         mkdir(other, "d");
         other.host.crash(); // The next daemon waits for this client.
         active().restart();
@@ -214,9 +214,9 @@ class RareEventsTest {
         long directory = mkdir(client, "d").ino();
         Bytes object = Bytes.of(FileLayout.objectName(create(other, "d/f").ino, 0));
         AsyncIoCtx pool = simulation
-                .await(fs.rados.async().ioCtx("data"), SimFileSystem.PATIENCE)
+                .await(fs.rados.async().ioCtx("data"), SimFileSystem.TIMEOUT)
                 .async();
-        simulation.await(pool.writeFull(object, Bytes.of("hello")), SimFileSystem.PATIENCE);
+        simulation.await(pool.writeFull(object, Bytes.of("hello")), SimFileSystem.TIMEOUT);
         other.host.crash();
 
         target(call(client, MdsOp.MKSNAP, RequestArgs.NONE, FilePath.of(directory, "/s")));
@@ -226,7 +226,7 @@ class RareEventsTest {
 
     @Test
     void flushesAreAcknowledgedInTheirOrder() {
-        ClientCache.Node file = create(client, "f");
+        ClientCache.CachedInode file = create(client, "f");
         List<Integer> acknowledged = new ArrayList<>();
         for (int bits : List.of(FILE_WRITE, AUTH_EXCL)) {
             file.dirty = bits;
@@ -259,18 +259,18 @@ class RareEventsTest {
     void theRenameOfATenantsPathDoesNotMakeItsReplayFail(boolean isRenamedAway) {
         mkdir(client, "d");
         long directory = mkdir(client, "d/e").ino();
-        ModelClient tenant = tenant("allow r, allow rw path=" + (isRenamedAway ? "/d/e" : "/new/e"));
+        SimCephFsClient tenant = tenant("allow r, allow rw path=" + (isRenamedAway ? "/d/e" : "/new/e"));
         SimMds first = active();
         target(call(tenant, MdsOp.GETATTR, new RequestArgs.Getattr(0), FilePath.of(directory)));
         client.cache.trim();
         stallJournal();
-        List<ModelClient> order = isRenamedAway ? List.of(tenant, client) : List.of(client, tenant);
+        List<SimCephFsClient> order = isRenamedAway ? List.of(tenant, client) : List.of(client, tenant);
         List<CompletableFuture<ClientReply>> replies = new ArrayList<>();
-        for (ModelClient by : order) {
+        for (SimCephFsClient by : order) {
             replies.add(
                     by == client
                             ? by.call(MdsOp.RENAME, RequestArgs.NONE, "new", "d", "")
-                            : call(by, MdsOp.MKDIR, new RequestArgs.Make(0, 0), FilePath.of(directory, "f")));
+                            : call(by, MdsOp.MKDIR, new RequestArgs.MknodMkdir(0, 0), FilePath.of(directory, "f")));
             pass(1);
         }
         boolean isAcknowledged = replies.get(order.indexOf(tenant)).isDone();
@@ -286,18 +286,18 @@ class RareEventsTest {
 
     @Test
     void aClientLearnsTheResultOfAChangeWhoseReplyWasLost() {
-        ClientCache.Node directory =
+        ClientCache.CachedInode directory =
                 requireNonNull(client.cache.nodes.get(mkdir(client, "d").ino()));
-        long ino = target(client.call(MdsOp.MKNOD, new RequestArgs.Make(0, 0), "f", "", ""))
+        long ino = target(client.call(MdsOp.MKNOD, new RequestArgs.MknodMkdir(0, 0), "f", "", ""))
                 .ino();
         pass(1);
         SimMds first = active();
         cluster.network().cut(first.host, client.host);
         var chown = new RequestArgs.Setattr(
-                RequestArgs.Setattr.UID, new Ownership(0, 7, 0), Instant.EPOCH, Instant.EPOCH, Instant.EPOCH, 0, 0);
+                RequestArgs.Setattr.UID, new ModeAndOwner(0, 7, 0), Instant.EPOCH, Instant.EPOCH, Instant.EPOCH, 0, 0);
         CompletableFuture<ClientReply> changed = call(client, MdsOp.SETATTR, chown, FilePath.of(ino));
         CompletableFuture<ClientReply> made =
-                call(client, MdsOp.MKDIR, new RequestArgs.Make(0, 0), FilePath.of(directory.ino, "e"));
+                call(client, MdsOp.MKDIR, new RequestArgs.MknodMkdir(0, 0), FilePath.of(directory.ino, "e"));
         pass(1);
         first.host.crash();
 
@@ -338,7 +338,7 @@ class RareEventsTest {
 
         ClientReply reply = await(other.call(MdsOp.READDIR, new RequestArgs.Readdir(0, 0, 0, 0, 0), "", "", ""));
 
-        assertThat(Listing.CODEC.fromBytes(reply.extra()).entries())
+        assertThat(ReaddirPage.CODEC.fromBytes(reply.extra()).entries())
                 .filteredOn(entry -> entry.inode().ino() == ino)
                 .extracting(entry -> entry.inode().cap().realm())
                 .containsExactly(FilePath.ROOT_INO);
@@ -347,7 +347,7 @@ class RareEventsTest {
     @Test
     void aRecoveryOfTheSizeThatHasNoObjectToReadEndsTheWaitForIt() {
         create(client, "f");
-        ClientCache.Node file = create(other, "f");
+        ClientCache.CachedInode file = create(other, "f");
         file.caps = PIN;
         file.wanted = 0;
         flushSize(other, file, 8 << 20);
@@ -356,7 +356,7 @@ class RareEventsTest {
         other.host.crash();
         active().restart();
 
-        assertThat(stat(new ModelClient(cluster, 2), "f").size().bytes()).isEqualTo(8 << 20);
+        assertThat(stat(new SimCephFsClient(cluster, 2), "f").size().bytes()).isEqualTo(8 << 20);
     }
 
     @Test
@@ -380,7 +380,8 @@ class RareEventsTest {
         mkdir(client, "d/f");
         CompletableFuture<ClientReply> held = setxattr(client, "d/e", "ceph.dir.pin", "0");
         pass(1);
-        CompletableFuture<ClientReply> waiting = other.call(MdsOp.MKDIR, new RequestArgs.Make(0, 0), "d/g", "", "");
+        CompletableFuture<ClientReply> waiting =
+                other.call(MdsOp.MKDIR, new RequestArgs.MknodMkdir(0, 0), "d/g", "", "");
         pass(330);
         cluster.network().heal();
 
@@ -390,7 +391,7 @@ class RareEventsTest {
 
     @Test
     void aDeletedFileThatNobodyHoldsCannotBeOpenedWhileItIsPurged() {
-        ClientCache.Node file = create(client, "f");
+        ClientCache.CachedInode file = create(client, "f");
         mkdir(other, "d");
         flushSize(client, file, 5);
         assertThat(await(client.call(MdsOp.UNLINK, RequestArgs.NONE, "f", "", ""))
@@ -437,27 +438,27 @@ class RareEventsTest {
         }
         fs.servers.forEach(server -> server.host.crash());
         var pool = simulation
-                .await(fs.rados.async().ioCtx("metadata"), SimFileSystem.PATIENCE)
+                .await(fs.rados.async().ioCtx("metadata"), SimFileSystem.TIMEOUT)
                 .async();
         if (object.startsWith("journal")) {
-            simulation.await(pool.writeFull(Bytes.of("journal.3"), Bytes.of("newer")), SimFileSystem.PATIENCE);
+            simulation.await(pool.writeFull(Bytes.of("journal.3"), Bytes.of("newer")), SimFileSystem.TIMEOUT);
         } else {
-            simulation.await(pool.remove(Bytes.of(object)), SimFileSystem.PATIENCE);
+            simulation.await(pool.remove(Bytes.of(object)), SimFileSystem.TIMEOUT);
         }
         fs.servers.forEach(SimMds::restart);
 
         assertThatThrownBy(() -> pass(60)).hasMessageContainingAll("is damaged", object);
     }
 
-    private ModelClient tenant(String mdsCaps) {
+    private SimCephFsClient tenant(String mdsCaps) {
         EntityName name = EntityName.client("tenant");
         CryptoKey key = CryptoKey.generate(simulation.newRandom(), Instant.EPOCH);
         Keyring keyring = Keyring.EMPTY.with(name, new EntityAuth(key, Map.of("mon", "allow r", "mds", mdsCaps)));
         fs.register(keyring);
-        return new ModelClient(cluster, 2, name, keyring);
+        return new SimCephFsClient(cluster, 2, name, keyring);
     }
 
-    private void flushSize(ModelClient by, ClientCache.Node file, long bytes) {
+    private void flushSize(SimCephFsClient by, ClientCache.CachedInode file, long bytes) {
         file.size = file.size.withBytes(bytes);
         file.dirty = FILE_WRITE;
         by.cache.update(file);
@@ -477,25 +478,25 @@ class RareEventsTest {
         simulation.runFor(Duration.ofSeconds(seconds));
     }
 
-    private InodeStat mkdir(ModelClient by, String path) {
-        return target(by.call(MdsOp.MKDIR, new RequestArgs.Make(0, 0), path, "", ""));
+    private InodeStat mkdir(SimCephFsClient by, String path) {
+        return target(by.call(MdsOp.MKDIR, new RequestArgs.MknodMkdir(0, 0), path, "", ""));
     }
 
-    private InodeStat stat(ModelClient by, String path) {
+    private InodeStat stat(SimCephFsClient by, String path) {
         return target(by.call(MdsOp.GETATTR, new RequestArgs.Getattr(FILE_SHARED), path, "", ""));
     }
 
-    private ClientCache.Node create(ModelClient by, String path) {
+    private ClientCache.CachedInode create(SimCephFsClient by, String path) {
         long ino = target(by.call(MdsOp.CREATE, WRITE, path, "", "")).ino();
         pass(1);
         return requireNonNull(by.cache.nodes.get(ino));
     }
 
-    private static CompletableFuture<ClientReply> setxattr(ModelClient by, String path, String name, String value) {
+    private static CompletableFuture<ClientReply> setxattr(SimCephFsClient by, String path, String name, String value) {
         return by.call(MdsOp.SETXATTR, new RequestArgs.Setxattr(0, 0), path, name, value);
     }
 
-    private static CompletableFuture<ClientReply> call(ModelClient by, MdsOp op, RequestArgs args, FilePath path) {
+    private static CompletableFuture<ClientReply> call(SimCephFsClient by, MdsOp op, RequestArgs args, FilePath path) {
         CompletableFuture<ClientReply> reply = new CompletableFuture<>();
         by.call(op, 0, args, path, FilePath.NONE, reply::complete, () -> {});
         return reply;
@@ -507,6 +508,6 @@ class RareEventsTest {
     }
 
     private ClientReply await(CompletableFuture<ClientReply> reply) {
-        return simulation.await(reply, SimFileSystem.PATIENCE);
+        return simulation.await(reply, SimFileSystem.TIMEOUT);
     }
 }

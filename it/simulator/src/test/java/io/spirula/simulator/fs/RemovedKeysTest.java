@@ -19,8 +19,8 @@ class RemovedKeysTest {
 
     @Test
     void aRemovedKeyLosesItsMountAndAChangedOneItsOldRightsWhileOthersContinue() {
-        ModelClient removed = fs.client("allow rw");
-        ModelClient reduced = fs.client("allow rws");
+        SimCephFsClient removed = fs.client("allow rw");
+        SimCephFsClient reduced = fs.client("allow rws");
         target(fs.mkdir(removed, "a"));
         target(fs.mkdir(reduced, "b"));
         target(fs.mkdir(fs.admin, "c"));
@@ -33,7 +33,7 @@ class RemovedKeysTest {
                         .put("caps", List.of("mon", "allow r", "mds", "allow r")),
                 "");
         fs.pass(TICKET_SECONDS + 10);
-        var _ = removed.call(MdsOp.MKDIR, new RequestArgs.Make(0, 0), "late", "", "");
+        var _ = removed.call(MdsOp.MKDIR, new RequestArgs.MknodMkdir(0, 0), "late", "", "");
         fs.pass(310);
 
         assertThat(fs.call(fs.admin, MdsOp.GETATTR, Tenants.GETATTR, "late").result())

@@ -10,7 +10,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.Payload;
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.CapAuth;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientReclaim;
@@ -20,7 +20,7 @@ import io.spirula.common.message.cephfs.ClientSession;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.LeaseStat;
 import io.spirula.common.message.cephfs.MdsOp;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.types.EntityAddr;
@@ -41,7 +41,7 @@ class SessionLimitsTest {
     private static final String CAPS = "allow rws";
 
     private final Tenants fs = new Tenants(8 << 20);
-    private final ModelClient tenant = fs.client(CAPS);
+    private final SimCephFsClient tenant = fs.client(CAPS);
     private final long file = target(fs.make(tenant, MdsOp.MKNOD, "f", "666")).ino();
     private final MdsSession session = sessionOf(tenant);
 
@@ -64,7 +64,7 @@ class SessionLimitsTest {
         deliver(
                 session,
                 getattr(Stream.of(CapBits.FILE_READ, 0)
-                        .map(wanted -> new ClientRequest.Release(file, cap.id, 0, wanted, seq, seq, 0, Bytes.EMPTY))
+                        .map(wanted -> new ClientRequest.CapRelease(file, cap.id, 0, wanted, seq, seq, 0, Bytes.EMPTY))
                         .toList()));
 
         assertThat(cap.issued()).isEqualTo(CapBits.PIN);
@@ -81,7 +81,7 @@ class SessionLimitsTest {
 
     @Test
     void sessionsThatEndTogetherDoNotInheritFromEachOther() {
-        ModelClient second = fs.client(CAPS);
+        SimCephFsClient second = fs.client(CAPS);
         target(fs.call(second, MdsOp.GETATTR, Tenants.GETATTR, "f"));
         Cap heir = requireNonNull(sessionOf(second).caps().get(file));
         heir.setWanted(CapBits.FILE_READ);
@@ -112,7 +112,7 @@ class SessionLimitsTest {
                 session.renewedAtNanos() + Duration.ofSeconds(305).toNanos());
         List<MdsSession> earlier = Stream.of("a", "b", "c", "d")
                 .map(uuid -> {
-                    ModelClient client = fs.client(CAPS);
+                    SimCephFsClient client = fs.client(CAPS);
                     client.metadata.put("uuid", uuid);
                     target(fs.mkdir(client, uuid));
                     client.host.crash();
@@ -127,7 +127,7 @@ class SessionLimitsTest {
         List.copyOf(session.account.sessions())
                 .forEach(each -> deliver(each, ClientSession.of(ClientSession.REQUEST_CLOSE, 0)));
         fs.pass(60);
-        ModelClient next = fs.client(CAPS);
+        SimCephFsClient next = fs.client(CAPS);
         target(fs.mkdir(next, "next"));
 
         assertThat(sessionOf(next).account).isSameAs(session.account);
@@ -164,7 +164,7 @@ class SessionLimitsTest {
 
     @Test
     void aKernelGetsNewRulesWithNewCapabilities() {
-        ModelClient kernel = fs.client(CAPS).asKernel();
+        SimCephFsClient kernel = fs.client(CAPS).asKernel();
         target(fs.mkdir(kernel, "d"));
         Connection own = requireNonNull(sessionOf(kernel).connection());
         AuthenticatedPeer old = requireNonNull(own.authenticated());
@@ -180,7 +180,7 @@ class SessionLimitsTest {
                         .flatMap(m ->
                                 m instanceof ClientSession told ? told.capAuths().stream() : Stream.<CapAuth>empty()))
                 .extracting(CapAuth::writers)
-                .containsExactly(CapAuth.Writers.NOBODY);
+                .containsExactly(CapAuth.AllowedWriters.NOBODY);
     }
 
     @Test
@@ -280,7 +280,7 @@ class SessionLimitsTest {
 
     @Test
     void anEvictionFindsTheMountsBelowADirectory() {
-        ModelClient client = fs.client(CAPS);
+        SimCephFsClient client = fs.client(CAPS);
         client.metadata.put("root", "/own/below");
         target(fs.mkdir(client, "d"));
         MdsSession below = sessionOf(client);
@@ -301,8 +301,8 @@ class SessionLimitsTest {
     }
 
     private void flushOwner() {
-        ClientCache.Node node = requireNonNull(tenant.cache.nodes.get(file));
-        node.owner = new Ownership(Ownership.FILE, 7, 7);
+        ClientCache.CachedInode node = requireNonNull(tenant.cache.nodes.get(file));
+        node.owner = new ModeAndOwner(ModeAndOwner.FILE, 7, 7);
         node.dirty = CapBits.AUTH_EXCL;
         tenant.cache.update(node);
         fs.pass(1);
@@ -355,7 +355,7 @@ class SessionLimitsTest {
         fs.rank().dispatch(requireNonNull(sender.connection()), message);
     }
 
-    private static ClientRequest getattr(List<ClientRequest.Release> releases) {
+    private static ClientRequest getattr(List<ClientRequest.CapRelease> releases) {
         return new ClientRequest(
                 99,
                 0,
@@ -364,7 +364,7 @@ class SessionLimitsTest {
                 0,
                 0,
                 MdsOp.GETATTR.code(),
-                Caller.ROOT,
+                CallerCredentials.ROOT,
                 0,
                 Tenants.GETATTR,
                 FilePath.NONE,
@@ -375,7 +375,7 @@ class SessionLimitsTest {
                 ClientRequest.Encryption.NONE);
     }
 
-    private MdsSession sessionOf(ModelClient client) {
+    private MdsSession sessionOf(SimCephFsClient client) {
         return fs.rank().sessions().stream()
                 .filter(each -> client.host.name().equals(each.metadata().get("hostname")))
                 .findFirst()

@@ -23,7 +23,7 @@ class StallsTest {
     private static final int REVOKE_SECONDS = 300;
 
     private final Tenants fs = new Tenants(Long.MAX_VALUE);
-    private final ModelClient tenant = fs.client("allow rw");
+    private final SimCephFsClient tenant = fs.client("allow rw");
     private final long own = target(fs.mkdir(fs.admin, "own")).ino();
 
     @ParameterizedTest
@@ -37,7 +37,7 @@ class StallsTest {
         var arrival = tenant.call(op, RequestArgs.NONE, "own/second", "second", "");
         fs.pass(5);
 
-        ClientCache.Node file = requireNonNull(tenant.cache.nodes.get(first));
+        ClientCache.CachedInode file = requireNonNull(tenant.cache.nodes.get(first));
         file.seq =
                 requireNonNull(fs.session("client.allowrw").caps().get(first)).seq();
         file.caps = CapBits.PIN;
@@ -71,7 +71,7 @@ class StallsTest {
 
         CompletableFuture<ClientReply> snapshot = snapshot();
         fs.pass(5);
-        var other = fs.client("allow rw").call(MdsOp.MKDIR, new RequestArgs.Make(0, 0), "own/d", "", "");
+        var other = fs.client("allow rw").call(MdsOp.MKDIR, new RequestArgs.MknodMkdir(0, 0), "own/d", "", "");
         fs.pass(3 * REVOKE_SECONDS + 10);
 
         assertThat(other).isCompletedWithValueMatching(reply -> reply.result() == 0);
@@ -104,7 +104,7 @@ class StallsTest {
         fs.pass(5);
         create("own/f");
         tenant.ignoresRevocations = true;
-        ModelClient accomplice = fs.client("allow rw");
+        SimCephFsClient accomplice = fs.client("allow rw");
         target(fs.setxattr(accomplice, "own", "user.k", "v"));
         fs.pass(10); // The safe reply arrives.
         accomplice.lastTid--;
@@ -123,7 +123,7 @@ class StallsTest {
     private long create(String path) {
         long ino = target(fs.call(tenant, MdsOp.CREATE, Tenants.WRITE, path)).ino();
         fs.pass(10);
-        ClientCache.Node directory =
+        ClientCache.CachedInode directory =
                 requireNonNull(tenant.cache.nodes.get(requireNonNull(tenant.cache.nodes.get(ino)).directory));
         directory.caps = CapBits.PIN;
         tenant.cache.update(directory);

@@ -41,14 +41,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests a file system with three ranks, in the simulator. The directory {@code top/d} begins at rank 1. */
 class SubtreesTest {
     private static final RequestArgs WRITE = new RequestArgs.Open(RequestArgs.Open.READ_WRITE, 0, FileLayout.NONE, 0);
-    private static final RequestArgs MAKE = new RequestArgs.Make(0, 0);
+    private static final RequestArgs MAKE = new RequestArgs.MknodMkdir(0, 0);
 
     private final Simulation simulation = new Simulation(1);
     private final SimCluster cluster =
             new SimCluster(simulation, 1, new TreeMap<>(Map.of("osd pool default pg num", "2")));
     private final SimFileSystem fs = new SimFileSystem(cluster, Map.of("mds_bal_interval", "0"), List.of(), 4);
-    private final ModelClient client = new ModelClient(cluster, 0);
-    private ModelClient other = new ModelClient(cluster, 1);
+    private final SimCephFsClient client = new SimCephFsClient(cluster, 0);
+    private SimCephFsClient other = new SimCephFsClient(cluster, 1);
 
     @BeforeEach
     void pinADirectory() {
@@ -62,7 +62,7 @@ class SubtreesTest {
     @ParameterizedTest
     @CsvSource({"0, false", "1, false", "0, true", "1, true"})
     void anOpenFileSurvivesTheFailureOfEitherRankAtAnyStepOfAMigration(int victim, boolean returns) {
-        ClientCache.Node file = create(client, "top/d/f");
+        ClientCache.CachedInode file = create(client, "top/d/f");
         boolean hasEnded = false;
         for (int events = 0; !hasEnded; events += 3) {
             assertThat(set("top/d", "ceph.dir.pin", returns ? "1" : "0")).isZero();
@@ -88,7 +88,7 @@ class SubtreesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void clientsSurviveTheFailureOfARankThatIsToStop(boolean failsFirst) {
-        ClientCache.Node file = create(client, "top/d/f");
+        ClientCache.CachedInode file = create(client, "top/d/f");
         await(() -> file.has(FILE_WRITE));
         file.size = file.size.withBytes(5);
         file.dirty = FILE_WRITE;
@@ -114,7 +114,7 @@ class SubtreesTest {
 
     @Test
     void theKernelOpensTheRootOfASubtreeByItsName() {
-        ModelClient kernel = new ModelClient(cluster, 2).asKernel();
+        SimCephFsClient kernel = new SimCephFsClient(cluster, 2).asKernel();
         var read = new RequestArgs.Open(RequestArgs.Open.DIRECTORY, 0, FileLayout.NONE, 0);
 
         ClientReply reply = succeed(kernel, MdsOp.OPEN, read, "top/d", "");
@@ -124,8 +124,8 @@ class SubtreesTest {
 
     @Test
     void theKernelKeepsAnIdleOpenFileThatIsRemovedAfterAMigration() {
-        ModelClient kernel = new ModelClient(cluster, 2).asKernel();
-        ClientCache.Node file = create(kernel, "top/d/f");
+        SimCephFsClient kernel = new SimCephFsClient(cluster, 2).asKernel();
+        ClientCache.CachedInode file = create(kernel, "top/d/f");
         simulation.runFor(Duration.ofSeconds(1));
         file.wanted = 0;
         kernel.cache.update(file);
@@ -143,7 +143,7 @@ class SubtreesTest {
         succeed(other, MdsOp.MKNOD, MAKE, "top/d/f", "");
         long ino = stat("top/d/f").ino();
         succeed(client, MdsOp.GETATTR, new RequestArgs.Getattr(FILE_SHARED), "top/d/f", "");
-        ClientCache.Node cached = requireNonNull(client.cache.nodes.get(ino));
+        ClientCache.CachedInode cached = requireNonNull(client.cache.nodes.get(ino));
         cached.directory = FilePath.ROOT_INO; // The client gives all other capabilities of the subtree back.
         cached.wanted = FILE_READ;
         client.cache.trim();
@@ -159,7 +159,7 @@ class SubtreesTest {
 
         simulation.await(
                 other.call(MdsOp.SETXATTR, new RequestArgs.Setxattr(0, 0), "top/d", "ceph.dir.pin", "0"),
-                SimFileSystem.PATIENCE);
+                SimFileSystem.TIMEOUT);
 
         assertThat(cached.has(FILE_SHARED)).isTrue();
         assertThat(client.isLost()).isTrue();
@@ -180,7 +180,7 @@ class SubtreesTest {
         long id = requireNonNull(holderOf(1).activeRank()).subtrees().getFirst().id;
         assertThat(target(other, MdsOp.LOOKUP, new RequestArgs.Getattr(0), "top/d")
                         .cap())
-                .isEqualTo(InodeStat.Grant.NONE);
+                .isEqualTo(InodeStat.CapGrant.NONE);
         succeed(other, MdsOp.READDIR, new RequestArgs.Readdir(0, 0, 0, 0, 0), "top", "");
         assertThat(await(other.call(MdsOp.MKDIR, MAKE, "top/d", "", "")).result())
                 .isEqualTo(-Errno.EEXIST);
@@ -248,7 +248,7 @@ class SubtreesTest {
 
     @Test
     void aFileThatIsOpenWhenEventsBeginHasItsWritesInTheLogOfRankZero() {
-        ClientCache.Node file = create(client, "top/d/f");
+        ClientCache.CachedInode file = create(client, "top/d/f");
         assertThat(set("top/d", "ceph.dir.events", "1")).isZero();
         await(() -> file.has(FILE_WRITE));
 
@@ -269,7 +269,7 @@ class SubtreesTest {
         other.host.crash();
 
         fs.createAnew(removed);
-        other = new ModelClient(cluster, 2);
+        other = new SimCephFsClient(cluster, 2);
 
         assertThat(stat("top/d/f").ino()).isEqualTo(file);
         succeed(other, MdsOp.RENAME, RequestArgs.NONE, "top/g", "top/d/f");
@@ -296,11 +296,11 @@ class SubtreesTest {
     @Test
     void ranksThatCannotReachEachOtherGoOnServingAndEvictNobody() {
         cluster.network().isolate(holderOf(0).host, List.of(holderOf(1).host));
-        var late = new ModelClient(cluster, 2);
-        ClientCache.Node file = create(late, "top/d/f");
+        var late = new SimCephFsClient(cluster, 2);
+        ClientCache.CachedInode file = create(late, "top/d/f");
 
         CompletableFuture<ClientReply> pinned = setLater("top/d", "ceph.dir.pin", "0");
-        simulation.runFor(ModelClient.SESSION_TIMEOUT.plusSeconds(10));
+        simulation.runFor(SimCephFsClient.SESSION_TIMEOUT.plusSeconds(10));
 
         assertThat(late.isLost()).isFalse();
         assertThat(file.has(FILE_WRITE)).isTrue();
@@ -348,7 +348,7 @@ class SubtreesTest {
 
     @Test
     void aScrubSeesTheWholeTreeAndRestoresAnotherRanksLostFile() {
-        ClientCache.Node file = create(client, "top/d/f");
+        ClientCache.CachedInode file = create(client, "top/d/f");
         tell(1, Json.object().put("prefix", "flush journal"));
         file.wanted = 0;
         client.cache.trim();
@@ -375,7 +375,7 @@ class SubtreesTest {
 
         CompletableFuture<ClientReply> found = new CompletableFuture<>();
         var byNumber = new RequestArgs.LookupIno(0, 0);
-        other = new ModelClient(cluster, 2);
+        other = new SimCephFsClient(cluster, 2);
         other.call(MdsOp.LOOKUPINO, 0, byNumber, FilePath.of(file), FilePath.NONE, found::complete, () -> {});
 
         assertThat(await(found).result()).isEqualTo(-Errno.EIO);
@@ -397,7 +397,7 @@ class SubtreesTest {
         other.host.crash();
 
         fs.createAnew(".*");
-        other = new ModelClient(cluster, 2);
+        other = new SimCephFsClient(cluster, 2);
         stat("");
         tell(0, Json.object().put("prefix", "data scan"));
 
@@ -413,10 +413,10 @@ class SubtreesTest {
 
     private void removeKey(String object, Bytes key) {
         var pool = simulation
-                .await(fs.rados.async().ioCtx("metadata"), SimFileSystem.PATIENCE)
+                .await(fs.rados.async().ioCtx("metadata"), SimFileSystem.TIMEOUT)
                 .async();
         simulation.await(
-                pool.operate(Bytes.of(object), new WriteOperation().removeOmap(List.of(key))), SimFileSystem.PATIENCE);
+                pool.operate(Bytes.of(object), new WriteOperation().removeOmap(List.of(key))), SimFileSystem.TIMEOUT);
     }
 
     private SimMds holderOf(int rank) {
@@ -428,7 +428,7 @@ class SubtreesTest {
     }
 
     private Outcome tell(int rank, Json command) {
-        return simulation.await(holderOf(rank).tell(command), SimFileSystem.PATIENCE);
+        return simulation.await(holderOf(rank).tell(command), SimFileSystem.TIMEOUT);
     }
 
     /** Uses a directory until a rank serves it. */
@@ -439,7 +439,7 @@ class SubtreesTest {
         }
     }
 
-    private ClientCache.Node create(ModelClient by, String path) {
+    private ClientCache.CachedInode create(SimCephFsClient by, String path) {
         return requireNonNull(
                 by.cache.nodes.get(target(by, MdsOp.CREATE, WRITE, path).ino()));
     }
@@ -456,21 +456,21 @@ class SubtreesTest {
         return other.call(MdsOp.SETXATTR, new RequestArgs.Setxattr(0, 0), path, name, value);
     }
 
-    private InodeStat target(ModelClient by, MdsOp op, RequestArgs args, String path) {
+    private InodeStat target(SimCephFsClient by, MdsOp op, RequestArgs args, String path) {
         return requireNonNull(succeed(by, op, args, path, "").target());
     }
 
-    private ClientReply succeed(ModelClient by, MdsOp op, RequestArgs args, String path, String path2) {
+    private ClientReply succeed(SimCephFsClient by, MdsOp op, RequestArgs args, String path, String path2) {
         ClientReply reply = await(by.call(op, args, path, path2, ""));
         assertThat(reply.result()).isZero();
         return reply;
     }
 
     private ClientReply await(CompletableFuture<ClientReply> reply) {
-        return simulation.await(reply, SimFileSystem.PATIENCE);
+        return simulation.await(reply, SimFileSystem.TIMEOUT);
     }
 
     private void await(BooleanSupplier condition) {
-        assertThat(simulation.runUntil(condition, SimFileSystem.PATIENCE)).isTrue();
+        assertThat(simulation.runUntil(condition, SimFileSystem.TIMEOUT)).isTrue();
     }
 }

@@ -7,7 +7,7 @@ import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.EntityAuth;
 import io.spirula.common.auth.Keyring;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.CapBits;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.ClientRequest;
@@ -15,7 +15,7 @@ import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.InodeStat;
 import io.spirula.common.message.cephfs.MdsOp;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.EntityName;
 import io.spirula.mds.rank.Rank;
@@ -38,10 +38,10 @@ final class Tenants {
     final Simulation simulation = new Simulation(1);
     final SimCluster cluster = new SimCluster(simulation, 1, new TreeMap<>(Map.of("osd pool default pg num", "2")));
     final SimFileSystem fs = new SimFileSystem(cluster, Map.of(), List.of());
-    final ModelClient admin = new ModelClient(cluster, 0);
+    final SimCephFsClient admin = new SimCephFsClient(cluster, 0);
 
     /** The user of the following calls. */
-    Caller caller = Caller.ROOT;
+    CallerCredentials caller = CallerCredentials.ROOT;
 
     private final Map<String, Keyring> keys = new TreeMap<>();
     private int clients;
@@ -54,7 +54,7 @@ final class Tenants {
     }
 
     /** Returns a new client. Clients with the same capabilities have the same key. */
-    ModelClient client(String caps) {
+    SimCephFsClient client(String caps) {
         EntityName name = EntityName.client(caps.replaceAll("\\W", ""));
         Keyring keyring = keys.computeIfAbsent(caps, text -> {
             CryptoKey key = CryptoKey.generate(simulation.newRandom(), Instant.EPOCH);
@@ -62,13 +62,13 @@ final class Tenants {
             fs.register(made);
             return made;
         });
-        var client = new ModelClient(cluster, ++clients, name, keyring);
+        var client = new SimCephFsClient(cluster, ++clients, name, keyring);
         client.metadata.put("root", "/own");
         return client;
     }
 
     CompletableFuture<ClientReply> start(
-            ModelClient by, MdsOp op, RequestArgs args, FilePath path, FilePath path2, String data) {
+            SimCephFsClient by, MdsOp op, RequestArgs args, FilePath path, FilePath path2, String data) {
         CompletableFuture<ClientReply> reply = new CompletableFuture<>();
         by.start(
                 ClientRequest.of(++by.lastTid, op, caller, args, path, path2, by.host.now(), Bytes.of(data)),
@@ -77,28 +77,28 @@ final class Tenants {
         return reply;
     }
 
-    ClientReply call(ModelClient by, MdsOp op, RequestArgs args, String path) {
+    ClientReply call(SimCephFsClient by, MdsOp op, RequestArgs args, String path) {
         return call(by, op, args, path(path));
     }
 
-    ClientReply call(ModelClient by, MdsOp op, RequestArgs args, FilePath path) {
+    ClientReply call(SimCephFsClient by, MdsOp op, RequestArgs args, FilePath path) {
         return await(start(by, op, args, path, FilePath.NONE, ""));
     }
 
-    ClientReply make(ModelClient by, MdsOp op, String path, String mode) {
-        return call(by, op, new RequestArgs.Make(Integer.parseInt(mode, 8), 0), path);
+    ClientReply make(SimCephFsClient by, MdsOp op, String path, String mode) {
+        return call(by, op, new RequestArgs.MknodMkdir(Integer.parseInt(mode, 8), 0), path);
     }
 
-    ClientReply mkdir(ModelClient by, String path) {
+    ClientReply mkdir(SimCephFsClient by, String path) {
         return make(by, MdsOp.MKDIR, path, "777");
     }
 
-    ClientReply setxattr(ModelClient by, String path, String name, String value) {
+    ClientReply setxattr(SimCephFsClient by, String path, String name, String value) {
         return await(start(by, MdsOp.SETXATTR, SETXATTR, path(path), path(name), value));
     }
 
-    ClientReply setattr(ModelClient by, String path, int mask, String mode, long size) {
-        var owner = new Ownership(Integer.parseInt(mode, 8), 0, 0);
+    ClientReply setattr(SimCephFsClient by, String path, int mask, String mode, long size) {
+        var owner = new ModeAndOwner(Integer.parseInt(mode, 8), 0, 0);
         Instant time = Instant.EPOCH;
         return call(by, MdsOp.SETATTR, new RequestArgs.Setattr(mask, owner, time, time, time, size, 0), path);
     }
@@ -146,6 +146,6 @@ final class Tenants {
     }
 
     <T> T await(CompletableFuture<T> result) {
-        return simulation.await(result, SimFileSystem.PATIENCE);
+        return simulation.await(result, SimFileSystem.TIMEOUT);
     }
 }

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * seeds.
  */
 class GatewaySimulationTest {
-    private static final Settings SETTINGS =
-            Settings.DEFAULT.with("--gateways", "2").with("--strikes", "3").with("--osds", "3");
+    private static final RunSettings SETTINGS =
+            RunSettings.DEFAULT.with("--gateways", "2").with("--strikes", "3").with("--osds", "3");
 
     static List<Long> seeds() {
         return List.of(1L, 2L, new Random().nextLong(1_000_000, Integer.MAX_VALUE));

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Simulates clusters whose OSDs run the real object store; {@code it/simulator/simulate --store real} runs more seeds.
  */
 class RealStoresTest {
-    private static final Settings REAL = Settings.DEFAULT.with("--store", "real");
+    private static final RunSettings REAL = RunSettings.DEFAULT.with("--store", "real");
 
     @ParameterizedTest
     @CsvSource(delimiter = ' ', textBlock = """
@@ -24,7 +24,7 @@ class RealStoresTest {
             """)
     void theStoresAgreeWithTheirModels(int erasure, String nemesis) {
         assertThat(SimulatorTest.run(1, small(nemesis).with("--erasure", erasure))
-                        .strikes())
+                        .faults())
                 .containsKey(nemesis);
     }
 
@@ -36,7 +36,7 @@ class RealStoresTest {
 
     @Test
     void aSeedDecidesTheWholeRun() {
-        Settings settings = small("crash-osd,slow-disk");
+        RunSettings settings = small("crash-osd,slow-disk");
 
         assertThat(SimulatorTest.run(2, settings)).isEqualTo(SimulatorTest.run(2, settings));
     }
@@ -46,7 +46,7 @@ class RealStoresTest {
         assertThat(Simulate.replay(7, REAL)).isEqualTo("it/simulator/simulate --seed 7 --store real");
     }
 
-    private static Settings small(String nemeses) {
+    private static RunSettings small(String nemeses) {
         return REAL.with("--nemeses", nemeses).with("--strikes", 3).with("--snapshots", 1);
     }
 }

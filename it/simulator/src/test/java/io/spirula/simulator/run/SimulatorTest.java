@@ -3,8 +3,8 @@ package io.spirula.simulator.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.simulator.SimulationFailure;
-import io.spirula.simulator.nemesis.Nemeses;
 import io.spirula.simulator.nemesis.Nemesis;
+import io.spirula.simulator.nemesis.NemesisCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -38,25 +38,25 @@ class SimulatorTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void acknowledgedWritesSurviveEveryNemesis(long seed) {
-        assertThat(run(seed, Settings.DEFAULT).operations()).isPositive();
+        assertThat(run(seed, RunSettings.DEFAULT).operations()).isPositive();
     }
 
     static List<Nemesis> nemeses() {
-        return Nemeses.ALL;
+        return NemesisCatalog.ALL;
     }
 
     /** Combines each nemesis with one that crashes OSDs. Two runs with the same seed must have the same events. */
     @ParameterizedTest
     @MethodSource("nemeses")
     void runsWithEachNemesisAreReproducible(Nemesis nemesis) {
-        Settings settings = Settings.DEFAULT
+        RunSettings settings = RunSettings.DEFAULT
                 .with("--nemeses", nemesis.name() + ",crash-osd")
                 .with("--strikes", "4")
                 .with("--osds", "4")
                 .with("--monitors", "3");
         long seed = 1;
-        Run.Summary first = run(seed, settings);
-        while (!first.strikes().containsKey(nemesis.name())) {
+        ClusterRun.Summary first = run(seed, settings);
+        while (!first.faults().containsKey(nemesis.name())) {
             first = run(++seed, settings);
         }
         assertThat(run(seed, settings)).isEqualTo(first);
@@ -66,9 +66,9 @@ class SimulatorTest {
     /** Uses small clusters, in which power failures once caused a loss of data. */
     @Test
     void powerFailuresLoseNothing() {
-        Settings settings = settings("--calls 0 --watchers 0 --nemeses crash-everything,crash-osd,crash-at-write");
+        RunSettings settings = settings("--calls 0 --watchers 0 --nemeses crash-everything,crash-osd,crash-at-write");
         assertThat(LongStream.of(1008, 1028, 1192, 1210)
-                        .mapToObj(seed -> run(seed, settings).strikes())
+                        .mapToObj(seed -> run(seed, settings).faults())
                         .toList())
                 .anyMatch(strikes -> strikes.containsKey("crash-everything"));
     }
@@ -199,8 +199,8 @@ class SimulatorTest {
         assertThat(isReached).as("a run with '%s' logs '%s'", options, line).isTrue();
     }
 
-    private static Settings settings(String options) {
-        Settings settings = Settings.DEFAULT;
+    private static RunSettings settings(String options) {
+        RunSettings settings = RunSettings.DEFAULT;
         String[] words = options.split(" ");
         for (int i = 0; i + 1 < words.length; i += 2) {
             settings = settings.with(words[i], words[i + 1]);
@@ -208,26 +208,26 @@ class SimulatorTest {
         return settings;
     }
 
-    static List<Code> codes() {
-        return Code.OTHERS;
+    static List<ErasureProfileChoice> codes() {
+        return ErasureProfileChoice.OTHERS;
     }
 
     @ParameterizedTest
     @MethodSource("codes")
-    void otherCodesSurviveStaleAndTornShards(Code code) {
-        Settings settings = Settings.DEFAULT
+    void otherCodesSurviveStaleAndTornShards(ErasureProfileChoice code) {
+        RunSettings settings = RunSettings.DEFAULT
                 .with("--erasure", 1)
                 .with("--plugin", code.plugin().number())
                 .with("--data-shards", code.dataShards())
                 .with("--coding-shards", code.codingShards())
                 .with("--strikes", 3)
                 .with("--nemeses", "stale-shard,torn-shard");
-        run(1 + Code.OTHERS.indexOf(code), settings);
+        run(1 + ErasureProfileChoice.OTHERS.indexOf(code), settings);
     }
 
-    static Run.Summary run(long seed, Settings settings) {
+    static ClusterRun.Summary run(long seed, RunSettings settings) {
         try {
-            return Run.of(seed, settings);
+            return ClusterRun.of(seed, settings);
         } catch (SimulationFailure e) {
             throw new AssertionError(
                     "seed " + seed + ": " + e.getMessage() + "\nreplay: " + Simulate.replay(seed, settings), e);

@@ -1,6 +1,6 @@
 package io.spirula.simulator.zones;
 
-import static io.spirula.simulator.zones.RealmClients.PLAIN;
+import static io.spirula.simulator.zones.MultisiteWorkload.PLAIN;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,13 +25,13 @@ class RealmChangesTest {
 
     private final Simulation simulation = new Simulation(1);
     private final SimRealm realm = new SimRealm(simulation, 3, 1, false);
-    private final RealmClients clients = new RealmClients(simulation.newRandom());
+    private final MultisiteWorkload clients = new MultisiteWorkload(simulation.newRandom());
     private final SimZone a = realm.zones.get(0);
     private final SimZone b = realm.zones.get(1);
     private final SimZone c = realm.zones.get(2);
 
     private void found() {
-        realm.await(RealmClients.create(a.gateway(), PLAIN));
+        realm.await(MultisiteWorkload.create(a.gateway(), PLAIN));
         realm.await(clients.put(a.objects(PLAIN), KEY, clients.data(10)));
         realm.found();
         realm.untilCaughtUp();
@@ -66,7 +66,7 @@ class RealmChangesTest {
             realm.await(SimRealm.commit(c.site(), group -> group.withMaster("c")));
         }
         realm.await(c.objects(PLAIN).delete(KEY, null, "anna", version -> {}));
-        realm.links.values().forEach(SimLink::heal);
+        realm.links.values().forEach(SimZoneLink::heal);
         simulation.runFor(Duration.ofMinutes(1));
 
         for (SimZone zone : List.of(a, b)) {
@@ -101,7 +101,7 @@ class RealmChangesTest {
         assertThat(prepared).isCompletedExceptionally();
         assertThat(prepared.exceptionNow()).isInstanceOf(SyncException.class).hasMessageContaining("5 minutes");
 
-        realm.links.values().forEach(SimLink::heal);
+        realm.links.values().forEach(SimZoneLink::heal);
         realm.await(b.site().periods().preparePromotion());
     }
 }

@@ -1,6 +1,6 @@
 package io.spirula.simulator.zones;
 
-import static io.spirula.simulator.zones.RealmClients.PLAIN;
+import static io.spirula.simulator.zones.MultisiteWorkload.PLAIN;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +9,7 @@ import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.ReplicationHooks;
 import io.spirula.rgw.gateway.User;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.zone.Period;
 import io.spirula.simulator.Simulation;
 import java.time.Duration;
@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 /** Tests realms with several zone groups, and with clusters whose indexes split. */
 class RealmShapesTest {
     private final Simulation simulation = new Simulation(1);
-    private final RealmClients clients = new RealmClients(simulation.newRandom());
+    private final MultisiteWorkload clients = new MultisiteWorkload(simulation.newRandom());
 
     private void fill(SimRealm realm, SimZone zone, String bucket, int count) {
         BucketObjects objects = zone.objects(bucket);
-        realm.await(Loop.each(
+        realm.await(AsyncLoop.each(
                 IntStream.range(0, count).boxed().toList(),
                 8,
                 i -> clients.put(objects, Bytes.of(i + zone.name), clients.data(10))));
@@ -39,7 +39,7 @@ class RealmShapesTest {
     @Test
     void shardsSplitOnBothSidesWhileTheyReceiveAndNothingStalls() {
         SimRealm realm = new SimRealm(simulation, 2, 1, true);
-        realm.await(RealmClients.createBuckets(realm.zones.getFirst().gateway()));
+        realm.await(MultisiteWorkload.createBuckets(realm.zones.getFirst().gateway()));
         realm.found();
         realm.untilCaughtUp();
         realm.links.values().forEach(link -> link.isCut = true);
@@ -73,7 +73,7 @@ class RealmShapesTest {
         SimZone d = realm.zones.getLast();
         c.group = "far";
         d.group = "far";
-        Bucket plain = requireNonNull(realm.await(RealmClients.create(a.gateway(), PLAIN)));
+        Bucket plain = requireNonNull(realm.await(MultisiteWorkload.create(a.gateway(), PLAIN)));
         realm.found();
         realm.await(d.gateway().users().replace(null, new User("anna", "Anna")));
         realm.await(d.gateway()
@@ -87,24 +87,24 @@ class RealmShapesTest {
         assertThat(counts(realm, PLAIN)).containsExactly(1L, 1L, 0L, 0L);
         assertThat(counts(realm, "remote")).containsExactly(0L, 0L, 2L, 2L);
         assertThat(a.gateway().location(a.bucket("remote")))
-                .isEqualTo(new ReplicationHooks.Location("far", "http://c-0"));
+                .isEqualTo(new ReplicationHooks.BucketLocation("far", "http://c-0"));
 
         realm.await(SimRealm.commitPeriod(c.site(), period -> period.withMasterGroup(period.group("far"))));
         realm.untilCaughtUp();
         assertThat(a.site().membership().period().master()).isEqualTo("c");
         assertThat(realm.await(a.gateway().users().find("anna"))).isNotNull();
-        assertThat(a.gateway().location(plain)).isEqualTo(new ReplicationHooks.Location("group", null));
+        assertThat(a.gateway().location(plain)).isEqualTo(new ReplicationHooks.BucketLocation("group", null));
     }
 
     @Test
     void aZoneGetsObjectsOnlyFromTheZonesThatItNames() {
         SimRealm realm = new SimRealm(simulation, 2, 1, false);
         SimZone a = realm.zones.getFirst();
-        realm.await(RealmClients.create(a.gateway(), PLAIN));
+        realm.await(MultisiteWorkload.create(a.gateway(), PLAIN));
         realm.found();
         realm.await(SimRealm.commit(
                 a.site(),
-                group -> group.with(new Period.Member("a", "a", List.of("http://a-0"), false, false, List.of()))));
+                group -> group.with(new Period.Zone("a", "a", List.of("http://a-0"), false, false, List.of()))));
         realm.untilCaughtUp();
         realm.zones.forEach(zone -> fill(realm, zone, PLAIN, 1));
         realm.untilCaughtUp();

@@ -1,7 +1,7 @@
 package io.spirula.simulator.zones;
 
-import static io.spirula.simulator.zones.RealmClients.PLAIN;
-import static io.spirula.simulator.zones.RealmClients.VERSIONED;
+import static io.spirula.simulator.zones.MultisiteWorkload.PLAIN;
+import static io.spirula.simulator.zones.MultisiteWorkload.VERSIONED;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,9 +10,9 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.BlobRef;
 import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.BucketIndexEntry;
 import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.ObjectGateway;
-import io.spirula.rgw.gateway.ObjectRow;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
@@ -20,22 +20,22 @@ import io.spirula.rgw.lifecycle.LifecycleConfiguration;
 import io.spirula.rgw.lifecycle.LifecycleWorker;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.ScanPosition;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.sync.MultisiteAgent;
 import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.sync.SyncVerifier;
-import io.spirula.rgw.sync.Transport;
+import io.spirula.rgw.sync.ZoneTransport;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncBacklog;
 import io.spirula.rgw.zone.SyncPolicy;
 import io.spirula.rgw.zone.SyncStatus;
-import io.spirula.rgw.zone.ZoneStore;
+import io.spirula.rgw.zone.ZoneConfigStore;
 import io.spirula.simulator.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,12 +51,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReplicationTest {
     private final Simulation simulation = new Simulation(1);
     private final SimRealm realm = new SimRealm(simulation, 2, 1, false);
-    private final RealmClients clients = new RealmClients(simulation.newRandom());
+    private final MultisiteWorkload clients = new MultisiteWorkload(simulation.newRandom());
     private final SimZone a = realm.zones.getFirst();
     private final SimZone b = realm.zones.getLast();
 
     ReplicationTest() {
-        realm.await(RealmClients.createBuckets(a.gateway()));
+        realm.await(MultisiteWorkload.createBuckets(a.gateway()));
         realm.found();
         realm.untilCaughtUp();
     }
@@ -108,7 +108,7 @@ class ReplicationTest {
         int count = 27_000_000 / size;
         cut(true);
         BucketObjects objects = a.objects(PLAIN);
-        realm.await(Loop.each(
+        realm.await(AsyncLoop.each(
                 IntStream.range(0, count).boxed().toList(),
                 50,
                 i -> clients.put(objects, Bytes.of("key" + i), clients.data(size))));
@@ -120,13 +120,13 @@ class ReplicationTest {
         }
         cut(false);
 
-        double share = (double) count * size / secondsUntilArrived(count) / SimLink.USUAL_BYTES_PER_SECOND;
+        double share = (double) count * size / secondsUntilArrived(count) / SimZoneLink.USUAL_BYTES_PER_SECOND;
         assertThat(share).isGreaterThan(0.88);
     }
 
     @Test
     void aSlowLinkThatFlapsIsNotFloodedWithRepetitions() {
-        SimLink link = realm.link(a, b);
+        SimZoneLink link = realm.link(a, b);
         link.quickBytes = 1_000_000;
         long before = link.bytes;
         put(a, PLAIN, "large", 4_000_000);
@@ -174,7 +174,7 @@ class ReplicationTest {
         put(a, PLAIN, "whole", 10);
         Table table = a.gateway().store().table(a.bucket(PLAIN).table());
         realm.await(table.commit(
-                new RowChange(Bytes.of("gone")).remove(ObjectRow.CELL).add("objects", -1)));
+                new RowChange(Bytes.of("gone")).remove(BucketIndexEntry.CELL).add("objects", -1)));
         assertThat(realm.await(a.site().audit().waiting(a.bucket(PLAIN), Bytes.of("g"), 10)))
                 .extracting(mark -> mark.key().utf8())
                 .containsExactly("gone");
@@ -239,18 +239,20 @@ class ReplicationTest {
         realm.await(a.gateway()
                 .users()
                 .replace(SimRealm.SYSTEM, SimRealm.SYSTEM.withKey(new User.AccessKey("sync-key", "new", "", true))));
-        realm.await(a.site().store().put(ZoneStore.SELF, new RealmMembership.Self("a", "sync-key", "new")));
+        realm.await(
+                a.site().store().put(ZoneConfigStore.SELF, new RealmMembership.ZoneIdentity("a", "sync-key", "new")));
         put(b, PLAIN, "key", 10);
         pass(10);
         assertThat(peer(b).problem())
                 .startsWith("cannot call http://a-0: status 403, no system user there has this key");
-        realm.await(b.site().store().put(ZoneStore.SELF, new RealmMembership.Self("b", "sync-key", "new")));
+        realm.await(
+                b.site().store().put(ZoneConfigStore.SELF, new RealmMembership.ZoneIdentity("b", "sync-key", "new")));
         assertEqualZones();
     }
 
     @Test
     void aRealmOfAnotherNameIsNotPulled() {
-        RealmMembership.Self key = b.site().membership().self();
+        RealmMembership.ZoneIdentity key = b.site().membership().self();
         assertThatThrownBy(() -> realm.await(b.site().periods().pull(List.of("http://a-0"), "mars", key, false)))
                 .hasMessageContaining("realm is realm, not mars");
         realm.await(b.site().periods().pull(List.of("http://a-0"), "realm", key, false));
@@ -261,8 +263,9 @@ class ReplicationTest {
         realm.await(a.gateway()
                 .users()
                 .replace(null, new User("anna", "Anna").withKey(new User.AccessKey("anna", "secret", "", true))));
-        assertThatThrownBy(() -> realm.await(
-                        b.site().periods().pull("http://a-0", new RealmMembership.Self("b", "anna", "secret"), false)))
+        assertThatThrownBy(() -> realm.await(b.site()
+                        .periods()
+                        .pull("http://a-0", new RealmMembership.ZoneIdentity("b", "anna", "secret"), false)))
                 .hasMessageContaining("status 403");
     }
 
@@ -293,21 +296,21 @@ class ReplicationTest {
         assertThat(has(b, PLAIN, "whole")).isTrue();
         assertThat(peer(a).backlog().buckets().getFirst().problem()).startsWith("damaged: cannot read it here: blob ");
         SyncBacklog told =
-                requireNonNull(realm.await(b.site().store().find(ZoneStore.BACKLOG + "a", SyncBacklog.class)));
+                requireNonNull(realm.await(b.site().store().find(ZoneConfigStore.BACKLOG + "a", SyncBacklog.class)));
         assertThat(realm.await(b.site().audit().missing(told)))
-                .extracting(SyncBacklog.Change::key)
+                .extracting(SyncBacklog.PendingChange::key)
                 .containsExactly("damaged");
         realm.await(a.objects(PLAIN).delete(Bytes.of("damaged"), null, "anna", version -> {}));
         assertEqualZones();
     }
 
     @Test
-    void aComparisonMendsWhatNoLogHas() {
+    void aComparisonRepairsWhatNoLogHas() {
         Table table = b.gateway().store().table(b.bucket(PLAIN).table());
         put(a, PLAIN, "key", 0);
         assertEqualZones();
         realm.await(table.commit(
-                new RowChange(Bytes.of("key")).remove(ObjectRow.CELL).add("objects", -1)));
+                new RowChange(Bytes.of("key")).remove(BucketIndexEntry.CELL).add("objects", -1)));
         assertThat(realm.await(b.site().audit().verify(b.bucket(PLAIN), "a")).listed())
                 .extracting(SyncVerifier.Difference::here)
                 .containsExactly(true);
@@ -326,8 +329,8 @@ class ReplicationTest {
         Table table = a.gateway().store().table(a.bucket(VERSIONED).table());
         realm.await(ScanPosition.start(TableSection.PENDING).scan(table, 10))
                 .entries()
-                .forEach(mark -> realm.await(
-                        table.commit(new RowChange(mark.row()).remove(new Cell(TableSection.PENDING, mark.column())))));
+                .forEach(mark -> realm.await(table.commit(
+                        new RowChange(mark.row()).remove(new TableCell(TableSection.PENDING, mark.column())))));
         realm.await(a.objects(VERSIONED).delete(Bytes.of("key"), newer.id(), "anna", version -> {}));
         pass(5);
         assertThat(realm.await(ScanPosition.start(TableSection.PENDING).scan(table, 10))
@@ -356,7 +359,7 @@ class ReplicationTest {
     @Test
     void theObjectsOfABucketThatTheNewMasterNeverKnewAreRescued() {
         cut(true);
-        realm.await(RealmClients.create(a.gateway(), "late"));
+        realm.await(MultisiteWorkload.create(a.gateway(), "late"));
         put(a, "late", "key", 50_000);
         realm.await(SimRealm.commit(b.site(), group -> group.withMaster("b")));
         cut(false);
@@ -375,7 +378,7 @@ class ReplicationTest {
                 .thenCompose(
                         gateway -> MultisiteAgent.open(gateway, host.host, realm.transport(host), SyncLimits.DEFAULT)));
         realm.await(SimRealm.commit(command, group -> group.withMaster("b")));
-        Bucket bucket = requireNonNull(realm.await(RealmClients.create(b.gateway(), "after")));
+        Bucket bucket = requireNonNull(realm.await(MultisiteWorkload.create(b.gateway(), "after")));
         realm.await(SimRealm.commit(command, group -> group.without("a")));
         realm.await(b.gateway().buckets().remove(bucket));
         assertThat(realm.await(b.gateway().buckets().find("", "after"))).isNull();
@@ -388,7 +391,7 @@ class ReplicationTest {
         realm.await(a.site()
                 .store()
                 .put(
-                        ZoneStore.PERIOD,
+                        ZoneConfigStore.PERIOD,
                         new Period("realm", "realm", "other", 1, before.ancestors(), before.groups(), "group")));
         realm.await(SimRealm.commit(b.site(), group -> group.withMaster("b")));
         cut(false);
@@ -397,7 +400,7 @@ class ReplicationTest {
         assertThat(has(b, VERSIONED, "key")).isTrue();
         assertThat(peer(a).periodProblem())
                 .startsWith("both sides have chosen a master while they were apart (a here, b there)");
-        RealmMembership.Self key = a.site().membership().self();
+        RealmMembership.ZoneIdentity key = a.site().membership().self();
         assertThatThrownBy(() -> realm.await(a.site().periods().pull("http://b-0", key, false)))
                 .hasMessageContaining("does not follow");
         realm.await(a.site().periods().pull("http://b-0", key, true));
@@ -454,8 +457,8 @@ class ReplicationTest {
                 .withKey(new User.AccessKey("masked", "secret", "", true));
         for (User user : List.of(system, masked)) {
             realm.await(a.gateway().users().replace(null, user));
-            RealmMembership.Self key =
-                    new RealmMembership.Self("b", user.keys().getFirst().accessKey(), "secret");
+            RealmMembership.ZoneIdentity key =
+                    new RealmMembership.ZoneIdentity("b", user.keys().getFirst().accessKey(), "secret");
             assertThatThrownBy(() -> realm.await(b.site().periods().pull("http://a-0", key, false)))
                     .hasMessageContaining("status 403");
         }
@@ -464,9 +467,9 @@ class ReplicationTest {
     @Test
     void aStrangerCannotMakeAZoneSignForAnotherTime() {
         List<String> signed = new ArrayList<>();
-        Transport stranger = (endpoint, authorization, body, timeout) -> {
+        ZoneTransport stranger = (endpoint, authorization, body, timeout) -> {
             signed.add(authorization);
-            return CompletableFuture.completedFuture(new Transport.Reply(412, Bytes.of("4000000000000")));
+            return CompletableFuture.completedFuture(new ZoneTransport.Reply(412, Bytes.of("4000000000000")));
         };
         MultisiteAgent site =
                 realm.await(MultisiteAgent.open(b.gateway(), b.gateways.getFirst().host, stranger, SyncLimits.DEFAULT));
@@ -480,10 +483,10 @@ class ReplicationTest {
     void aThirdZoneAtAnEndpointConfirmsNothing() {
         SimRealm three = new SimRealm(new Simulation(1), 3, 1, false);
         SimZone first = three.zones.getFirst();
-        three.await(RealmClients.createBuckets(first.gateway()));
+        three.await(MultisiteWorkload.createBuckets(first.gateway()));
         three.found();
         three.await(
-                SimRealm.commit(first.site(), group -> group.with(new Period.Member("b", "b", List.of("http://c-0")))));
+                SimRealm.commit(first.site(), group -> group.with(new Period.Zone("b", "b", List.of("http://c-0")))));
         three.await(clients.put(first.objects(PLAIN), Bytes.of("key"), clients.data(10)));
         three.simulation.runFor(Duration.ofSeconds(20));
         assertThat(peer(first).problem()).contains("leads to another zone");
@@ -504,7 +507,7 @@ class ReplicationTest {
 
     @Test
     void anUploadThatBeganBeforeAZoneJoinedIsLogged() {
-        Period.Group both = a.site().membership().period().masterGroup();
+        Period.ZoneGroup both = a.site().membership().period().masterGroup();
         realm.await(SimRealm.commit(a.site(), group -> group.without("b")));
         BucketObjects ofRequest = a.objects(PLAIN);
         realm.await(SimRealm.commit(a.site(), group -> both));
@@ -567,7 +570,7 @@ class ReplicationTest {
         cut(true);
         Period next = realm.await(SimRealm.commit(b.site(), group -> group.withMaster("b")));
         realm.await(b.gateway().users().replace(null, new User("late", "Late")));
-        realm.await(a.site().store().put(ZoneStore.PERIOD, next));
+        realm.await(a.site().store().put(ZoneConfigStore.PERIOD, next));
         pass(5);
         assertThatThrownBy(() -> realm.await(SimRealm.commit(a.site(), group -> group.withMaster("a"))))
                 .hasMessageContaining("has not caught up");
@@ -584,8 +587,9 @@ class ReplicationTest {
         SimRealm apart = new SimRealm(new Simulation(1), 1, 1, false);
         MultisiteAgent site = apart.zones.getFirst().site();
         apart.await(site.gateway().masterKey());
-        Bucket bucket = requireNonNull(apart.await(RealmClients.create(site.gateway(), "early")));
-        apart.await(site.store().put(ZoneStore.PERIOD, a.site().membership().period()));
+        Bucket bucket = requireNonNull(apart.await(MultisiteWorkload.create(site.gateway(), "early")));
+        apart.await(
+                site.store().put(ZoneConfigStore.PERIOD, a.site().membership().period()));
         assertThatThrownBy(() -> apart.await(site.periods().prepareJoin())).hasMessageContaining("has buckets");
         apart.await(site.gateway().buckets().remove(bucket));
         apart.await(site.periods().prepareJoin());

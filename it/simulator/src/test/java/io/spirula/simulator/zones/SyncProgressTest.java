@@ -1,7 +1,7 @@
 package io.spirula.simulator.zones;
 
-import static io.spirula.simulator.zones.RealmClients.PLAIN;
-import static io.spirula.simulator.zones.RealmClients.VERSIONED;
+import static io.spirula.simulator.zones.MultisiteWorkload.PLAIN;
+import static io.spirula.simulator.zones.MultisiteWorkload.VERSIONED;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,7 +16,7 @@ import io.spirula.rgw.sync.SyncLimits;
 import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncPolicy;
-import io.spirula.rgw.zone.ZoneStore;
+import io.spirula.rgw.zone.ZoneConfigStore;
 import io.spirula.simulator.Simulation;
 import java.time.Duration;
 import java.util.List;
@@ -28,12 +28,12 @@ import org.junit.jupiter.api.Test;
 class SyncProgressTest {
     private final Simulation simulation = new Simulation(1);
     private final SimRealm realm = new SimRealm(simulation, 2, 1, false);
-    private final RealmClients clients = new RealmClients(simulation.newRandom());
+    private final MultisiteWorkload clients = new MultisiteWorkload(simulation.newRandom());
     private final SimZone a = realm.zones.getFirst();
     private final SimZone b = realm.zones.getLast();
 
     SyncProgressTest() {
-        realm.await(RealmClients.createBuckets(a.gateway()));
+        realm.await(MultisiteWorkload.createBuckets(a.gateway()));
         realm.found();
         realm.untilCaughtUp();
     }
@@ -91,7 +91,7 @@ class SyncProgressTest {
     @Test
     void theLimitOfTheRequestsHolds() {
         limitRequests(2);
-        SimLink link = realm.link(a, b);
+        SimZoneLink link = realm.link(a, b);
         link.quickBytes = 50_000;
         long before = link.bytes;
         for (int i = 0; i < 6; i++) {
@@ -109,7 +109,7 @@ class SyncProgressTest {
             realm.await(a.objects(PLAIN).update(Bytes.of("key" + i), null, old -> old.withAcl(Bytes.of(text))));
         }
         realm.untilCaughtUp();
-        SimLink link = realm.link(a, b);
+        SimZoneLink link = realm.link(a, b);
         link.isCut = true;
         for (int i = 0; i < 100; i++) {
             realm.await(a.gateway().users().replace(null, new User("user" + i, text)));
@@ -161,12 +161,12 @@ class SyncProgressTest {
         realm.untilCaughtUp();
         realm.await(SimRealm.commit(a.site(), group -> group.without("b")));
         realm.await(b.site().store().leave());
-        RealmMembership.Self self = new RealmMembership.Self("again", "sync-key", "secret");
+        RealmMembership.ZoneIdentity self = new RealmMembership.ZoneIdentity("again", "sync-key", "secret");
         realm.await(b.site().periods().pull("http://a-0", self, false));
         realm.await(b.site().periods().prepareJoin());
-        realm.await(b.site().store().put(ZoneStore.SELF, self));
+        realm.await(b.site().store().put(ZoneConfigStore.SELF, self));
         realm.await(
-                SimRealm.commit(b.site(), group -> group.with(new Period.Member("again", "b", List.of("http://b-0")))));
+                SimRealm.commit(b.site(), group -> group.with(new Period.Zone("again", "b", List.of("http://b-0")))));
         realm.untilCaughtUp();
         assertThat(realm.await(SimRealm.commit(b.site(), group -> group.withMaster("again")))
                         .master())
@@ -179,10 +179,10 @@ class SyncProgressTest {
     @Test
     void twoPeriodsWithOneEpochAreReported() {
         Period period = a.site().membership().period();
-        Period.Member changed = new Period.Member("b", "b", List.of("http://b-0"), false, false, List.of());
+        Period.Zone changed = new Period.Zone("b", "b", List.of("http://b-0"), false, false, List.of());
         realm.await(a.site()
                 .store()
-                .put(ZoneStore.PERIOD, period.with(period.masterGroup().with(changed))));
+                .put(ZoneConfigStore.PERIOD, period.with(period.masterGroup().with(changed))));
         pass(10);
         assertThat(requireNonNull(b.site().status()).peers().getFirst().periodProblem())
                 .contains("with the same epoch", "period pull");
@@ -204,7 +204,7 @@ class SyncProgressTest {
                         old -> old.withAttribute(ObjectAttributeNames.RETENTION_MODE, "COMPLIANCE")
                                 .withAttribute(ObjectAttributeNames.RETAIN_UNTIL, "2100-01-01T00:00:00Z")));
         realm.await(b.objects(VERSIONED).delete(key, id, "anna", version -> {}));
-        realm.links.values().forEach(SimLink::heal);
+        realm.links.values().forEach(SimZoneLink::heal);
         realm.untilCaughtUp();
         assertThat(requireNonNull(realm.await(b.objects(VERSIONED).find(key, id)))
                         .attributes())

@@ -8,15 +8,15 @@ import io.spirula.rgw.crypt.ConfiguredKmsKeys;
 import io.spirula.rgw.crypt.EncryptionSettings;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.BucketObjects;
-import io.spirula.rgw.gateway.ObjectDraft;
+import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.store.rados.RadosStore;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Loop;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -36,7 +36,7 @@ import java.util.function.Supplier;
  */
 public record LargeBucket(NettyReactor reactor, BucketObjects objects, int keys) {
     /** The number of keys with one prefix. The keys have the form {@code data/DDDD/NNNNN}. */
-    private static final int FOLDER = 10_000;
+    private static final int KEYS_PER_PREFIX = 10_000;
 
     private static final int WRITERS = 32;
     private static final int WRITES_EACH = 16;
@@ -75,14 +75,15 @@ public record LargeBucket(NettyReactor reactor, BucketObjects objects, int keys)
         int found = onReactor(this::listAll);
         System.out.printf("%d keys listed by pages of 1000 in %.0f s%n", found, (System.nanoTime() - began) / 1e9);
 
-        Function<Random, Bytes> folder = random -> Bytes.of(String.format("data/%04d/", random.nextInt(keys / FOLDER)));
+        Function<Random, Bytes> prefix =
+                random -> Bytes.of(String.format("data/%04d/", random.nextInt(keys / KEYS_PER_PREFIX)));
         Bytes slash = Bytes.of("/");
         report(
                 "a folder's first 1000 keys",
-                folder.andThen(f -> new ObjectListing.Range(f, slash, Bytes.EMPTY, null, 1000)));
+                prefix.andThen(f -> new ObjectListing.Query(f, slash, Bytes.EMPTY, null, 1000)));
         report(
                 "10 common prefixes",
-                folder.andThen(f -> new ObjectListing.Range(Bytes.of("data/"), slash, f, null, 10)));
+                prefix.andThen(f -> new ObjectListing.Query(Bytes.of("data/"), slash, f, null, 10)));
     }
 
     private <T> T onReactor(Supplier<CompletableFuture<T>> work) throws Exception {
@@ -92,7 +93,7 @@ public record LargeBucket(NettyReactor reactor, BucketObjects objects, int keys)
     }
 
     private Bytes key(int number) {
-        return Bytes.of(String.format("data/%04d/%05d", number / FOLDER, number % FOLDER));
+        return Bytes.of(String.format("data/%04d/%05d", number / KEYS_PER_PREFIX, number % KEYS_PER_PREFIX));
     }
 
     /** Writes the keys in ranges, each in order, as programs do that copy many files. */
@@ -102,11 +103,12 @@ public record LargeBucket(NettyReactor reactor, BucketObjects objects, int keys)
             int[] next = {(int) ((long) keys * writer / WRITERS)};
             int end = (int) ((long) keys * (writer + 1) / WRITERS);
             for (int i = 0; i < WRITES_EACH; i++) {
-                writers.add(Loop.whileTrue(() -> {
+                writers.add(AsyncLoop.whileTrue(() -> {
                     if (next[0] >= end) {
                         return CompletableFuture.completedFuture(false);
                     }
-                    ObjectDraft draft = new ObjectDraft("owner", "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
+                    NewObjectMetadata draft =
+                            new NewObjectMetadata("owner", "STANDARD", 0, Bytes.EMPTY, Map.of(), Map::of);
                     return objects.put(key(next[0]++), draft, ByteSource.EMPTY, current -> {})
                             .thenApply(version -> true);
                 }));
@@ -118,8 +120,8 @@ public record LargeBucket(NettyReactor reactor, BucketObjects objects, int keys)
     private CompletableFuture<Integer> listAll() {
         Bytes[] after = {Bytes.EMPTY};
         int[] found = {0};
-        return Loop.whileTrue(
-                        () -> objects.list(new ObjectListing.Range(Bytes.EMPTY, Bytes.EMPTY, after[0], null, 1000))
+        return AsyncLoop.whileTrue(
+                        () -> objects.list(new ObjectListing.Query(Bytes.EMPTY, Bytes.EMPTY, after[0], null, 1000))
                                 .thenApply(page -> {
                                     found[0] += page.entries().size();
                                     after[0] = page.last();
@@ -128,7 +130,7 @@ public record LargeBucket(NettyReactor reactor, BucketObjects objects, int keys)
                 .thenApply(x -> found[0]);
     }
 
-    private void report(String what, Function<Random, ObjectListing.Range> choice) throws Exception {
+    private void report(String what, Function<Random, ObjectListing.Query> choice) throws Exception {
         Random random = new Random(1);
         double[] millis = new double[LISTS];
         for (int i = 0; i < LISTS; i++) {

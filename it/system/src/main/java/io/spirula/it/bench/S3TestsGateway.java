@@ -6,13 +6,13 @@ import io.spirula.librados.RadosEnvironment;
 import io.spirula.rgw.admin.UserAdmin;
 import io.spirula.rgw.crypt.ConfiguredKmsKeys;
 import io.spirula.rgw.crypt.EncryptionSettings;
-import io.spirula.rgw.daemon.AllowedEndpoints;
-import io.spirula.rgw.daemon.Gateway;
+import io.spirula.rgw.daemon.AllowedNotificationEndpoints;
+import io.spirula.rgw.daemon.GatewayServer;
 import io.spirula.rgw.daemon.GatewaySettings;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.gateway.User;
 import io.spirula.rgw.gateway.UserSettingNames;
-import io.spirula.rgw.http.Certificate;
+import io.spirula.rgw.http.TlsCertificate;
 import io.spirula.rgw.iam.AccountRegistry;
 import io.spirula.rgw.operation.GatewayApi;
 import io.spirula.rgw.s3.S3ServiceOptions;
@@ -66,12 +66,13 @@ public final class S3TestsGateway {
                         GatewayApi.ALL),
                 SyncLimits.DEFAULT,
                 true,
-                AllowedEndpoints.ALL,
+                AllowedNotificationEndpoints.ALL,
                 true,
                 true,
                 ObjectGateway.MAX_PUT_BYTES,
                 null);
-        Gateway gateway = Gateway.open(reactor, store(reactor, args), settings).join();
+        GatewayServer gateway =
+                GatewayServer.open(reactor, store(reactor, args), settings).join();
         ObjectGateway objects = gateway.objects();
         describe("s3 main", add(objects, user("main")));
         describe("s3 alt", add(objects, user("alt")));
@@ -79,7 +80,8 @@ public final class S3TestsGateway {
         describe("iam", add(objects, withCapabilities(user("iam"), "user-policy", "roles", "oidc-provider")));
         addAccount(objects, "iam root", "RGW11111111111111111");
         addAccount(objects, "iam alt root", "RGW22222222222222222");
-        Certificate certificate = args[1].isEmpty() ? null : Certificate.read(new File(args[1]), new File(args[1]));
+        TlsCertificate certificate =
+                args[1].isEmpty() ? null : TlsCertificate.read(new File(args[1]), new File(args[1]));
         System.out.println(
                 "port = " + gateway.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), certificate));
         System.in.readAllBytes();

@@ -49,9 +49,11 @@ public final class MessengerTargets {
     public static FuzzTarget client() {
         Bytes seed = session(
                 EntityType.MON,
-                frame(Tag.AUTH_DONE, new ControlFrames.AuthDone(1, ConnectionMode.CRC.code(), Bytes.EMPTY).encode()),
                 frame(
-                        Tag.SERVER_IDENT,
+                        FrameTag.AUTH_DONE,
+                        new ControlFrames.AuthDone(1, ConnectionMode.CRC.code(), Bytes.EMPTY).encode()),
+                frame(
+                        FrameTag.SERVER_IDENT,
                         new ControlFrames.ServerIdent(EntityAddrs.of(PEER), 1, 1, -1, 0, 0, 1).encode()));
         return new FuzzTarget(List.of(), List.of(seed), input -> deliver(framed(input), false));
     }
@@ -65,24 +67,24 @@ public final class MessengerTargets {
         return session(
                 type,
                 frame(
-                        Tag.AUTH_REQUEST,
+                        FrameTag.AUTH_REQUEST,
                         new ControlFrames.AuthRequest(AuthMethod.NONE.code(), List.of(ConnectionMode.CRC.code()), login)
                                 .encode()),
                 frame(
-                        Tag.CLIENT_IDENT,
+                        FrameTag.CLIENT_IDENT,
                         new ControlFrames.ClientIdent(EntityAddrs.of(PEER), OWN, 1, 1, -1, 0, 0, 1).encode()));
     }
 
     private static Bytes session(EntityType type, Bytes auth, Bytes ident) {
         return Bytes.concat(List.of(
-                frame(Tag.HELLO, new ControlFrames.Hello(type, OWN).encode()),
+                frame(FrameTag.HELLO, new ControlFrames.Hello(type, OWN).encode()),
                 auth,
-                frame(Tag.AUTH_SIGNATURE, Bytes.zeros(32)),
+                frame(FrameTag.AUTH_SIGNATURE, Bytes.zeros(32)),
                 ident,
-                frame(Tag.KEEPALIVE2, Bytes.zeros(8)),
-                frame(Tag.ACK, Bytes.zeros(8)),
+                frame(FrameTag.KEEPALIVE2, Bytes.zeros(8)),
+                frame(FrameTag.ACK, Bytes.zeros(8)),
                 frame(
-                        Tag.MESSAGE,
+                        FrameTag.MESSAGE,
                         new Encoder()
                                 .u64(1)
                                 .u64(0)

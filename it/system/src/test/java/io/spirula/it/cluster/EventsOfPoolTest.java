@@ -61,7 +61,7 @@ class EventsOfPoolTest {
         }
     }
 
-    private static boolean hasGroups(Rados rados, int count) {
+    private static boolean hasPgs(Rados rados, int count) {
         return rados.monCommand("{\"prefix\":\"osd pool get\",\"pool\":\"data\",\"var\":\"pg_num\"}")
                 .orThrow()
                 .output()
@@ -95,7 +95,7 @@ class EventsOfPoolTest {
             }
             io.acknowledgeEvents(position);
             command(rados, "osd pool set", "\"var\":\"pg_num\",\"val\":\"16\"");
-            while (!hasGroups(rados, 16)) {
+            while (!hasPgs(rados, 16)) {
                 writeAll(io);
                 readSome(io, 1);
             }

@@ -48,13 +48,13 @@ class ObjectChannelTest {
     /** Does the same random steps to an object and to a file; both must be equal at each step. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void anObjectBehavesLikeAFile(long seed, @TempDir Path folder) throws IOException {
+    void anObjectBehavesLikeAFile(long seed, @TempDir Path directory) throws IOException {
         Random random = new Random(seed);
         OpenOption[] options = seed % 3 == 0
                 ? new OpenOption[] {CREATE, APPEND}
                 : new OpenOption[] {CREATE, READ, WRITE, TRUNCATE_EXISTING};
         try (SeekableByteChannel object = io.channel(Bytes.of("file" + seed), options);
-                SeekableByteChannel file = FileChannel.open(folder.resolve("file"), options)) {
+                SeekableByteChannel file = FileChannel.open(directory.resolve("file"), options)) {
             for (int step = 0; step < 200; step++) {
                 long where = random.nextInt(300);
                 switch (random.nextInt(6)) {

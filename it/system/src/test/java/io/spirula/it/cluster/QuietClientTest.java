@@ -31,7 +31,7 @@ class QuietClientTest {
     private static final List<String> OUR_MODULES = List.of("crush", "common/core", "librados");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /** The application that uses the client. */
     static final class Application {
@@ -63,7 +63,7 @@ class QuietClientTest {
             throws IOException, InterruptedException {
         String classPath = Stream.concat(Stream.of(application()), clientsClassPath(logging))
                 .collect(Collectors.joining(File.pathSeparator));
-        Path output = folder.resolve("output");
+        Path output = directory.resolve("output");
         ProcessBuilder java = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
@@ -92,12 +92,12 @@ class QuietClientTest {
      */
     private String application() throws IOException {
         String file = Application.class.getName().replace('.', '/') + ".class";
-        Path copy = folder.resolve("classes").resolve(file);
+        Path copy = directory.resolve("classes").resolve(file);
         Files.createDirectories(copy.getParent());
         try (InputStream original = Application.class.getClassLoader().getResourceAsStream(file)) {
             Files.write(copy, original.readAllBytes());
         }
-        return folder.resolve("classes").toString();
+        return directory.resolve("classes").toString();
     }
 
     private static Stream<String> clientsClassPath(List<String> logging) {

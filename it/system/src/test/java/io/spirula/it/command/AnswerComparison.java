@@ -78,19 +78,19 @@ final class AnswerComparison {
     }
 
     /** Returns a line for each difference between two answers. */
-    List<String> differences(CommandAnswer stock, CommandAnswer ours) {
+    List<String> differences(CommandAnswer upstream, CommandAnswer ours) {
         List<String> found = new ArrayList<>();
-        boolean anyOrder = unorderedLines.stream().anyMatch(stock.command()::matches);
-        if (stock.result() != ours.result()) {
-            found.add("result: " + ours.result() + " for upstream's " + stock.result());
+        boolean anyOrder = unorderedLines.stream().anyMatch(upstream.command()::matches);
+        if (upstream.result() != ours.result()) {
+            found.add("result: " + ours.result() + " for upstream's " + upstream.result());
         }
-        text("status", stock.status(), REMARK.matcher(ours.status()).replaceAll(""), found);
-        if (!isJson(stock.output())) {
-            text("text", ordered(stock.output(), anyOrder), ordered(ours.output(), anyOrder), found);
+        text("status", upstream.status(), REMARK.matcher(ours.status()).replaceAll(""), found);
+        if (!isJson(upstream.output())) {
+            text("text", ordered(upstream.output(), anyOrder), ordered(ours.output(), anyOrder), found);
         } else {
-            json(stock.output(), ours.output(), found);
+            json(upstream.output(), ours.output(), found);
         }
-        found.removeIf(difference -> isAccepted(stock.command(), difference));
+        found.removeIf(difference -> isAccepted(upstream.command(), difference));
         return found;
     }
 
@@ -111,8 +111,8 @@ final class AnswerComparison {
         }
     }
 
-    private void text(String what, String stock, String ours, List<String> found) {
-        String a = masked(stock);
+    private void text(String what, String upstream, String ours, List<String> found) {
+        String a = masked(upstream);
         String b = masked(ours);
         if (!a.equals(b)) {
             found.add(what + ":\n  Ceph:  " + a.replace("\n", "\n         ") + "\n  ours:  "
@@ -133,33 +133,33 @@ final class AnswerComparison {
         return masked.replaceAll(" +", " ").replaceAll("(?m) $", "");
     }
 
-    private void json(String stock, String ours, List<String> found) {
+    private void json(String upstream, String ours, List<String> found) {
         try {
-            json("", MAPPER.readTree(stock), MAPPER.readTree(ours), found);
+            json("", MAPPER.readTree(upstream), MAPPER.readTree(ours), found);
         } catch (JsonProcessingException e) {
             found.add("json: " + e.getOriginalMessage() + ": " + ours);
         }
     }
 
-    private void json(String path, JsonNode stock, JsonNode ours, List<String> found) {
-        if (stock.getNodeType() != ours.getNodeType()
-                || stock.isIntegralNumber() != ours.isIntegralNumber() && !isVolatile(path)) {
-            found.add(path + ": " + ours + " for upstream's " + stock);
-        } else if (stock.isObject()) {
-            objects(path, stock, ours, found);
-        } else if (stock.isArray()) {
-            arrays(path, stock, ours, found);
-        } else if (!isVolatile(path) && !same(stock, ours)) {
-            found.add(path + ": " + ours + " for upstream's " + stock);
+    private void json(String path, JsonNode upstream, JsonNode ours, List<String> found) {
+        if (upstream.getNodeType() != ours.getNodeType()
+                || upstream.isIntegralNumber() != ours.isIntegralNumber() && !isVolatile(path)) {
+            found.add(path + ": " + ours + " for upstream's " + upstream);
+        } else if (upstream.isObject()) {
+            objects(path, upstream, ours, found);
+        } else if (upstream.isArray()) {
+            arrays(path, upstream, ours, found);
+        } else if (!isVolatile(path) && !same(upstream, ours)) {
+            found.add(path + ": " + ours + " for upstream's " + upstream);
         }
     }
 
-    private boolean same(JsonNode stock, JsonNode ours) {
-        return stock.isTextual() ? masked(stock.asText()).equals(masked(ours.asText())) : stock.equals(ours);
+    private boolean same(JsonNode upstream, JsonNode ours) {
+        return upstream.isTextual() ? masked(upstream.asText()).equals(masked(ours.asText())) : upstream.equals(ours);
     }
 
-    private void objects(String path, JsonNode stock, JsonNode ours, List<String> found) {
-        List<String> names = names(stock);
+    private void objects(String path, JsonNode upstream, JsonNode ours, List<String> found) {
+        List<String> names = names(upstream);
         List<String> own = names(ours);
         if (isVolatile(path)) {
             return;
@@ -176,7 +176,7 @@ final class AnswerComparison {
         }
         for (String name : names) {
             if (ours.has(name)) {
-                json(path.isEmpty() ? name : path + "." + name, stock.get(name), ours.get(name), found);
+                json(path.isEmpty() ? name : path + "." + name, upstream.get(name), ours.get(name), found);
             }
         }
     }
@@ -190,18 +190,18 @@ final class AnswerComparison {
         return names;
     }
 
-    private void arrays(String path, JsonNode stock, JsonNode ours, List<String> found) {
+    private void arrays(String path, JsonNode upstream, JsonNode ours, List<String> found) {
         if (volatileArrays.contains(path) || volatileArrays.contains(lastKey(path))) {
-            if (!stock.isEmpty() && !ours.isEmpty()) {
-                json(path + "[]", stock.get(0), ours.get(0), found);
+            if (!upstream.isEmpty() && !ours.isEmpty()) {
+                json(path + "[]", upstream.get(0), ours.get(0), found);
             }
             return;
         }
         List<JsonNode> mine = elements(path, ours);
-        List<JsonNode> theirs = elements(path, stock);
+        List<JsonNode> theirs = elements(path, upstream);
         if (theirs.size() != mine.size()) {
             found.add(path + ": " + mine.size() + " elements for upstream's " + theirs.size() + ": " + ours + " for "
-                    + stock);
+                    + upstream);
             return;
         }
         for (int i = 0; i < theirs.size(); i++) {

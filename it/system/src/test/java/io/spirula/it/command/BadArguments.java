@@ -117,7 +117,7 @@ final class BadArguments {
      * @param lacksAnArgument whether a required argument is missing
      * @param isCompared whether there is a recorded answer of upstream Ceph to compare with
      */
-    record Damaged(Case command, boolean lacksAnArgument, boolean isCompared) {}
+    record InvalidCommand(Case command, boolean lacksAnArgument, boolean isCompared) {}
 
     private BadArguments() {}
 
@@ -189,12 +189,12 @@ final class BadArguments {
      */
     private static List<Case> of(JsonNode command, Map<String, String> names) {
         return damaged(command, names).stream()
-                .filter(Damaged::isCompared)
-                .map(Damaged::command)
+                .filter(InvalidCommand::isCompared)
+                .map(InvalidCommand::command)
                 .toList();
     }
 
-    private static List<Damaged> damaged(JsonNode command, Map<String, String> names) {
+    private static List<InvalidCommand> damaged(JsonNode command, Map<String, String> names) {
         Map<String, JsonNode> arguments = new LinkedHashMap<>();
         for (JsonNode part : command.path("sig")) {
             // The format is processed before the command's handler is called.
@@ -212,17 +212,17 @@ final class BadArguments {
         if (prefix(command).equals("osd pool create")) {
             right.put("pg_num", 1_000_000); // The number is too large, so the pool is not created.
         }
-        List<Damaged> cases = new ArrayList<>();
+        List<InvalidCommand> cases = new ArrayList<>();
         arguments.forEach((name, argument) -> {
             if (isRequired(argument)) {
                 ObjectNode without = right.deepCopy();
                 without.remove(name);
-                cases.add(new Damaged(new Case(target, without.toString()), true, false));
+                cases.add(new InvalidCommand(new Case(target, without.toString()), true, false));
             }
             wrong(argument, names).forEach((kind, value) -> {
                 ObjectNode with = right.deepCopy();
                 with.set(name, value);
-                cases.add(new Damaged(new Case(target, with.toString()), false, isCompared(kind, argument)));
+                cases.add(new InvalidCommand(new Case(target, with.toString()), false, isCompared(kind, argument)));
             });
         });
         return cases;
@@ -242,8 +242,8 @@ final class BadArguments {
     }
 
     /** Returns randomly chosen commands with an invalid argument. They are only sent to Spirula's daemons. */
-    static List<Damaged> damaged(String descriptions, Random random, int count) {
-        List<Damaged> all = new ArrayList<>();
+    static List<InvalidCommand> damaged(String descriptions, Random random, int count) {
+        List<InvalidCommand> all = new ArrayList<>();
         for (JsonNode command : commands(descriptions)) {
             all.addAll(damaged(command, random.nextBoolean() ? NAMES : THINGS));
         }

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
-import io.spirula.it.interop.StockCeph;
-import io.spirula.it.interop.StockCluster;
+import io.spirula.it.interop.UpstreamCeph;
+import io.spirula.it.interop.UpstreamCluster;
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
@@ -56,14 +56,14 @@ class BadArgumentsTest {
     }
 
     @Test
-    void whatIsWrongIsRefusedWithStocksErrnoAndChangesNothing() throws IOException {
+    void whatIsWrongIsRefusedWithUpstreamsErrnoAndChangesNothing() throws IOException {
         if (RECORD) {
             record(CommandTable.resource("descriptions.json"));
             return;
         }
-        Map<String, Answer> stock = new LinkedHashMap<>();
+        Map<String, Answer> upstream = new LinkedHashMap<>();
         for (Answer a : MAPPER.readValue(CommandTable.resource(ANSWERS), Answer[].class)) {
-            stock.put(a.target() + " " + a.json(), a);
+            upstream.put(a.target() + " " + a.json(), a);
         }
         try (InProcessCluster cluster = InProcessCluster.builder().osds(1).start();
                 Rados rados =
@@ -74,14 +74,14 @@ class BadArgumentsTest {
                     .utf8();
             List<BadArguments.Case> ours = Stream.concat(
                             BadArguments.cases(described).stream(), BadArguments.casesOfThings(described).stream())
-                    .filter(c -> stock.containsKey(c.toString()) || !NewerCommands.hasCall(c.json()))
+                    .filter(c -> upstream.containsKey(c.toString()) || !Ceph20Commands.hasCall(c.json()))
                     // Upstream Ceph does not have these commands.
                     .filter(c ->
                             !c.json().contains("\"pg explain\"") && !c.json().contains("\"mon backup\""))
                     .toList();
             assertThat(ours.stream().map(Object::toString))
                     .as("record again: there are commands that are not recorded")
-                    .isSubsetOf(stock.keySet());
+                    .isSubsetOf(upstream.keySet());
             List<String> wrong = new ArrayList<>();
             // First send the commands that upstream Ceph refuses, which must not change anything. Commands that only
             // Spirula accepts need a line in the list of accepted differences.
@@ -89,7 +89,7 @@ class BadArgumentsTest {
             String before = state(rados);
             List<BadArguments.Case> taken = new ArrayList<>();
             for (BadArguments.Case c : ours) {
-                Answer answer = Objects.requireNonNull(stock.get(c.toString()));
+                Answer answer = Objects.requireNonNull(upstream.get(c.toString()));
                 if (answer.refused() && !TAKEN.matcher(c.json()).find()) {
                     compare(c, answer, answer(rados, c), wrong);
                 } else {
@@ -98,7 +98,7 @@ class BadArgumentsTest {
             }
             assertThat(state(rados)).isEqualTo(before);
             for (BadArguments.Case c : taken) {
-                compare(c, Objects.requireNonNull(stock.get(c.toString())), answer(rados, c), wrong);
+                compare(c, Objects.requireNonNull(upstream.get(c.toString())), answer(rados, c), wrong);
             }
             System.out.printf("bad arguments: %d answers, %d differ%n", ours.size(), wrong.size());
             assertThat(String.join("\n", wrong)).isEmpty();
@@ -132,19 +132,19 @@ class BadArgumentsTest {
         return all.toString();
     }
 
-    private static void compare(BadArguments.Case c, Answer stock, CommandResult ours, List<String> wrong) {
-        boolean refused = stock.refused();
-        boolean same = refused ? ours.code() == stock.result() : ours.code() != -Errno.ETIMEDOUT;
-        String difference = c + ": " + ours.code() + " '" + ours.status() + "' for upstream's " + stock.result() + " '"
-                + stock.status() + "'";
+    private static void compare(BadArguments.Case c, Answer upstream, CommandResult ours, List<String> wrong) {
+        boolean refused = upstream.refused();
+        boolean same = refused ? ours.code() == upstream.result() : ours.code() != -Errno.ETIMEDOUT;
+        String difference = c + ": " + ours.code() + " '" + ours.status() + "' for upstream's " + upstream.result()
+                + " '" + upstream.status() + "'";
         if (!same && !isAccepted(difference)) {
             wrong.add(difference);
         } else if (ours.code() < 0 && ours.status().strip().lines().count() > 2) {
             wrong.add(c + ": more than a line: " + ours.status());
         } else if (ours.code() < 0
                 && ours.status().isBlank()
-                && !(refused && stock.status().isBlank())) {
-            wrong.add(c + ": no word for upstream's " + stock.status());
+                && !(refused && upstream.status().isBlank())) {
+            wrong.add(c + ": no word for upstream's " + upstream.status());
         }
     }
 
@@ -163,19 +163,20 @@ class BadArgumentsTest {
     }
 
     /** The things that a command may create: the commands that list and remove them, and those that must stay. */
-    private record Made(String list, String remove, String argument, Set<String> stay) {
-        static final List<Made> ALL = List.of(
-                new Made("osd pool ls", "osd pool rm", "pool", Set.of("data", "device_health_metrics")),
-                new Made("osd crush rule ls", "osd crush rule rm", "name", Set.of("replicated_rule")),
-                new Made("osd crush class ls", "osd crush class rm", "class", Set.of("ssd", "hdd")),
-                new Made("osd erasure-code-profile ls", "osd erasure-code-profile rm", "name", Set.of("default")));
+    private record CreatedEntityKind(String list, String remove, String argument, Set<String> stay) {
+        static final List<CreatedEntityKind> ALL = List.of(
+                new CreatedEntityKind("osd pool ls", "osd pool rm", "pool", Set.of("data", "device_health_metrics")),
+                new CreatedEntityKind("osd crush rule ls", "osd crush rule rm", "name", Set.of("replicated_rule")),
+                new CreatedEntityKind("osd crush class ls", "osd crush class rm", "class", Set.of("ssd", "hdd")),
+                new CreatedEntityKind(
+                        "osd erasure-code-profile ls", "osd erasure-code-profile rm", "name", Set.of("default")));
     }
 
     /**
      * Removes things that a command has created, because later commands use their names for things that do not exist.
      */
     private static void clean(Rados rados) throws IOException {
-        for (Made made : Made.ALL) {
+        for (CreatedEntityKind made : CreatedEntityKind.ALL) {
             String listed = rados.monCommand("{\"prefix\":\"" + made.list + "\",\"format\":\"json\"}")
                     .orThrow()
                     .output()
@@ -213,19 +214,20 @@ class BadArgumentsTest {
     }
 
     private static void record(String descriptions) throws IOException {
-        StockCeph.require();
+        UpstreamCeph.require();
         List<Answer> answers = new ArrayList<>();
-        try (StockCluster cluster = StockCluster.start(1, "paxos min wait = 0.01\npaxos propose interval = 0.05\n");
+        try (UpstreamCluster cluster =
+                        UpstreamCluster.start(1, "paxos min wait = 0.01\npaxos propose interval = 0.05\n");
                 Rados rados = Rados.builder()
                         .conf(cluster.conf())
                         .option("rados_mon_op_timeout", "3s")
                         .connect()) {
             for (BadArguments.Case c : BadArguments.cases(descriptions)) {
-                answers.add(ofStock(rados, c));
+                answers.add(ofUpstream(rados, c));
             }
             createPool(rados);
             for (BadArguments.Case c : BadArguments.casesOfThings(descriptions)) {
-                answers.add(ofStock(rados, c));
+                answers.add(ofUpstream(rados, c));
             }
         }
         StringBuilder out = new StringBuilder("[");
@@ -235,7 +237,7 @@ class BadArgumentsTest {
         Files.writeString(Path.of("src/test/resources/commands").resolve(ANSWERS), out.append("\n]\n"));
     }
 
-    private static Answer ofStock(Rados rados, BadArguments.Case c) throws IOException {
+    private static Answer ofUpstream(Rados rados, BadArguments.Case c) throws IOException {
         CommandResult r = send(rados, c);
         String line = r.status().strip().lines().findFirst().orElse("");
         Answer answer = new Answer(c.target(), c.json(), r.code(), line);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.types.Errno;
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import java.io.IOException;
@@ -29,12 +29,12 @@ class CapsMatrixTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @BeforeAll
-    static void stock() {
-        StockCeph.require();
+    static void upstream() {
+        UpstreamCeph.require();
     }
 
     @Test
-    void everyKeyMayDoWhatItMayDoOnStock() throws IOException {
+    void everyKeyMayDoWhatItMayDoOnUpstream() throws IOException {
         Map<String, JsonNode> expected = new TreeMap<>();
         try (InputStream in = CapsMatrixTest.class.getResourceAsStream("/interop/caps-matrix.jsonl")) {
             rows(new String(in.readAllBytes(), StandardCharsets.UTF_8), expected);
@@ -67,13 +67,13 @@ class CapsMatrixTest {
         Set<String> keys = new TreeSet<>(expected.keySet());
         keys.addAll(actual.keySet());
         for (String key : keys) {
-            JsonNode stock = expected.getOrDefault(key, JSON.createObjectNode());
+            JsonNode upstream = expected.getOrDefault(key, JSON.createObjectNode());
             JsonNode ours = actual.getOrDefault(key, JSON.createObjectNode());
             Set<String> operations = new TreeSet<>();
-            stock.fieldNames().forEachRemaining(operations::add);
+            upstream.fieldNames().forEachRemaining(operations::add);
             ours.fieldNames().forEachRemaining(operations::add);
             for (String operation : operations) {
-                String wanted = stock.path(operation).asText();
+                String wanted = upstream.path(operation).asText();
                 String got = ours.path(operation).asText();
                 if (operation.startsWith("snapshot id") && key.matches("osd .* network (?!127.0.0.0/8).*")) {
                     wanted = Integer.toString(-Errno.EPERM); // A grant for another network permits nothing.

@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.crush.CrushCompiler;
 import io.spirula.crush.CrushMap;
-import io.spirula.it.interop.StockCeph;
-import io.spirula.it.interop.StockCluster;
+import io.spirula.it.interop.UpstreamCeph;
+import io.spirula.it.interop.UpstreamCluster;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.Rados;
 import io.spirula.testing.InProcessCluster;
@@ -61,13 +61,13 @@ class CommandComparisonTest {
     };
 
     @Test
-    void commandsAreDescribedAsStockDescribesThem() throws IOException {
+    void commandsAreDescribedAsUpstreamDescribesThem() throws IOException {
         if (!RECORD.isEmpty()) {
             Assumptions.abort("recording");
         }
-        Map<String, JsonNode> stock = new LinkedHashMap<>();
+        Map<String, JsonNode> upstream = new LinkedHashMap<>();
         for (JsonNode command : MAPPER.readTree(CommandTable.resource(DESCRIPTIONS))) {
-            stock.merge(signature(command), command, (a, b) -> a);
+            upstream.merge(signature(command), command, (a, b) -> a);
         }
         List<String> wrong = new ArrayList<>();
         try (InProcessCluster cluster = InProcessCluster.builder().osds(1).start();
@@ -77,10 +77,10 @@ class CommandComparisonTest {
                 if (signature(command).endsWith(" <key_type>")) {
                     ((ArrayNode) command.path("sig")).remove(command.path("sig").size() - 1);
                 }
-                if (NewerCommands.PREFIXES.contains(signature(command).split(" <", 2)[0])) {
+                if (Ceph20Commands.PREFIXES.contains(signature(command).split(" <", 2)[0])) {
                     continue;
                 }
-                JsonNode known = stock.get(signature(command));
+                JsonNode known = upstream.get(signature(command));
                 if (known == null) {
                     // The manager that was recorded did not have the module dashboard.
                     if (!OURS.contains(signature(command))
@@ -121,7 +121,7 @@ class CommandComparisonTest {
                 "osd", "pools", "crush", "rules", "pg", "cluster", "config", "auth", "mgr", "sure", "daemons", "tools",
                 "fs"
             })
-    void commandsAreAnsweredAsStockAnswersThem(String name) throws IOException {
+    void commandsAreAnsweredAsUpstreamAnswersThem(String name) throws IOException {
         if (!RECORD.isEmpty()) {
             record(name);
             return;
@@ -135,25 +135,25 @@ class CommandComparisonTest {
         try (InProcessCluster cluster = builder.start();
                 Rados rados = cluster.connect()) {
             prepare(rados);
-            ours = new CommandRun(rados, TypedCommand.fitting(descriptions), true).run(CommandTable.read(name));
+            ours = new CommandTableRunner(rados, TypedCommand.fitting(descriptions), true).run(CommandTable.read(name));
         }
-        List<CommandAnswer> stock = CommandAnswer.recorded(name);
-        assertThat(ours).as("record again: the table has changed").hasSameSizeAs(stock);
+        List<CommandAnswer> upstream = CommandAnswer.recorded(name);
+        assertThat(ours).as("record again: the table has changed").hasSameSizeAs(upstream);
         AnswerComparison comparison = new AnswerComparison();
         StringBuilder all = new StringBuilder();
         int differing = 0;
-        for (int i = 0; i < stock.size(); i++) {
+        for (int i = 0; i < upstream.size(); i++) {
             assertThat(ours.get(i).toString())
                     .as("record again: the table has changed")
-                    .isEqualTo(stock.get(i).toString());
-            List<String> differences = comparison.differences(stock.get(i), ours.get(i));
+                    .isEqualTo(upstream.get(i).toString());
+            List<String> differences = comparison.differences(upstream.get(i), ours.get(i));
             if (!differences.isEmpty()) {
                 differing++;
-                all.append(name).append(".table:").append(stock.get(i)).append('\n');
+                all.append(name).append(".table:").append(upstream.get(i)).append('\n');
                 differences.forEach(d -> all.append("  ").append(d).append('\n'));
             }
         }
-        System.out.printf("%s: %d answers, %d differ%n", name, stock.size(), differing);
+        System.out.printf("%s: %d answers, %d differ%n", name, upstream.size(), differing);
         assertThat(all.toString()).isEmpty();
     }
 
@@ -161,20 +161,20 @@ class CommandComparisonTest {
         if (!RECORD.equals("all") && !List.of(RECORD.split(",")).contains(name)) {
             Assumptions.abort("not to be recorded");
         }
-        StockCeph.require();
+        UpstreamCeph.require();
         StringBuilder options = new StringBuilder();
         for (String[] option : OPTIONS) {
             options.append(option[0]).append(" = ").append(option[1]).append('\n');
         }
-        try (StockCluster cluster = StockCluster.start(OSDS, options.toString());
+        try (UpstreamCluster cluster = UpstreamCluster.start(OSDS, options.toString());
                 Rados rados = Rados.builder()
                         .conf(cluster.conf())
                         .option("rados_mon_op_timeout", "20s")
                         .connect()) {
             prepare(rados);
             byte[] descriptions = describe(rados);
-            List<CommandAnswer> answers =
-                    new CommandRun(rados, TypedCommand.fitting(descriptions), false).run(CommandTable.read(name));
+            List<CommandAnswer> answers = new CommandTableRunner(rados, TypedCommand.fitting(descriptions), false)
+                    .run(CommandTable.read(name));
             Files.write(
                     RESOURCES.resolve(DESCRIPTIONS),
                     MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(MAPPER.readTree(descriptions)));

@@ -66,11 +66,11 @@ class MalformedCommandTest {
     @Test
     void aDamagedCommandIsRefusedUnlessItIsStillOneAndChangesNothing() {
         String before = state(rados);
-        DamagedCommands damaged = new DamagedCommands(new Random(SEED));
+        CommandMutator damaged = new CommandMutator(new Random(SEED));
         List<String> wrong = new ArrayList<>();
         for (int i = 0; i < DAMAGED_TEXTS; i++) {
             String text = damaged.next();
-            boolean isCommand = DamagedCommands.isCommand(text);
+            boolean isCommand = CommandMutator.isCommand(text);
             everywhere(text, wrong, result -> isCommand || result.code() == -Errno.EINVAL);
         }
         assertThat(String.join("\n", wrong)).isEmpty();
@@ -88,11 +88,11 @@ class MalformedCommandTest {
                     .orThrow()
                     .output()
                     .utf8();
-            List<BadArguments.Damaged> damaged =
+            List<BadArguments.InvalidCommand> damaged =
                     BadArguments.damaged(descriptions, new Random(SEED), DAMAGED_ARGUMENTS);
             String before = state(client);
             damaged.stream()
-                    .filter(BadArguments.Damaged::lacksAnArgument)
+                    .filter(BadArguments.InvalidCommand::lacksAnArgument)
                     .forEach(d -> answer(client, d.command(), wrong));
             assertThat(state(client)).isEqualTo(before);
             damaged.stream().filter(d -> !d.lacksAnArgument()).forEach(d -> answer(client, d.command(), wrong));

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
-import io.spirula.it.interop.StockCluster;
+import io.spirula.it.interop.UpstreamCeph;
+import io.spirula.it.interop.UpstreamCluster;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.tools.ceph.TypedCommand;
@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Test;
 @SystemTier
 class OurCommandLineTest {
     private static final String CEPH = VstartCluster.BIN.resolve("ceph").toString();
-    private static StockCluster cluster;
+    private static UpstreamCluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
-        StockCeph.require();
-        cluster = StockCluster.start(1, "");
+        UpstreamCeph.require();
+        cluster = UpstreamCluster.start(1, "");
         // The help and the suggestions change when the manager has loaded its modules.
         Await.that(
                 "the commands of the manager's modules",
@@ -49,10 +49,10 @@ class OurCommandLineTest {
     }
 
     private static void check(List<String> words, List<String> wrong) {
-        String stock = shown(run("ceph", words)).replace("/usr/bin/ceph", "ceph");
+        String upstream = shown(run("ceph", words)).replace("/usr/bin/ceph", "ceph");
         String ours = shown(run(CEPH, words));
-        if (!stock.equals(ours)) {
-            wrong.add(words + "\nupstream: " + stock + "\nours: " + ours);
+        if (!upstream.equals(ours)) {
+            wrong.add(words + "\nupstream: " + upstream + "\nours: " + ours);
         }
     }
 
@@ -63,7 +63,7 @@ class OurCommandLineTest {
     }
 
     @Test
-    void linesAreAnsweredAsByStocksTool() {
+    void linesAreAnsweredAsByUpstreamsTool() {
         List<String> wrong = new ArrayList<>();
         String socket = cluster.conf().resolveSibling("run/osd.0.asok").toString();
         for (String line : new String[] {
@@ -117,7 +117,7 @@ class OurCommandLineTest {
     }
 
     @Test
-    void helpIsLaidOutAsStocks() {
+    void helpIsLaidOutAsUpstreams() {
         assertThat(run(CEPH, List.of("--help")).out()).startsWith("\n General usage: \n ==============\nusage: ceph");
         for (String line :
                 new String[] {"--help", "osd --help", "osd pool --help", "config -h", "nothing --help", "-w --help"}) {
@@ -134,22 +134,22 @@ class OurCommandLineTest {
     }
 
     @Test
-    void linesReadOneByOneAreAnsweredAsByStocksTool() {
+    void linesReadOneByOneAreAnsweredAsByUpstreamsTool() {
         String lines = "printf 'fsid\\nosd ls\\nno such\\n\\nosd set noin\\nquit\\n' | ";
-        Shell.Result stock = cluster.shell().run("sh", "-c", lines + "ceph");
+        Shell.Result upstream = cluster.shell().run("sh", "-c", lines + "ceph");
         Shell.Result ours = cluster.shell().run("sh", "-c", lines + CEPH);
-        assertThat(ours.out()).isEqualTo(stock.out());
-        assertThat(ours.code()).isEqualTo(stock.code());
+        assertThat(ours.out()).isEqualTo(upstream.out());
+        assertThat(ours.code()).isEqualTo(upstream.code());
         assertThat(ours.err()).contains("Error EINVAL: invalid command");
     }
 
     @Test
     void whatIsUsedWronglyIsSaidWithTheUsage() {
         for (String line : new String[] {"osd ls -f bogus", "osd ls -f"}) {
-            Shell.Result stock = run("ceph", TypedCommand.words(line));
+            Shell.Result upstream = run("ceph", TypedCommand.words(line));
             Shell.Result ours = run(CEPH, TypedCommand.words(line));
-            assertThat(ours.code()).isEqualTo(stock.code());
-            assertThat(ours.err()).startsWith("usage: ceph ").endsWith(last(stock.err()) + "\n");
+            assertThat(ours.code()).isEqualTo(upstream.code());
+            assertThat(ours.err()).startsWith("usage: ceph ").endsWith(last(upstream.err()) + "\n");
         }
     }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
-import io.spirula.it.interop.StockCluster;
+import io.spirula.it.interop.UpstreamCeph;
+import io.spirula.it.interop.UpstreamCluster;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
@@ -33,17 +33,17 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTier
 class RadosCommandsTest {
     @BeforeAll
-    static void requireStock() {
-        StockCeph.require();
+    static void requireUpstream() {
+        UpstreamCeph.require();
     }
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Shell shell = new Shell(Map.of());
     private String conf = "";
 
-    private String stock(String... words) {
+    private String upstream(String... words) {
         Shell.Result result = shell.run(Stream.concat(Stream.of("/usr/bin/rados", "-c", conf), Stream.of(words))
                 .toList());
         return answer(result.code(), result.out(), result.err());
@@ -92,25 +92,25 @@ class RadosCommandsTest {
      * unused object_info_t of each object.
      */
     private Path inOurEncoding(Rados rados, Path dump) {
-        if (stock("--version").matches("(?s)0: ceph version 1\\d\\..*")) {
+        if (upstream("--version").matches("(?s)0: ceph version 1\\d\\..*")) {
             return dump;
         }
         rados.createPool("converted");
-        Path converted = folder.resolve("converted");
+        Path converted = directory.resolve("converted");
         assertThat(ours("-p", "converted", "import", dump.toString())).startsWith("0: ");
         assertThat(ours("-p", "converted", "export", converted.toString())).isEqualTo("0: ");
         return converted;
     }
 
-    private void poolsAreDumpedAsByStock(Rados rados) throws IOException {
+    private void poolsAreDumpedAsByUpstream(Rados rados) throws IOException {
         for (String pool : List.of("from", "to", "back")) {
             rados.createPool(pool);
         }
         IoCtx from = rados.ioCtx("from");
         fill(from);
-        Path theirs = folder.resolve("theirs");
-        Path mine = folder.resolve("mine");
-        assertThat(stock("-p", "from", "export", theirs.toString())).isEqualTo("0: ");
+        Path theirs = directory.resolve("theirs");
+        Path mine = directory.resolve("mine");
+        assertThat(upstream("-p", "from", "export", theirs.toString())).isEqualTo("0: ");
         Path expected = inOurEncoding(rados, theirs);
         assertThat(ours("-p", "from", "export", mine.toString())).isEqualTo("0: ");
         assertThat(mine).hasSameBinaryContentAs(expected);
@@ -119,7 +119,7 @@ class RadosCommandsTest {
         from.writeFull("deleted", new byte[9]);
         from.createSnapshot("today");
         from.remove("deleted");
-        assertThat(stock("-p", "from", "export", folder.resolve("failed").toString()))
+        assertThat(upstream("-p", "from", "export", directory.resolve("failed").toString()))
                 .startsWith("1: ");
         assertThat(ours("-p", "from", "export", mine.toString())).isEqualTo("0: ");
         assertThat(mine).hasSameBinaryContentAs(expected);
@@ -129,9 +129,9 @@ class RadosCommandsTest {
                 .contains("deleted")
                 .doesNotStartWith("0: selected");
 
-        String imported = stock("-p", "to", "import", mine.toString());
-        Path again = folder.resolve("again");
-        assertThat(stock("-p", "to", "export", again.toString())).isEqualTo("0: ");
+        String imported = upstream("-p", "to", "import", mine.toString());
+        Path again = directory.resolve("again");
+        assertThat(upstream("-p", "to", "export", again.toString())).isEqualTo("0: ");
         assertThat(again).hasSameBinaryContentAs(theirs);
         assertThat(ours("-p", "back", "import", "--dry-run", mine.toString())).isEqualTo(imported);
         assertThat(rados.ioCtx("back").withAllNamespaces().objects()).isEmpty();
@@ -139,7 +139,7 @@ class RadosCommandsTest {
         rados.ioCtx("back").setXattr(Bytes.of("empty"), "b", Bytes.of("added since"));
         for (String option : List.of("--no-overwrite", "--dry-run")) {
             assertThat(ours("-p", "back", "import", option, mine.toString()))
-                    .isEqualTo(stock("-p", "to", "import", option, mine.toString()));
+                    .isEqualTo(upstream("-p", "to", "import", option, mine.toString()));
         }
         assertThat(rados.ioCtx("back").xattrs(Bytes.of("empty"))).hasSize(1);
         assertThat(ours("-p", "back", "import", mine.toString())).contains("***Overwrite***");
@@ -156,7 +156,7 @@ class RadosCommandsTest {
                 .isEqualTo("1: error from import: Invalid magic number: 0x73696854 vs. 0xffceffce");
     }
 
-    private void locksAreShownAsByStock() {
+    private void locksAreShownAsByUpstream() {
         List<String> commands = List.of(
                 "list OBJECT",
                 "get OBJECT one",
@@ -175,7 +175,7 @@ class RadosCommandsTest {
                 "break OBJECT one client.9");
         for (String command : commands) {
             String[] words = ("-p to lock " + command).split(" ");
-            String expected = stock(
+            String expected = upstream(
                     Stream.of(words).map(w -> w.equals("OBJECT") ? "empty" : w).toArray(String[]::new));
             String answer = ours(
                     Stream.of(words).map(w -> w.equals("OBJECT") ? "index" : w).toArray(String[]::new));
@@ -184,7 +184,7 @@ class RadosCommandsTest {
         assertThat(ours("-p", "to", "lock", "break", "index", "one", "x")).contains("failed to parse locker name (x)");
         assertThat(ours("-p", "to", "lock", "get", "index", "four", "--lock-duration", "50"))
                 .isEqualTo("0: ");
-        assertThat(stock("-p", "to", "lock", "info", "index", "four"))
+        assertThat(upstream("-p", "to", "lock", "info", "index", "four"))
                 .isEqualTo(ours("-p", "to", "lock", "info", "index", "four"))
                 .containsPattern("\"expiration\":\"20");
     }
@@ -192,21 +192,21 @@ class RadosCommandsTest {
     @Test
     void onSpirula() throws IOException {
         try (InProcessCluster cluster = InProcessCluster.builder().osds(1).start()) {
-            conf = cluster.writeConf(folder).toString();
+            conf = cluster.writeConf(directory).toString();
             try (Rados rados = Rados.builder().conf(Path.of(conf)).connect()) {
-                poolsAreDumpedAsByStock(rados);
+                poolsAreDumpedAsByUpstream(rados);
             }
         }
     }
 
     @Test
-    void onStockCeph() throws IOException {
-        try (StockCluster cluster = StockCluster.start()) {
+    void onUpstreamCeph() throws IOException {
+        try (UpstreamCluster cluster = UpstreamCluster.start()) {
             conf = cluster.conf().toString();
             shell = cluster.shell();
             try (Rados rados = Rados.builder().conf(cluster.conf()).connect()) {
-                poolsAreDumpedAsByStock(rados);
-                locksAreShownAsByStock();
+                poolsAreDumpedAsByUpstream(rados);
+                locksAreShownAsByUpstream();
             }
         }
     }

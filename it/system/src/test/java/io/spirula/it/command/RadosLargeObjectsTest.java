@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
-import io.spirula.it.interop.StockCluster;
+import io.spirula.it.interop.UpstreamCeph;
+import io.spirula.it.interop.UpstreamCluster;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ObjectStat;
@@ -52,7 +52,7 @@ class RadosLargeObjectsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        StockCeph.require();
+        UpstreamCeph.require();
         cluster = InProcessCluster.builder()
                 .poolSize(1)
                 .option("osd_max_object_size", "9M")
@@ -153,7 +153,7 @@ class RadosLargeObjectsTest {
 
     @Test
     void theLimitOfUpstreamOsdsIsFoundToo() throws IOException {
-        try (StockCluster upstream = StockCluster.start(3, "osd max object size = 9M");
+        try (UpstreamCluster upstream = UpstreamCluster.start(3, "osd max object size = 9M");
                 Rados admin = Rados.builder().conf(upstream.conf()).connect()) {
             createPools(admin);
             checkLimit(upstream.conf(), admin.ioCtx("replicated"));

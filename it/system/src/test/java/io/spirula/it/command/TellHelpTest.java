@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @SpirulaCluster(osds = 1)
 class TellHelpTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @ParameterizedTest
     @CsvSource({
@@ -31,7 +31,7 @@ class TellHelpTest {
             String target, String word, int code, String expected, InProcessCluster cluster) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(text, true, UTF_8);
-        String[] words = {"-c", cluster.writeConf(folder).toString(), "tell", target, word};
+        String[] words = {"-c", cluster.writeConf(directory).toString(), "tell", target, word};
         assertThat(CephCommand.run(words, Map.of(), InputStream.nullInputStream(), out, out))
                 .isEqualTo(code);
         assertThat(text.toString(UTF_8)).contains(expected);

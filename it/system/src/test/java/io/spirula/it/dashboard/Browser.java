@@ -53,7 +53,7 @@ final class Browser implements AutoCloseable {
      * @param profile an empty directory for the browser's data
      */
     static Browser start(Path profile, int width, int height) throws IOException {
-        Requirement.program(PROGRAM);
+        HostRequirement.program(PROGRAM);
         Process process = new ProcessBuilder(
                         PROGRAM,
                         "--headless=new",

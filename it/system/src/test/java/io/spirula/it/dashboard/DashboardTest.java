@@ -22,7 +22,7 @@ class DashboardTest {
     private static final String SCREENSHOTS = System.getProperty("screenshots", "");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static void save(Browser browser, String name) throws IOException {
         if (!SCREENSHOTS.isEmpty()) {
@@ -65,7 +65,7 @@ class DashboardTest {
     @Test
     void thePagesShowTheFiguresOfTheClusterWithoutAnError() throws IOException {
         try (ManagedCluster cluster = ManagedCluster.start(3);
-                Browser browser = Browser.start(folder, 1200, 900)) {
+                Browser browser = Browser.start(directory, 1200, 900)) {
             cluster.rados().createPool("photos");
             cluster.run("{\"prefix\":\"osd pool application enable\",\"pool\":\"photos\",\"app\":\"rgw\"}", "");
             for (int i = 0; i < 20; i++) {

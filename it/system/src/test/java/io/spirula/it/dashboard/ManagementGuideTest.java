@@ -22,12 +22,12 @@ class ManagementGuideTest {
     private static final String ADDRESS = "https://10.0.0.1:8443/";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void theCommandsOfTheGuideWork() throws Exception {
-        Requirement.program("curl");
-        Requirement.program("jq");
+        HostRequirement.program("curl");
+        HostRequirement.program("jq");
         String page = Files.readString(ROOT.resolve("docs/operate/management-api.md"));
         String commands = Pattern.compile("^```sh\\n(.*?)^```", Pattern.DOTALL | Pattern.MULTILINE)
                 .matcher(page)
@@ -46,10 +46,10 @@ class ManagementGuideTest {
                         .start();
                 Rados rados = cluster.connect()) {
             ProcessBuilder shell = new ProcessBuilder("bash", "-euo", "pipefail", "-c", here)
-                    .directory(folder.toFile())
+                    .directory(directory.toFile())
                     .redirectErrorStream(true)
-                    .redirectOutput(folder.resolve("said").toFile());
-            shell.environment().put("CEPH_CONF", cluster.writeConf(folder).toString());
+                    .redirectOutput(directory.resolve("said").toFile());
+            shell.environment().put("CEPH_CONF", cluster.writeConf(directory).toString());
             shell.environment()
                     .merge(
                             "PATH",
@@ -61,7 +61,7 @@ class ManagementGuideTest {
             } finally {
                 running.destroyForcibly();
             }
-            String said = Files.readString(folder.resolve("said"));
+            String said = Files.readString(directory.resolve("said"));
             assertThat(running.exitValue()).as(said).isZero();
             assertThat(said)
                     .contains("\"health_status\"", "pool 'photos' created", "\"pg_info\"", "[\"anna\",\"ben\"]");

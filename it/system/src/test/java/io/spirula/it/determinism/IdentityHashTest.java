@@ -23,7 +23,7 @@ class IdentityHashTest {
     private static final String COUNTED = "-XX:hashCode=3";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @ParameterizedTest
     @ValueSource(strings = {"--gateways 3 --seed 1", "fs --seed 1"})
@@ -42,7 +42,7 @@ class IdentityHashTest {
                 System.getProperty("java.class.path"),
                 Simulate.class.getName());
         java.command().addAll(List.of(arguments.split(" ")));
-        Path output = folder.resolve("output");
+        Path output = directory.resolve("output");
         Process process =
                 java.redirectErrorStream(true).redirectOutput(output.toFile()).start();
         try {

@@ -3,10 +3,10 @@ package io.spirula.it.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Await;
-import io.spirula.it.interop.Inconsistencies;
+import io.spirula.it.interop.InconsistencyInjector;
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
-import io.spirula.it.interop.StockCluster;
+import io.spirula.it.interop.UpstreamCeph;
+import io.spirula.it.interop.UpstreamCluster;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.tools.objectstore.ObjectstoreTool;
@@ -48,15 +48,15 @@ class BitRotTest {
     private Shell shell = new Shell(java.util.Map.of());
 
     @BeforeAll
-    static void stock() {
-        StockCeph.require();
+    static void upstream() {
+        UpstreamCeph.require();
     }
 
     @Test
-    void damageIsFoundReportedAndMended() throws Exception {
+    void damageIsFoundReportedAndRepaired() throws Exception {
         if (RECORD) {
-            try (StockCluster cluster = StockCluster.start(3, "osd pool default size = 3")) {
-                Inconsistencies made = new Inconsistencies(new OnStock(cluster), temp);
+            try (UpstreamCluster cluster = UpstreamCluster.start(3, "osd pool default size = 3")) {
+                InconsistencyInjector made = new InconsistencyInjector(new UpstreamDamagedCluster(cluster), temp);
                 made.make();
                 Files.writeString(RECORDED, made.said());
             }
@@ -64,7 +64,7 @@ class BitRotTest {
         }
         try (VstartCluster cluster = VstartCluster.start("--auth", "none")) {
             shell = cluster.shell();
-            damagesOfAllKindsAreListedAsStocks(cluster);
+            damagesOfAllKindsAreListedAsUpstreams(cluster);
             run("ceph", "osd", "pool", "create", "P", "1");
             run("ceph", "osd", "pool", "application", "enable", "P", "test");
             for (int i = 0; i < 4; i++) {
@@ -83,18 +83,18 @@ class BitRotTest {
         }
     }
 
-    private void damagesOfAllKindsAreListedAsStocks(VstartCluster cluster) throws IOException {
-        Inconsistencies made = new Inconsistencies(new OnOurs(cluster), temp);
+    private void damagesOfAllKindsAreListedAsUpstreams(VstartCluster cluster) throws IOException {
+        InconsistencyInjector made = new InconsistencyInjector(new OnOurs(cluster), temp);
         made.make();
         assertThat(made.said()).isEqualTo(Files.readString(RECORDED));
-        Shell.Result get = shell.run("rados", "-p", Inconsistencies.POOL, "get", "all-bad", "/dev/null");
+        Shell.Result get = shell.run("rados", "-p", InconsistencyInjector.POOL, "get", "all-bad", "/dev/null");
         assertThat(get.err()).as(get.toString()).contains("(5) Input/output error");
         assertThat(run("ceph", "osd", "stat")).contains("3 up");
         made.remove();
         await("ceph health detail", s -> !s.contains("SCRUB_ERRORS") && !s.contains("REPAIRS"));
     }
 
-    private record OnStock(StockCluster cluster) implements Inconsistencies.Cluster {
+    private record UpstreamDamagedCluster(UpstreamCluster cluster) implements InconsistencyInjector.Cluster {
         @Override
         public Shell shell() {
             return cluster.shell();
@@ -126,18 +126,18 @@ class BitRotTest {
         @Override
         public String tool(int osd, String... words) {
             List<String> command = new ArrayList<>(List.of("ceph-objectstore-tool", "--data-path"));
-            command.add(cluster.folder().resolve("osd." + osd).toString());
+            command.add(cluster.directory().resolve("osd." + osd).toString());
             command.addAll(List.of(words));
             return shell().run(command).ok().out();
         }
 
         @Override
         public Path blocks(int osd) {
-            return cluster.folder().resolve("osd." + osd + "/block");
+            return cluster.directory().resolve("osd." + osd + "/block");
         }
     }
 
-    private record OnOurs(VstartCluster cluster) implements Inconsistencies.Cluster {
+    private record OnOurs(VstartCluster cluster) implements InconsistencyInjector.Cluster {
         @Override
         public Shell shell() {
             return cluster.shell();
@@ -162,7 +162,7 @@ class BitRotTest {
         @Override
         public String tool(int osd, String... words) {
             List<String> all = new ArrayList<>(List.of("--data-path"));
-            all.add(cluster.folder().resolve("osd." + osd).toString());
+            all.add(cluster.directory().resolve("osd." + osd).toString());
             all.addAll(List.of(words));
             ByteArrayOutputStream out = new ByteArrayOutputStream();
             PrintStream print = new PrintStream(out, true, StandardCharsets.UTF_8);
@@ -173,7 +173,7 @@ class BitRotTest {
 
         @Override
         public Path blocks(int osd) {
-            return cluster.folder().resolve("osd." + osd + "/store/block");
+            return cluster.directory().resolve("osd." + osd + "/store/block");
         }
     }
 
@@ -199,7 +199,7 @@ class BitRotTest {
 
     private void objectsGoneAndComeOutOfNowhere(VstartCluster cluster, String pg, int osd) throws IOException {
         cluster.vstart("stop", "osd." + osd);
-        Path data = cluster.folder().resolve("osd." + osd);
+        Path data = cluster.directory().resolve("osd." + osd);
         String tool = VstartCluster.BIN.resolve("ceph-objectstore-tool").toString();
         run(tool, "--data-path", data.toString(), "object2", "remove");
         String spec = run(tool, "--data-path", data.toString(), "--op", "list", "object3")
@@ -260,7 +260,7 @@ class BitRotTest {
     /** Changes one byte of an object's data in a running OSD's block file. */
     private void flip(VstartCluster cluster, int osd, int object) throws IOException {
         byte[] pattern = Arrays.copyOfRange(Files.readAllBytes(contents(object)), 0, 64);
-        Path file = cluster.folder().resolve("osd." + osd + "/store/block");
+        Path file = cluster.directory().resolve("osd." + osd + "/store/block");
         try (FileChannel block = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             ByteBuffer head = ByteBuffer.allocate(pattern.length);
             for (long at = 0; at < block.size(); at += 4096) {

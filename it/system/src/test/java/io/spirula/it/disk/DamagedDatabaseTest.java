@@ -149,7 +149,7 @@ class DamagedDatabaseTest {
     /** Zeroes the sector with the first match in each table file of a column family. Returns the number of sectors. */
     private int zero(int osd, String family, String regex) throws IOException {
         int count = 0;
-        try (Stream<Path> files = Files.list(cluster.folder().resolve("osd." + osd + "/store/db"))) {
+        try (Stream<Path> files = Files.list(cluster.directory().resolve("osd." + osd + "/store/db"))) {
             for (Path file : files.filter(f -> f.toString().endsWith(".sst")).toList()) {
                 String table = Files.readString(file, StandardCharsets.ISO_8859_1);
                 Matcher found = Pattern.compile(regex).matcher(table);
@@ -170,7 +170,7 @@ class DamagedDatabaseTest {
         Stream<String> start = Stream.of(
                 VstartCluster.BIN.resolve("ceph-objectstore-tool").toString(),
                 "--data-path",
-                cluster.folder().resolve("osd." + osd).toString());
+                cluster.directory().resolve("osd." + osd).toString());
         return cluster.shell()
                 .run(Stream.concat(start, Stream.of(words)).toList())
                 .ok()

@@ -107,7 +107,7 @@ class DamagedStoreTest {
             }
             cluster.vstart("restart", "osd.0"); // After a restart, some of the data is in other files than the log.
             cluster.vstart("stop", "osd.0");
-            Path osd = cluster.folder().resolve("osd.0");
+            Path osd = cluster.directory().resolve("osd.0");
             Path sound = temp.resolve("sound");
             copy(osd, sound);
             List<Path> files = importantFiles(sound);
@@ -162,8 +162,8 @@ class DamagedStoreTest {
         }
     }
 
-    private static List<Path> importantFiles(Path folder) throws IOException {
-        try (Stream<Path> all = Files.walk(folder)) {
+    private static List<Path> importantFiles(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
             return all.filter(Files::isRegularFile)
                     .filter(f -> !f.getFileName().toString().matches(UNIMPORTANT))
                     .filter(f -> {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.DaemonRun;
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import java.io.IOException;
@@ -47,12 +47,12 @@ class DatabaseRotTest {
     private String pg = "";
 
     @BeforeAll
-    static void stock() {
-        StockCeph.require();
+    static void upstream() {
+        UpstreamCeph.require();
     }
 
     @Test
-    void damageIsFoundReportedAndMended() throws Exception {
+    void damageIsFoundReportedAndRepaired() throws Exception {
         try (VstartCluster cluster = VstartCluster.start("--auth", "none")) {
             shell = cluster.shell();
             run("ceph", "osd", "pool", "create", "P", "1");
@@ -91,7 +91,7 @@ class DatabaseRotTest {
     }
 
     private static Path database(VstartCluster cluster, int osd) {
-        return cluster.folder().resolve("osd." + osd + "/store/db");
+        return cluster.directory().resolve("osd." + osd + "/store/db");
     }
 
     /** Damages objects of the primary, which are then read. */
@@ -176,7 +176,7 @@ class DatabaseRotTest {
         assertReadsRight();
         await("ceph osd stat", s -> s.contains("2 up"));
         run("ceph", "osd", "destroy", number, "--yes-i-really-mean-it");
-        run("rm", "-rf", cluster.folder().resolve("osd." + osd + "/store").toString());
+        run("rm", "-rf", cluster.directory().resolve("osd." + osd + "/store").toString());
         run(VstartCluster.BIN.resolve("ceph-osd").toString(), "-i", number, "-c", conf, "--mkfs");
         cluster.vstart("start", "osd." + osd);
         awaitClean();

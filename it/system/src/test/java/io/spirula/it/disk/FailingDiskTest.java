@@ -35,7 +35,7 @@ class FailingDiskTest {
     void endsItsOsdAndLosesNothing() throws Exception {
         try (VstartCluster cluster = VstartCluster.start("--auth", "none")) {
             cluster.vstart("stop", "osd.0");
-            try (SmallDisk disk = SmallDisk.mount(temp, cluster.folder().resolve("osd.0"), 320);
+            try (SmallDisk disk = SmallDisk.mount(temp, cluster.directory().resolve("osd.0"), 320);
                     Rados rados = RadosInternals.connect(
                             Config.of(EntityName.client("admin"), CephConf.load(cluster.conf())));
                     DaemonRun osd = DaemonRun.start(

@@ -41,7 +41,7 @@ class FilledStoreTest {
     FilledStoreTest(@TempDir Path temp) throws IOException {
         disk = SmallDisk.mount(temp, Files.createDirectories(temp.resolve("osd")), 360);
         reactor = NettyReactor.start("store");
-        directory = disk.folder().resolve("store");
+        directory = disk.directory().resolve("store");
         RocksStore.create(directory);
     }
 
@@ -56,7 +56,7 @@ class FilledStoreTest {
     }
 
     /** The store, whose methods run on its reactor. */
-    private final class Opened implements AutoCloseable {
+    private final class OpenStore implements AutoCloseable {
         final ObjectStore store =
                 ask(() -> RocksStore.open(directory, StoreOptions.DEFAULT, reactor, failure::completeExceptionally));
 
@@ -79,7 +79,7 @@ class FilledStoreTest {
     }
 
     private void writeOmap(int pairs, int valueBytes) {
-        try (Opened opened = new Opened()) {
+        try (OpenStore opened = new OpenStore()) {
             opened.commit(new Transaction().add(new Transaction.CreateCollection(PG)));
             for (int i = 0; i < pairs; i++) {
                 OmapPairs pair = OmapPairs.of(Map.of(Bytes.of("k" + i), Bytes.zeros(valueBytes)));
@@ -93,7 +93,7 @@ class FilledStoreTest {
         writeOmap(1, 12 * MIB);
         disk.fill(10 * MIB);
 
-        try (Opened opened = new Opened()) {
+        try (OpenStore opened = new OpenStore()) {
             assertThat(opened.pairs()).isEqualTo(1);
         }
     }
@@ -102,11 +102,11 @@ class FilledStoreTest {
     void deletionsContinueWhileNoCompactionFits() throws IOException {
         writeOmap(300, 100_000);
         disk.fill();
-        new Opened().close();
+        new OpenStore().close();
         assertThat(directory.resolve("reserve")).doesNotExist();
         disk.fill(4 * MIB);
 
-        try (Opened opened = new Opened()) {
+        try (OpenStore opened = new OpenStore()) {
             for (int round = 0; round < 60; round++) {
                 Transaction removals = new Transaction(); // So many ranges make the database write a file.
                 for (int i = 0; i < 1000; i++) {
@@ -126,13 +126,13 @@ class FilledStoreTest {
         assertThatThrownBy(() -> RocksStore.repair(directory, _ -> {}))
                 .isInstanceOfSatisfying(
                         StoreException.class, e -> assertThat(e.kind()).isEqualTo(StoreException.Kind.NO_SPACE));
-        try (Opened opened = new Opened()) {
+        try (OpenStore opened = new OpenStore()) {
             assertThat(opened.pairs()).isEqualTo(400);
         }
         disk.makeRoom();
 
         assertThat(RocksStore.repair(directory, _ -> {}).problems()).isZero();
-        try (Opened opened = new Opened()) {
+        try (OpenStore opened = new OpenStore()) {
             assertThat(opened.pairs()).isEqualTo(400);
         }
     }

@@ -3,7 +3,7 @@ package io.spirula.it.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import java.nio.file.Files;
@@ -22,8 +22,8 @@ class FullClusterRunTest {
 
     @Test
     void aClusterThatIsFilledAtFullSpeedKeepsRunningAndCanBeEmptied(@TempDir Path temp) {
-        StockCeph.require();
-        StockCeph.require(
+        UpstreamCeph.require();
+        UpstreamCeph.require(
                 List.of(MODULES + "boto3", MODULES + "cephfs-2.0.0.egg-info"), "python3-boto3 python3-cephfs");
         Shell shell =
                 new Shell(Map.of("SPIRULA_HOME", VstartCluster.BIN.resolve("..").toString()));

@@ -35,7 +35,7 @@ class FullDiskTest {
     void ofAnOsd() throws Exception {
         try (VstartCluster cluster = VstartCluster.start("--auth", "none")) {
             cluster.vstart("stop", "osd.0");
-            Path store = cluster.folder().resolve("osd.0");
+            Path store = cluster.directory().resolve("osd.0");
             try (SmallDisk disk = SmallDisk.mount(temp, store, 320);
                     Rados rados = connect(cluster.conf())) {
                 rados.createPool("P");
@@ -71,7 +71,7 @@ class FullDiskTest {
     void ofAMonitor() throws Exception {
         try (VstartCluster cluster = VstartCluster.start("--auth", "none", "--osds", "1")) {
             cluster.vstart("stop", "mon.a");
-            Path store = cluster.folder().resolve("mon.a");
+            Path store = cluster.directory().resolve("mon.a");
             try (SmallDisk disk = SmallDisk.mount(temp, store, 160)) {
                 List<Integer> acknowledged = new ArrayList<>();
                 try (DaemonRun mon = DaemonRun.start(

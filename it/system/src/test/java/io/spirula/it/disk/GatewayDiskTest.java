@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.store.BlobStore;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.file.FileStore;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * mount a small file system.
  */
 class GatewayDiskTest {
-    private static final Cell CELL = new Cell(TableSection.CURRENT);
+    private static final TableCell CELL = new TableCell(TableSection.CURRENT);
     private static final Bytes PIECE = Bytes.zeros(BlobStore.PIECE_BYTES);
 
     @TempDir
@@ -46,7 +46,7 @@ class GatewayDiskTest {
     @BeforeEach
     void open() throws Exception {
         disk = SmallDisk.mount(temp, Files.createDirectories(temp.resolve("data")), 320);
-        store = FileStore.open(disk.folder().resolve("store"), reactor, true);
+        store = FileStore.open(disk.directory().resolve("store"), reactor, true);
         table = store.table("table");
         blobs = store.blobs("STANDARD");
         get(store.createTable("table"));
@@ -65,7 +65,7 @@ class GatewayDiskTest {
         try {
             return future.get(60, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            throw (Exception) Failures.cause(e);
+            throw (Exception) FutureFailures.cause(e);
         }
     }
 
@@ -84,7 +84,7 @@ class GatewayDiskTest {
         get(blobs.remove("blob4", 1));
 
         try (SmallDisk cut = disk.afterPowerCut(Files.createDirectories(temp.resolve("after")));
-                GatewayStore after = FileStore.open(cut.folder().resolve("store"), reactor, true)) {
+                GatewayStore after = FileStore.open(cut.directory().resolve("store"), reactor, true)) {
             assertThat(get(after.table("table").counters())).isEqualTo(Map.of("objects", 5L));
             for (int i = 0; i < 4; i++) {
                 assertThat(get(after.blobs("STANDARD").read("blob" + i, 0, 0, 100)))

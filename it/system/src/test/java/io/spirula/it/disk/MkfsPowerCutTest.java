@@ -36,12 +36,12 @@ class MkfsPowerCutTest {
             assertThat(MonCommand.run(List.of("--mkfs", "-i", "a", "-c", conf.toString()), DaemonLog.NONE))
                     .isZero();
             try (SmallDisk cut = disk.afterPowerCut(Files.createDirectories(after.resolve("mon")))) {
-                RocksKeyValueStore.open(cut.folder().resolve("mon/store.db")).close();
+                RocksKeyValueStore.open(cut.directory().resolve("mon/store.db")).close();
             }
             assertThat(OsdMain.run(List.of("--mkfs", "-i", "0", "-c", conf.toString()), DaemonLog.NONE))
                     .isZero();
             try (SmallDisk cut = disk.afterPowerCut(Files.createDirectories(after.resolve("osd")))) {
-                Path osd = cut.folder().resolve("osd");
+                Path osd = cut.directory().resolve("osd");
                 for (String file : List.of("whoami", "created_at", "ceph_version_when_created")) {
                     assertThat(osd.resolve(file))
                             .hasSameTextualContentAs(data.resolve("osd").resolve(file));

@@ -19,7 +19,7 @@ import io.spirula.osd.store.extent.StoreCheck;
 import io.spirula.osd.store.rocks.RocksStore;
 import io.spirula.tools.ceph.CephCommand;
 import io.spirula.tools.objectstore.ObjectstoreTool;
-import io.spirula.tools.vstart.Folders;
+import io.spirula.tools.vstart.Directories;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -140,7 +140,7 @@ class PgRescueTest {
 
         Process killed = new ProcessBuilder(
                         VstartCluster.BIN.resolve("ceph-objectstore-tool").toString(),
-                        "--data-path=" + folder(osd),
+                        "--data-path=" + directory(osd),
                         "--op=import")
                 .start();
         killed.getOutputStream().write(whole, 0, whole.length - 1); // returns when it has read the most part
@@ -206,15 +206,15 @@ class PgRescueTest {
         io().setXattr(Bytes.of("late"), "name", Bytes.of("the last record"));
         cluster.kill("osd." + dead);
         assertThat(damage(dead, "the last record")).isPositive();
-        try (SmallDisk disk = SmallDisk.mount(temp, folder(dead), 1024)) {
+        try (SmallDisk disk = SmallDisk.mount(temp, directory(dead), 1024)) {
             cluster.shell()
                     .run(
                             "sh",
                             "-c",
                             "cd $0; fallocate -l 2G rest; cat /dev/zero > last",
-                            disk.folder().toString());
-            assertThat(Files.getFileStore(disk.folder()).getUsableSpace()).isZero();
-            String state = "find " + disk.folder() + " -printf '%p %s %T@\\n'";
+                            disk.directory().toString());
+            assertThat(Files.getFileStore(disk.directory()).getUsableSpace()).isZero();
+            String state = "find " + disk.directory() + " -printf '%p %s %T@\\n'";
             String before = cluster.shell().run("sh", "-c", state).ok().out();
             assertThat(tool(dead, "list").ok().out()).contains("\"o1\"");
             assertThat(tool(dead, "export", "--pgid", pg, "--file", export.toString())
@@ -223,7 +223,7 @@ class PgRescueTest {
                     .contains("warning: ");
             assertThat(tool(dead, "fsck").code()).isEqualTo(1);
             assertThat(cluster.shell().run("sh", "-c", state).ok().out()).isEqualTo(before);
-            cluster.shell().run("chown", "nobody", disk.folder() + "/store").ok();
+            cluster.shell().run("chown", "nobody", disk.directory() + "/store").ok();
             assertThat(tool(dead, "repair").err()).contains("runuser -u nobody");
         }
 
@@ -233,7 +233,7 @@ class PgRescueTest {
         cluster.vstart("stop", "osd." + other);
         ceph("osd down " + other);
         ceph("osd destroy " + other + " --yes-i-really-mean-it");
-        Folders.delete(folder(other).resolve("store"));
+        Directories.delete(directory(other).resolve("store"));
         cluster.shell()
                 .run(VstartCluster.BIN.resolve("ceph-osd").toString(), "-i", "" + other, "--mkfs")
                 .ok();
@@ -256,7 +256,7 @@ class PgRescueTest {
 
         load(osd).ok();
 
-        StoreCheck.Result checked = RocksStore.check(folder(osd).resolve("store"), _ -> {});
+        StoreCheck.Result checked = RocksStore.check(directory(osd).resolve("store"), _ -> {});
         assertThat(checked.problems()).isZero();
         assertThat(checked.bytes()).isLessThan(text.length);
         cluster.vstart("start", "osd." + osd);
@@ -289,7 +289,7 @@ class PgRescueTest {
     /** Changes the first byte of a text in all files of a store. Returns the number of files that have it. */
     private int damage(int osd, String text) throws IOException {
         int count = 0;
-        try (Stream<Path> files = Files.walk(folder(osd).resolve("store"))) {
+        try (Stream<Path> files = Files.walk(directory(osd).resolve("store"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 int at = Files.readString(file, ISO_8859_1).indexOf(text);
                 if (at >= 0) {
@@ -365,13 +365,13 @@ class PgRescueTest {
         return tool(osd, "import", "--file", export.toString());
     }
 
-    private Path folder(int osd) {
-        return cluster.folder().resolve("osd." + osd);
+    private Path directory(int osd) {
+        return cluster.directory().resolve("osd." + osd);
     }
 
     private Shell.Result tool(int osd, String operation, String... options) {
         List<String> words = Stream.concat(
-                        Stream.of("--data-path", folder(osd).toString(), "--op", operation), Stream.of(options))
+                        Stream.of("--data-path", directory(osd).toString(), "--op", operation), Stream.of(options))
                 .toList();
         return run(words, (out, err) -> ObjectstoreTool.run(words, InputStream.nullInputStream(), out, err));
     }

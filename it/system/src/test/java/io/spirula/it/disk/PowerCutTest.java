@@ -38,9 +38,9 @@ class PowerCutTest {
     private static final int OBJECTS_OF_A_WRITER = 6;
 
     private final Random random = new Random(1);
-    private final List<List<KnownObject>> objects = IntStream.range(0, WRITERS)
+    private final List<List<ModelCheckedObject>> objects = IntStream.range(0, WRITERS)
             .mapToObj(writer -> IntStream.range(0, OBJECTS_OF_A_WRITER)
-                    .mapToObj(i -> new KnownObject(writer + "." + i))
+                    .mapToObj(i -> new ModelCheckedObject(writer + "." + i))
                     .toList())
             .toList();
     /** The number of keys that the monitor has acknowledged. */
@@ -80,7 +80,7 @@ class PowerCutTest {
                 cluster.vstart("stop");
                 String tool = VstartCluster.BIN.resolve("ceph-objectstore-tool").toString();
                 cluster.shell()
-                        .run(tool, "--data-path", osd.folder().toString(), "--op", "fsck")
+                        .run(tool, "--data-path", osd.directory().toString(), "--op", "fsck")
                         .ok();
             }
         }
@@ -92,7 +92,7 @@ class PowerCutTest {
 
     private static SmallDisk disk(Path temp, VstartCluster cluster, String daemon) throws IOException {
         Path own = Files.createDirectory(temp.resolve(daemon));
-        SmallDisk disk = SmallDisk.mount(own, cluster.folder().resolve(daemon), 4096);
+        SmallDisk disk = SmallDisk.mount(own, cluster.directory().resolve(daemon), 4096);
         disk.makeRoom();
         disk.sync();
         return disk;
@@ -106,7 +106,7 @@ class PowerCutTest {
         BooleanSupplier hasPower = () -> !isCut.get();
         IoCtx io = rados.ioCtx("P");
         List<Runnable> steps = new ArrayList<>();
-        for (List<KnownObject> own : objects) {
+        for (List<ModelCheckedObject> own : objects) {
             Random choices = new Random(random.nextLong());
             steps.add(() -> {
                 own.get(choices.nextInt(own.size())).change(io, choices, hasPower);

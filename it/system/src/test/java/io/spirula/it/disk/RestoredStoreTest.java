@@ -27,7 +27,7 @@ class RestoredStoreTest {
             String ceph = VstartCluster.BIN.resolve("ceph").toString();
             shell.run(ceph, "osd", "pool", "create", "P", "8").ok();
             cluster.vstart("stop", "osd.0");
-            Path store = cluster.folder().resolve("osd.0");
+            Path store = cluster.directory().resolve("osd.0");
             copy(store, temp.resolve("old"));
             cluster.vstart("start", "osd.0");
             cluster.vstart("restart", "osd.1"); // osd.0 becomes the primary of some placement groups in a new interval.

@@ -104,12 +104,12 @@ final class SmallDisk implements AutoCloseable {
     }
 
     /**
-     * Returns the disk as it would be after a power failure now, mounted below {@code folder}. It lacks all data that
-     * no program has synced.
+     * Returns the disk as it would be after a power failure now, mounted below {@code directory}. It lacks all data
+     * that no program has synced.
      */
-    SmallDisk afterPowerCut(Path folder) throws IOException {
-        Path copy = folder.resolve("image");
-        Path mountPoint = Files.createDirectories(folder.resolve("mounted"));
+    SmallDisk afterPowerCut(Path directory) throws IOException {
+        Path copy = directory.resolve("image");
+        Path mountPoint = Files.createDirectories(directory.resolve("mounted"));
         SHELL.run("cp", "--sparse=always", image.toString(), copy.toString()).ok();
         SHELL.run("mount", "-o", "loop", copy.toString(), mountPoint.toString()).ok();
         return new SmallDisk(copy, mountPoint);
@@ -121,7 +121,7 @@ final class SmallDisk implements AutoCloseable {
      */
     void cutPower() {
         try (Arena arena = Arena.ofConfined()) {
-            int folder = call(
+            int directory = call(
                     "open",
                     FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
                     arena.allocateFrom(mounted.toString()),
@@ -129,10 +129,10 @@ final class SmallDisk implements AutoCloseable {
             int result = call(
                     "ioctl",
                     FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS),
-                    folder,
+                    directory,
                     EXT4_IOC_SHUTDOWN,
                     arena.allocateFrom(JAVA_INT, EXT4_GOING_FLAGS_NOLOGFLUSH));
-            call("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT), folder);
+            call("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT), directory);
             assertThat(result).as("the shutdown of " + mounted).isZero();
         }
     }
@@ -160,7 +160,7 @@ final class SmallDisk implements AutoCloseable {
         SHELL.run("sync", "--file-system", mounted.toString()).ok();
     }
 
-    Path folder() {
+    Path directory() {
         return mounted;
     }
 

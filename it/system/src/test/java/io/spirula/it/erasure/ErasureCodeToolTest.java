@@ -3,7 +3,7 @@ package io.spirula.it.erasure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.erasure.ErasureCode;
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.tools.erasure.ErasureCodeTool;
 import java.io.ByteArrayOutputStream;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares our {@code ceph-erasure-code-tool} with upstream Ceph's. {@code -Dspirula.profiles=N} sets the number of
- * random profiles. Upstream Ceph's tool only gets sets of chunks that suffice; {@link SufficientSets} knows its
+ * random profiles. Upstream Ceph's tool only gets sets of chunks that suffice; {@link DecodableChunkSets} knows its
  * plugins' answers to all sets.
  */
 @SystemTier
@@ -38,11 +38,11 @@ class ErasureCodeToolTest {
     private record Run(int code, String out, String err) {}
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeAll
-    static void requireStockCeph() {
-        StockCeph.require();
+    static void requireUpstreamCeph() {
+        UpstreamCeph.require();
     }
 
     private static Run ours(String... args) {
@@ -56,11 +56,11 @@ class ErasureCodeToolTest {
         return new Run(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 
-    private Run stock(String... args) throws Exception {
+    private Run upstream(String... args) throws Exception {
         List<String> command = new ArrayList<>(
                 List.of("ceph-erasure-code-tool", "-c", "/dev/null", "--no-log-to-stderr", "--log-file", "/dev/null"));
         command.addAll(List.of(args));
-        Path err = folder.resolve("stock.err");
+        Path err = directory.resolve("stock.err");
         Process process = new ProcessBuilder(command)
                 .redirectError(Redirect.to(err.toFile()))
                 .start();
@@ -87,8 +87,8 @@ class ErasureCodeToolTest {
                 "decode plugin=isa,k=4,m=2 4096 0,1,2,3 nowhere",
                 "decode plugin=isa,k=4,m=2 4096"
             })
-    void theAnswerIsStocks(String command) throws Exception {
-        assertThat(ours(command.split(" "))).isEqualTo(stock(command.split(" ")));
+    void theAnswerIsUpstreams(String command) throws Exception {
+        assertThat(ours(command.split(" "))).isEqualTo(upstream(command.split(" ")));
     }
 
     @Test
@@ -97,46 +97,48 @@ class ErasureCodeToolTest {
     }
 
     @Test
-    void chunksOfRandomProfilesAreStocksAndSufficeInTheSameSets() throws Exception {
+    void chunksOfRandomProfilesAreUpstreamsAndSufficeInTheSameSets() throws Exception {
         long seed = Long.getLong("spirula.seed", System.nanoTime());
         System.out.println("random profiles from -Dspirula.seed=" + seed);
         Random random = new Random(seed);
         for (int i = 0; i < Integer.getInteger("spirula.profiles", 20); i++) {
-            RandomProfile profile = RandomProfile.create(random);
+            RandomErasureProfile profile = RandomErasureProfile.create(random);
             compare(profile, random);
-            if (profile.code().chunks() <= SufficientSets.MOST_CHUNKS) {
-                assertThat(SufficientSets.ours(profile.code()))
+            if (profile.code().chunks() <= DecodableChunkSets.MOST_CHUNKS) {
+                assertThat(DecodableChunkSets.ours(profile.code()))
                         .as(profile.text())
-                        .isEqualTo(SufficientSets.stocks(profile.settings(), profile.code()));
+                        .isEqualTo(DecodableChunkSets.upstream(profile.settings(), profile.code()));
             }
         }
     }
 
     @Test
-    void codesThatNeedCertainChunksDecodeFromTheSameSetsAsStocks() {
-        assertThat(SufficientSets.RECORDED).isNotEmpty();
-        SufficientSets.RECORDED.forEach((settings, sets) -> assertThat(SufficientSets.ours(ErasureCode.of(settings)))
-                .as("%s", settings)
-                .isEqualTo(sets));
+    void codesThatNeedCertainChunksDecodeFromTheSameSetsAsUpstreams() {
+        assertThat(DecodableChunkSets.RECORDED).isNotEmpty();
+        DecodableChunkSets.RECORDED.forEach(
+                (settings, sets) -> assertThat(DecodableChunkSets.ours(ErasureCode.of(settings)))
+                        .as("%s", settings)
+                        .isEqualTo(sets));
     }
 
-    private void compare(RandomProfile profile, Random random) throws Exception {
+    private void compare(RandomErasureProfile profile, Random random) throws Exception {
         byte[] object = new byte[profile.objectSize()];
         random.nextBytes(object);
         int chunks = profile.code().chunks();
         String all = numbers(IntStream.range(0, chunks).boxed().toList());
         String unit = Integer.toString(profile.stripeUnit());
-        String ours = folder.resolve("ours").toString();
-        String stocks = folder.resolve("stock").toString();
+        String ours = directory.resolve("ours").toString();
+        String upstreams = directory.resolve("stock").toString();
         Files.write(Path.of(ours), object);
-        Files.write(Path.of(stocks), object);
+        Files.write(Path.of(upstreams), object);
 
         assertThat(ours("encode", profile.text(), unit, all, ours).code()).isZero();
-        assertThat(stock("encode", profile.text(), unit, all, stocks).code()).isZero();
+        assertThat(upstream("encode", profile.text(), unit, all, upstreams).code())
+                .isZero();
         for (int chunk = 0; chunk < chunks; chunk++) {
             assertThat(Path.of(ours + "." + chunk))
                     .as("chunk %s of %s", chunk, profile)
-                    .hasSameBinaryContentAs(Path.of(stocks + "." + chunk));
+                    .hasSameBinaryContentAs(Path.of(upstreams + "." + chunk));
         }
         for (int i = 0; i < 3; i++) {
             int wanted = profile.code().dataChunks() - 1 + random.nextInt(3);
@@ -147,15 +149,15 @@ class ErasureCodeToolTest {
                     .toList();
             Run decoded = ours("decode", profile.text(), unit, numbers(some), ours);
             boolean sufficient =
-                    profile.code().isRecoverable(SufficientSets.dataChunks(profile.code()), Set.copyOf(some));
+                    profile.code().isRecoverable(DecodableChunkSets.dataChunks(profile.code()), Set.copyOf(some));
             assertThat(decoded.code() == 0)
                     .as("%s from %s: %s", profile, some, decoded)
                     .isEqualTo(sufficient);
             if (sufficient) {
-                assertThat(stock("decode", profile.text(), unit, numbers(some), stocks)
+                assertThat(upstream("decode", profile.text(), unit, numbers(some), upstreams)
                                 .code())
                         .isZero();
-                assertThat(isObject(object, Path.of(stocks)) && isObject(object, Path.of(ours)))
+                assertThat(isObject(object, Path.of(upstreams)) && isObject(object, Path.of(ours)))
                         .as("%s from %s", profile, some)
                         .isTrue();
             }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
@@ -100,8 +100,8 @@ class ErasureCodedPoolLimitsTest {
     }
 
     @Test
-    void unsupportedOperationsHaveStocksErrors(@TempDir Path temp) {
-        StockCeph.require();
+    void unsupportedOperationsHaveUpstreamsErrors(@TempDir Path temp) {
+        UpstreamCeph.require();
         createPool("appends");
         createPool("overwrites");
         command("osd pool set", "\"pool\":\"overwrites\",\"var\":\"allow_ec_overwrites\",\"val\":\"true\"");
@@ -163,20 +163,20 @@ class ErasureCodedPoolLimitsTest {
         IoCtx io = createPool("data");
         CompletableFuture<?> write = io.async().writeFull(Bytes.of("o"), Bytes.of("data"));
 
-        awaitGroups("incomplete");
+        awaitPgs("incomplete");
         assertThat(write).isNotDone();
 
         command("osd in", "\"ids\":[\"3\",\"4\"]");
         write.get(1, TimeUnit.MINUTES);
-        awaitGroups("active+undersized");
+        awaitPgs("active+undersized");
 
         command("osd in", "\"ids\":[\"5\"]");
-        awaitGroups("active+clean");
+        awaitPgs("active+clean");
         assertThat(io.read("o")).asString().isEqualTo("data");
     }
 
     /** Waits until the state of both PGs contains a text. */
-    private void awaitGroups(String state) {
+    private void awaitPgs(String state) {
         long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         while (true) {
             String groups = command("pg ls-by-pool", "\"poolstr\":\"data\"");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
@@ -80,7 +80,7 @@ class ErasureCodedPoolTest {
     }
 
     @Test
-    void keepsEveryByteWhileOsdsStopAndGroupsSplit() {
+    void keepsEveryByteWhileOsdsStopAndPgsSplit() {
         try (InProcessCluster cluster = cluster();
                 Rados rados = cluster.connect()) {
             createPool(rados);
@@ -119,8 +119,8 @@ class ErasureCodedPoolTest {
     }
 
     @Test
-    void stockProgramsStoreObjectsAndImages() throws IOException {
-        StockCeph.require();
+    void upstreamProgramsStoreObjectsAndImages() throws IOException {
+        UpstreamCeph.require();
         try (InProcessCluster cluster = cluster()) {
             Shell shell = new Shell(Map.of("CEPH_CONF", cluster.writeConf(temp).toString()));
             for (String command : commandsOfTheGuide()) {

@@ -1,7 +1,7 @@
 package io.spirula.it.fuzz;
 
-import io.spirula.common.auth.caps.Caps;
 import io.spirula.common.auth.caps.CapsSyntaxException;
+import io.spirula.common.auth.caps.CapsValidator;
 import io.spirula.common.auth.caps.MdsCaps;
 import io.spirula.common.auth.caps.MgrCaps;
 import io.spirula.common.auth.caps.MonCaps;
@@ -50,8 +50,8 @@ final class CapsTargets {
     }
 
     static FuzzTarget osd() {
-        OsdCaps.Needs needs =
-                new OsdCaps.Needs(true, true, List.of(new OsdCaps.Call("lock", "lock", true, true, true)));
+        OsdCaps.RequiredPermissions needs = new OsdCaps.RequiredPermissions(
+                true, true, List.of(new OsdCaps.ClassMethodCall("lock", "lock", true, true, true)));
         return target(
                 "osd",
                 List.of(
@@ -60,16 +60,16 @@ final class CapsTargets {
                         "a\nprofile rbd-read-only pool=a, allow *"),
                 (name, text) -> {
                     OsdCaps.print(text);
-                    OsdCaps.reachableParts(text, name);
+                    OsdCaps.reachableScopes(text, name);
                     OsdCaps.of(text, FROM)
                             .allows(
-                                    new OsdCaps.Target(name, name, Map.of("cephfs", Map.of("data", name)), name),
+                                    new OsdCaps.TargetObject(name, name, Map.of("cephfs", Map.of("data", name)), name),
                                     needs);
                 });
     }
 
     static FuzzTarget mds() {
-        MdsCaps.Owner owner = new MdsCaps.Owner(1, 2);
+        MdsCaps.FileOwner owner = new MdsCaps.FileOwner(1, 2);
         MdsCaps.Caller caller = new MdsCaps.Caller(1, 2, List.of(3L));
         return target(
                 "mds",
@@ -88,7 +88,7 @@ final class CapsTargets {
         return FuzzTarget.ofText(List.of(CapsSyntaxException.class), seeds, input -> {
             int end = input.indexOf('\n');
             String text = input.substring(end + 1);
-            Caps.check(service, text);
+            CapsValidator.check(service, text);
             match.accept(input.substring(0, Math.max(0, end)), text);
             return true;
         });

@@ -1,9 +1,9 @@
 package io.spirula.it.fuzz;
 
 import io.spirula.common.admin.http.HttpServer;
-import io.spirula.common.daemon.MetricsPage;
+import io.spirula.common.daemon.MetricsEndpoint;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.metrics.text.MetricsText;
+import io.spirula.common.metrics.text.PrometheusTextWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -28,7 +28,7 @@ final class HttpServerTarget {
             HttpServer server = HttpServer.listen(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                     null,
-                    request -> MetricsPage.answer(request, MetricsText::new));
+                    request -> MetricsEndpoint.answer(request, PrometheusTextWriter::new));
             return new FuzzTarget(List.of(), seeds, input -> send(server.address(), input), server::close);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

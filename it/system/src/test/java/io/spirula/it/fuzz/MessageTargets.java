@@ -1,8 +1,8 @@
 package io.spirula.it.fuzz;
 
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandSpec;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
@@ -100,10 +100,10 @@ final class MessageTargets {
         String seed = """
                 {"prefix": "set", "pool": "a", "size": 3, "ratio": 5.0e-1, "sure": true, "pgid": "1.f", "mode": "on",
                  "caps": ["mon", "allow r"], "format": "json"}""";
-        return FuzzTarget.ofText(List.of(Refusal.class), List.of(seed), text -> {
+        return FuzzTarget.ofText(List.of(CommandException.class), List.of(seed), text -> {
             CommandCall call = CommandCall.parse(List.of(text), Bytes.EMPTY, CommandCall.Caller.NOBODY)
                     .limitedTo(spec);
-            return !call.isOdd() && call.mismatch(spec) == null;
+            return !call.hasUnprintableArgument() && call.mismatch(spec) == null;
         });
     }
 }

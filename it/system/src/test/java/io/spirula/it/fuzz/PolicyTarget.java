@@ -12,7 +12,7 @@ import java.util.List;
 final class PolicyTarget {
     private static final List<Identity> IDENTITIES = List.of(
             new Identity.Anonymous(),
-            new Identity.User("", "ann", new Identity.Member("RGW1", "/", "ann", false)),
+            new Identity.User("", "ann", new Identity.AccountMembership("RGW1", "/", "ann", false)),
             new Identity.RoleSession("", "RGW1", "/", "role", "session"));
 
     private PolicyTarget() {}

@@ -97,7 +97,7 @@ class ServiceModelTest {
     }
 
     /** One valid request to a new gateway. Gateways are deterministic, so equal requests have equal outcomes. */
-    private static final class Trial {
+    private static final class TrialRequest {
         final S3Fixture s3 = new S3Fixture();
         final Map<String, String> headers = new TreeMap<>();
         final Map<String, String> query = new TreeMap<>();
@@ -105,7 +105,7 @@ class ServiceModelTest {
         final Situation situation;
         String body;
 
-        Trial(Model model, Situation situation) {
+        TrialRequest(Model model, Situation situation) {
             this.model = model;
             this.situation = situation;
             s3.secure = true;
@@ -225,7 +225,7 @@ class ServiceModelTest {
             Model model = Model.of(request);
             // WriteGetObjectResponse looks like a form of a wrong type, and gets 412.
             if (Set.of(412, 501)
-                    .contains(new Trial(model, Situation.PLAIN).send().status())) {
+                    .contains(new TrialRequest(model, Situation.PLAIN).send().status())) {
                 continue;
             }
             served++;
@@ -252,9 +252,9 @@ class ServiceModelTest {
     private boolean hasEffect(Model model, SdkField<?> member) {
         for (String value : VALUES) {
             for (Situation situation : Situation.values()) {
-                List<Object> without =
-                        baselines.computeIfAbsent(model.name + situation, x -> new Trial(model, situation).outcome());
-                Trial trial = new Trial(model, situation);
+                List<Object> without = baselines.computeIfAbsent(
+                        model.name + situation, x -> new TrialRequest(model, situation).outcome());
+                TrialRequest trial = new TrialRequest(model, situation);
                 if (member.location() == MarshallLocation.HEADER) {
                     trial.headers.put(member.locationName().toLowerCase(Locale.ROOT), value);
                 } else {
@@ -277,7 +277,7 @@ class ServiceModelTest {
             return;
         }
         String document = ancestors.formatted("<" + name + ">%s</" + name + ">");
-        Trial trial = new Trial(model, Situation.PLAIN);
+        TrialRequest trial = new TrialRequest(model, Situation.PLAIN);
         trial.body = document.formatted("");
         if (member.containsTrait(XmlAttributeTrait.class) || trial.send().status() == 501) {
             return;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
 import io.spirula.librados.Rados;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.rados.RadosStoreSettings;
 import io.spirula.testing.InProcessCluster;
@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 class ShardSplitTest {
     private static final String TABLE = "bucket.split";
     private static final int PARALLEL = 16;
-    private static final Cell CURRENT = new Cell(TableSection.CURRENT);
-    private static final Cell BODY = new Cell(TableSection.BODY);
+    private static final TableCell CURRENT = new TableCell(TableSection.CURRENT);
+    private static final TableCell BODY = new TableCell(TableSection.BODY);
     private static final RadosStoreSettings SMALL_SHARDS =
             RadosStoreSettings.DEFAULT.withShardBytes(100 << 10).withTakeover(Duration.ofMillis(100));
 

@@ -3,7 +3,7 @@ package io.spirula.it.guide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.testing.FreePorts;
 import java.io.IOException;
@@ -52,8 +52,8 @@ class BackupGuideTest {
 
     @Test
     void theClusterComesBackWithAllThatWasWrittenAfterTheBackup(@TempDir Path temp) throws IOException {
-        StockCeph.require();
-        Guide guide = new Guide("operate/backup.md", temp);
+        UpstreamCeph.require();
+        GuidePage guide = new GuidePage("operate/backup.md", temp);
         try {
             String start = guide.blocks("Backing up the cluster's metadata").getFirst();
             guide.run(start.replace("--osds", "--port " + FreePorts.row(3) + " --osds") + BEFORE)

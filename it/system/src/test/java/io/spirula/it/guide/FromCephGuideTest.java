@@ -3,8 +3,8 @@ package io.spirula.it.guide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
-import io.spirula.it.interop.StockCluster;
+import io.spirula.it.interop.UpstreamCeph;
+import io.spirula.it.interop.UpstreamCluster;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import java.nio.file.Files;
@@ -22,8 +22,8 @@ class FromCephGuideTest {
     Path temp;
 
     @BeforeAll
-    static void requireStock() {
-        StockCeph.require();
+    static void requireUpstream() {
+        UpstreamCeph.require();
     }
 
     private String run(String commands) {
@@ -44,7 +44,7 @@ class FromCephGuideTest {
     void dataMovesToSpirulaAndBack() throws Exception {
         List<String> blocks = GuidesTest.blocks("docs/operate/from-ceph.md", "sh");
         assertThat(blocks).hasSize(7);
-        try (StockCluster old = StockCluster.start();
+        try (UpstreamCluster old = UpstreamCluster.start();
                 VstartCluster spirula = VstartCluster.start("--osds", "3")) {
             Files.createSymbolicLink(temp.resolve("old.conf"), old.conf());
             Files.createSymbolicLink(temp.resolve("new.conf"), spirula.conf());

@@ -118,9 +118,9 @@ class GuidesTest {
         }
     }
 
-    /** Compiles a public class into {@code folder}. */
-    static void compile(Path folder, String name, String text) throws IOException {
-        Path source = folder.resolve(name + ".java");
+    /** Compiles a public class into {@code directory}. */
+    static void compile(Path directory, String name, String text) throws IOException {
+        Path source = directory.resolve(name + ".java");
         Files.writeString(source, text);
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter complaints = new StringWriter();
@@ -128,7 +128,7 @@ class GuidesTest {
                         complaints,
                         null,
                         null,
-                        List.of("-d", folder.toString(), "-cp", System.getProperty("java.class.path"), "-proc:none"),
+                        List.of("-d", directory.toString(), "-cp", System.getProperty("java.class.path"), "-proc:none"),
                         null,
                         compiler.getStandardFileManager(null, null, null).getJavaFileObjects(source))
                 .call();
@@ -142,8 +142,8 @@ class GuidesTest {
                 .filter(b -> b.contains("vstart start"))
                 .findFirst()
                 .orElseThrow();
-        Path folder = temp.resolve("c");
-        String here = commands.replace("/tmp/c", folder.toString());
+        Path directory = temp.resolve("c");
+        String here = commands.replace("/tmp/c", directory.toString());
         Process shell = new ProcessBuilder("bash", "-euc", here)
                 .directory(ROOT.toFile())
                 .redirectErrorStream(true)
@@ -160,7 +160,7 @@ class GuidesTest {
                             ROOT.resolve("tools/target/spirula/bin/vstart").toString(),
                             "destroy",
                             "--dir",
-                            folder.toString())
+                            directory.toString())
                     .start()
                     .waitFor(1, TimeUnit.MINUTES);
         }

@@ -31,16 +31,16 @@ class HooksGuideTest {
     private static final String PAGE = "docs/use/hooks.md";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private void compile() throws Exception {
         List<String> java = GuidesTest.blocks(PAGE, "java");
-        GuidesTest.compile(folder, "ArchiveGuard", java.get(0));
-        Path services = Files.createDirectories(folder.resolve("META-INF/services"));
+        GuidesTest.compile(directory, "ArchiveGuard", java.get(0));
+        Path services = Files.createDirectories(directory.resolve("META-INF/services"));
         Files.writeString(
                 services.resolve("io.spirula.osd.hook.ObjectHook"),
                 GuidesTest.blocks(PAGE, "text").getFirst());
-        GuidesTest.compile(folder, "Reader", """
+        GuidesTest.compile(directory, "Reader", """
                 import io.spirula.common.event.*;
                 import io.spirula.librados.*;
                 public final class Reader {
@@ -75,12 +75,12 @@ class HooksGuideTest {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         try (URLClassLoader loader =
-                new URLClassLoader(new URL[] {folder.toUri().toURL()}, before)) {
+                new URLClassLoader(new URL[] {directory.toUri().toURL()}, before)) {
             thread.setContextClassLoader(loader); // the cluster's thread inherits it
             try (InProcessCluster cluster = InProcessCluster.builder().osds(1).start();
                     Rados rados = cluster.connect()) {
                 rados.createPool("data");
-                runCommands(cluster.writeConf(folder));
+                runCommands(cluster.writeConf(directory));
                 IoCtx io = rados.ioCtx("data");
                 for (String name : List.of("archive/1", "other")) {
                     io.writeFull(Bytes.of(name), Bytes.of("text"));

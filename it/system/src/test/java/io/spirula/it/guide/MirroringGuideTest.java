@@ -8,7 +8,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.LockRequest;
@@ -40,8 +40,8 @@ class MirroringGuideTest {
 
     @Test
     void imagesFollowAPlannedChangeOfSitesAndADisaster(@TempDir Path temp) throws IOException, InterruptedException {
-        StockCeph.require(List.of("/usr/bin/rbd", "/usr/bin/rbd-mirror"), "ceph-common rbd-mirror");
-        Guide guide = new Guide("operate/rbd-mirroring.md", temp);
+        UpstreamCeph.require(List.of("/usr/bin/rbd", "/usr/bin/rbd-mirror"), "ceph-common rbd-mirror");
+        GuidePage guide = new GuidePage("operate/rbd-mirroring.md", temp);
         List<String> start = guide.blocks("Mirroring disk images to another site");
         sites = PRELUDE + start.get(1);
         try {
@@ -81,7 +81,7 @@ class MirroringGuideTest {
     }
 
     /** Holds an image's lock as the kernel's client does, which refuses all requests but that for the lock. */
-    private void aHolderThatTakesNoSnapshotsIsAskedForTheLock(Guide guide, Path conf) throws InterruptedException {
+    private void aHolderThatTakesNoSnapshotsIsAskedForTheLock(GuidePage guide, Path conf) throws InterruptedException {
         try (Rados rados = Rados.builder().conf(conf).connect()) {
             IoCtx pool = rados.ioCtx("alone");
             String id = new Decoder(pool.exec(Bytes.of("rbd_id.idle"), "rbd", "get_id", Bytes.EMPTY)).string();
@@ -109,11 +109,11 @@ class MirroringGuideTest {
         }
     }
 
-    private String run(Guide guide, String commands) {
+    private String run(GuidePage guide, String commands) {
         return guide.run(sites + commands).ok().out();
     }
 
-    private void until(Guide guide, String commands) {
+    private void until(GuidePage guide, String commands) {
         Await.that(commands, () -> complaint(guide.run(sites + commands)), String::isEmpty);
     }
 

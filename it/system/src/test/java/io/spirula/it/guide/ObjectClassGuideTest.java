@@ -18,14 +18,14 @@ class ObjectClassGuideTest {
     private static final String PAGE = "docs/use/object-classes.md";
 
     @Test
-    void theClassIsFoundAndCalled(@TempDir Path folder) throws Exception {
+    void theClassIsFoundAndCalled(@TempDir Path directory) throws Exception {
         List<String> java = GuidesTest.blocks(PAGE, "java");
-        GuidesTest.compile(folder, "HighScore", java.get(0));
-        Path services = Files.createDirectories(folder.resolve("META-INF/services"));
+        GuidesTest.compile(directory, "HighScore", java.get(0));
+        Path services = Files.createDirectories(directory.resolve("META-INF/services"));
         Files.writeString(
                 services.resolve("io.spirula.osd.cls.ObjectClass"),
                 GuidesTest.blocks(PAGE, "text").getFirst());
-        GuidesTest.compile(folder, "Caller", """
+        GuidesTest.compile(directory, "Caller", """
                 import io.spirula.common.encoding.*;
                 public final class Caller {
                     public static long run(io.spirula.librados.IoCtx io) {
@@ -37,7 +37,7 @@ class ObjectClassGuideTest {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         try (URLClassLoader loader =
-                new URLClassLoader(new URL[] {folder.toUri().toURL()}, before)) {
+                new URLClassLoader(new URL[] {directory.toUri().toURL()}, before)) {
             thread.setContextClassLoader(loader); // the cluster's thread inherits it
             try (InProcessCluster cluster = InProcessCluster.builder().osds(1).start();
                     Rados rados = cluster.connect()) {

@@ -87,14 +87,14 @@ class SampleTest {
     }
 
     private static void install(Path repository, String artifact, Path module) throws IOException {
-        Path folder = Files.createDirectories(
+        Path directory = Files.createDirectories(
                 repository.resolve("io/spirula").resolve(artifact).resolve(VERSION));
         String name = artifact + "-" + VERSION;
-        Files.copy(module.resolve("pom.xml"), folder.resolve(name + ".pom"), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(module.resolve("pom.xml"), directory.resolve(name + ".pom"), StandardCopyOption.REPLACE_EXISTING);
         if (Files.exists(module.resolve("src"))) {
             Path jar = module.resolve("target").resolve(name + ".jar");
             assertThat(jar).as("build it with mvn -DskipTests package").exists();
-            Files.copy(jar, folder.resolve(jar.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(jar, directory.resolve(jar.getFileName()), StandardCopyOption.REPLACE_EXISTING);
         }
     }
 }

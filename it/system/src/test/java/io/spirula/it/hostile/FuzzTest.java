@@ -11,9 +11,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.auth.CryptoKey;
 import io.spirula.common.auth.Keyring;
-import io.spirula.common.config.MonHosts;
+import io.spirula.common.config.MonHostParser;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.maps.Osd;
+import io.spirula.common.maps.OsdMapEntry;
 import io.spirula.common.message.Payload;
 import io.spirula.common.msgr.registry.DaemonMessages;
 import io.spirula.common.types.EntityAddr;
@@ -80,7 +80,7 @@ class FuzzTest {
         rados.createPool("quiet");
         rados.createPool("scratch");
         io = rados.ioCtx("quiet");
-        EntityAddrs mon = MonHosts.parse(cluster.monHost()).getFirst();
+        EntityAddrs mon = MonHostParser.parse(cluster.monHost()).getFirst();
         PORTS.put("the monitor", new Port(EntityType.MON, mon));
         JsonNode mgr = new ObjectMapper()
                 .readTree(rados.monCommand("{\"prefix\": \"mgr dump\", \"format\": \"json\"}")
@@ -96,7 +96,7 @@ class FuzzTest {
                 Integer.parseInt(at.substring(at.lastIndexOf(':') + 1)),
                 mgr.path("nonce").asInt());
         PORTS.put("the manager", new Port(EntityType.MGR, EntityAddrs.of(manager)));
-        Osd osd = RadosInternals.osdMap(rados).osd(0);
+        OsdMapEntry osd = RadosInternals.osdMap(rados).osd(0);
         PORTS.put("an OSD for clients", new Port(EntityType.OSD, osd.client()));
         PORTS.put("an OSD for OSDs", new Port(EntityType.OSD, osd.cluster()));
         PORTS.put("an OSD's front heartbeats", new Port(EntityType.OSD, osd.heartbeatFront()));
@@ -220,7 +220,7 @@ class FuzzTest {
     @Test
     void whoHasAKeyMayNotDamageAnything() {
         long before = usedBytes();
-        try (Turncoat turncoat = turncoat()) {
+        try (MaliciousClient turncoat = turncoat()) {
             turncoat.logIn();
             log.clear();
             int closed = 0;
@@ -241,7 +241,7 @@ class FuzzTest {
 
     @Test
     void damageOnItsWayEndsTheConnection() {
-        try (Turncoat turncoat = turncoat()) {
+        try (MaliciousClient turncoat = turncoat()) {
             turncoat.logIn();
             log.clear();
             for (Port port : PORTS.values()) {
@@ -278,7 +278,7 @@ class FuzzTest {
         return new Payload(type, 1 + random.nextInt(9), 1, 127, 0, 0, Bytes.wrap(front), Bytes.EMPTY, Bytes.wrap(data));
     }
 
-    private Turncoat turncoat() {
+    private MaliciousClient turncoat() {
         EntityName name = EntityName.client("turncoat");
         String key = rados.monCommand("{\"prefix\": \"auth get-or-create-key\", \"entity\": \"" + name
                         + "\", \"caps\": [\"mon\", \"allow r\", \"osd\", \"allow rwx pool=scratch\", \"mgr\","
@@ -287,7 +287,8 @@ class FuzzTest {
                 .output()
                 .utf8()
                 .strip();
-        return new Turncoat(name, Keyring.of(name, CryptoKey.parse(key)), MonHosts.parse(cluster.monHost()), random);
+        return new MaliciousClient(
+                name, Keyring.of(name, CryptoKey.parse(key)), MonHostParser.parse(cluster.monHost()), random);
     }
 
     private static long usedBytes() {

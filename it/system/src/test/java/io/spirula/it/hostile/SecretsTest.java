@@ -84,7 +84,7 @@ class SecretsTest {
             failToStart(cluster);
             collectReports(cluster, admin);
             cluster.kill(DAEMONS.toArray(String[]::new));
-            assertThat(leaks(cluster.folder())).isEmpty();
+            assertThat(leaks(cluster.directory())).isEmpty();
         }
     }
 
@@ -343,7 +343,7 @@ class SecretsTest {
                         .utf8());
         for (String daemon : List.of("mon.a", "osd.0")) {
             try (SocketChannel socket = SocketChannel.open(
-                    UnixDomainSocketAddress.of(cluster.folder().resolve("run/" + daemon + ".asok")))) {
+                    UnixDomainSocketAddress.of(cluster.directory().resolve("run/" + daemon + ".asok")))) {
                 socket.write(Bytes.of("dump_historic_ops\n").asReadOnlyBuffer());
                 outputs.put(
                         "ops of " + daemon,

@@ -28,8 +28,8 @@ class AnsibleTest {
         """;
 
     @Test
-    void theRoleCreatesAClusterAndASecondRunChangesNothing(@TempDir Path folder) throws IOException {
-        Path inventory = Files.writeString(folder.resolve("hosts.yml"), INVENTORY);
+    void theRoleCreatesAClusterAndASecondRunChangesNothing(@TempDir Path directory) throws IOException {
+        Path inventory = Files.writeString(directory.resolve("hosts.yml"), INVENTORY);
         try (HostLab lab = HostLab.require()) {
             lab.lab("start", "1").ok();
             lab.lab("start", "2").ok();

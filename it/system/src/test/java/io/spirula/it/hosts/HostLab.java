@@ -25,14 +25,14 @@ final class HostLab implements AutoCloseable {
             Path.of("../../tools/ansible/site.yml").toAbsolutePath().toString();
 
     private final Shell shell = new Shell(Map.of());
-    private final String folder = Path.of("target/hosts").toAbsolutePath().toString();
+    private final String directory = Path.of("target/hosts").toAbsolutePath().toString();
     private final Path packageFile;
     /** Locked while the lab is open: all tests use the same hosts, so a test in another JVM waits for its turn. */
     private final FileChannel turn;
 
     private HostLab(Path packageFile) throws IOException {
         this.packageFile = packageFile;
-        turn = FileChannel.open(Path.of(folder + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        turn = FileChannel.open(Path.of(directory + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         turn.lock();
     }
 
@@ -72,7 +72,7 @@ final class HostLab implements AutoCloseable {
     }
 
     Shell.Result lab(String... words) {
-        List<String> command = new ArrayList<>(List.of(PROGRAM, folder));
+        List<String> command = new ArrayList<>(List.of(PROGRAM, directory));
         command.addAll(List.of(words));
         return shell.run(command);
     }
@@ -95,8 +95,8 @@ final class HostLab implements AutoCloseable {
                 export LC_ALL=C.UTF-8 ANSIBLE_PIPELINING=1 ANSIBLE_HOST_KEY_CHECKING=0 ANSIBLE_HOME="$output.home"
                 export ANSIBLE_SSH_ARGS='-o UserKnownHostsFile=/dev/null -o ControlMaster=auto -o ControlPersist=20s'
                 ("$@"; echo "exit code $?") < /dev/null > "$output" 2>&1 &
-                """, "sh", output.toString(), PROGRAM, folder, "client", "ansible-playbook", PLAYBOOK));
-        command.addAll(List.of("-i", inventory.toString(), "--private-key", folder + "/root/root/.ssh/id_ed25519"));
+                """, "sh", output.toString(), PROGRAM, directory, "client", "ansible-playbook", PLAYBOOK));
+        command.addAll(List.of("-i", inventory.toString(), "--private-key", directory + "/root/root/.ssh/id_ed25519"));
         command.addAll(List.of("-u", "root", "-e", "spirula_package=" + packageFile));
         command.addAll(List.of(options));
         shell.run(command).ok();
@@ -136,7 +136,7 @@ final class HostLab implements AutoCloseable {
                         packageFile.toString(),
                         version,
                         PROGRAM,
-                        folder,
+                        directory,
                         Integer.toString(host),
                         target)
                 .ok();

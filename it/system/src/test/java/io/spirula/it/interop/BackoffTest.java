@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class BackoffTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int OBJECTS = 100;
-    private static final String STOCK_RADOS = "/usr/bin/rados";
+    private static final String UPSTREAM_RADOS = "/usr/bin/rados";
 
     private static void createPools(Shell shell, String ceph) {
         for (String[] pool : new String[][] {{"stuck", "3", "3"}, {"fine", "2", "1"}}) {
@@ -50,8 +50,8 @@ class BackoffTest {
     }
 
     @Test
-    void stockClientsGoOnWithWhatOurOsdsCanServe() throws Exception {
-        StockCeph.require();
+    void upstreamClientsGoOnWithWhatOurOsdsCanServe() throws Exception {
+        UpstreamCeph.require();
         try (VstartCluster cluster = VstartCluster.start("--osds", "3")) {
             String ceph = VstartCluster.BIN.resolve("ceph").toString();
             Shell shell = cluster.shell();
@@ -62,16 +62,16 @@ class BackoffTest {
             List<String> command = new ArrayList<>(List.of(
                     "/usr/bin/python3", program.toString(), cluster.conf().toString(), "stuck", "fine", "sh", "-c"));
             // Clients can write to the other pool while all of these requests wait.
-            command.add(STOCK_RADOS + " -p fine put other " + program + " && " + VstartCluster.BIN.resolve("vstart")
-                    + " start osd.2 --dir " + cluster.folder());
+            command.add(UPSTREAM_RADOS + " -p fine put other " + program + " && " + VstartCluster.BIN.resolve("vstart")
+                    + " start osd.2 --dir " + cluster.directory());
             assertThat(shell.run(command).ok().out()).isEqualTo("served\nhealed\n");
         }
     }
 
     @Test
-    void ourClientHoldsBackWhatStockOsdsAskItTo() throws Exception {
-        StockCeph.require();
-        try (StockCluster cluster = StockCluster.start(3, "")) {
+    void ourClientHoldsBackWhatUpstreamOsdsAskItTo() throws Exception {
+        UpstreamCeph.require();
+        try (UpstreamCluster cluster = UpstreamCluster.start(3, "")) {
             Shell shell = cluster.shell();
             createPools(shell, "ceph");
             cluster.kill("osd.2");

@@ -80,8 +80,8 @@ class BadStartTest {
     }
 
     @Test
-    void aWrongKeyOfStockClients() throws Exception {
-        StockCeph.require();
+    void aWrongKeyOfUpstreamClients() throws Exception {
+        UpstreamCeph.require();
         Path keys = temp.resolve("keys");
         Files.writeString(keys, "[client.admin]\n\tkey = " + ANOTHER_KEY + "\n");
         for (String name : new String[] {"client.admin", "client.nobody"}) {
@@ -124,10 +124,10 @@ class BadStartTest {
         exits(osd("--osd-data", temp.resolve("none").toString()), 1, "there is no OSD in", "--mkfs");
         Files.createDirectories(temp.resolve("empty"));
         exits(osd("--osd-data", temp.resolve("empty").toString()), 1, "no object store", "--mkfs");
-        exits(osd("--osd-data", cluster.folder().resolve("osd.1").toString()), 1, "in use by another process");
+        exits(osd("--osd-data", cluster.directory().resolve("osd.1").toString()), 1, "in use by another process");
         exits(
                 DaemonRun.start(
-                        "ceph-osd", "-i", "5", "-c", cluster.conf().toString(), "-f", "--osd-data", folderOfOsd0()),
+                        "ceph-osd", "-i", "5", "-c", cluster.conf().toString(), "-f", "--osd-data", directoryOfOsd0()),
                 1,
                 "the store is osd.0's and not osd.5's");
         exits(osd("--fsid", ANOTHER_FSID), 1, "the store belongs to cluster", "and not to " + ANOTHER_FSID);
@@ -164,7 +164,7 @@ class BadStartTest {
     @Test
     void aStoreOfAnotherVersion() throws Exception {
         Path copy = temp.resolve("osd.0");
-        new Shell(Map.of()).run("cp", "-r", folderOfOsd0(), copy.toString()).ok();
+        new Shell(Map.of()).run("cp", "-r", directoryOfOsd0(), copy.toString()).ok();
         Path format = copy.resolve("store/format");
         Files.writeString(format, Files.readString(format).replaceFirst("\\d+", "77"));
         exits(osd("--osd-data", copy.toString()), 1, "has format 77", "this program");
@@ -205,8 +205,8 @@ class BadStartTest {
         assertThat(result.out()).isEmpty();
     }
 
-    private static String folderOfOsd0() {
-        return cluster.folder().resolve("osd.0").toString();
+    private static String directoryOfOsd0() {
+        return cluster.directory().resolve("osd.0").toString();
     }
 
     private static DaemonRun osd(String... words) throws IOException {
@@ -225,7 +225,7 @@ class BadStartTest {
             mon host = %s
             mon data = %s/$name
             keyring = %s/daemons.keyring
-            """.formatted(ANOTHER_FSID, address, temp, cluster.folder()));
+            """.formatted(ANOTHER_FSID, address, temp, cluster.directory()));
         return conf;
     }
 

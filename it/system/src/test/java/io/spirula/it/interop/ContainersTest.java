@@ -21,7 +21,7 @@ class ContainersTest {
 
     @BeforeAll
     static void require() {
-        StockCeph.require();
+        UpstreamCeph.require();
         Docker.requireImage();
     }
 
@@ -110,7 +110,7 @@ class ContainersTest {
     }
 
     @Test
-    void stockProgramsWorkWhileAnOsdIsCutOffPausedAndKilled() {
+    void upstreamProgramsWorkWhileAnOsdIsCutOffPausedAndKilled() {
         try (ContainerCluster cluster = ContainerCluster.builder()
                 .image(Docker.IMAGE)
                 .monitors(1)

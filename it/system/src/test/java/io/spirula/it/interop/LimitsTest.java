@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 @SystemTier
 class LimitsTest {
     @BeforeAll
-    static void stock() {
-        StockCeph.require();
+    static void upstream() {
+        UpstreamCeph.require();
     }
 
     @Test
-    void stockClientsAreToldOfBlocklistsQuotasAndFullDisks() throws Exception {
+    void upstreamClientsAreToldOfBlocklistsQuotasAndFullDisks() throws Exception {
         try (VstartCluster cluster = VstartCluster.start("--osds", "3")) {
             Path program = Path.of("src/test/resources/interop/limits.py").toAbsolutePath();
             assertThat(cluster.shell()

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 @SystemTier
 class LoadedClusterTest {
     @BeforeAll
-    static void stock() {
-        StockCeph.require();
+    static void upstream() {
+        UpstreamCeph.require();
     }
 
-    private static JsonNode pool(Operator operator, String name) {
+    private static JsonNode pool(ClusterAdmin operator, String name) {
         for (JsonNode pool : operator.json("osd dump").path("pools")) {
             if (pool.path("pool_name").asText().equals(name)) {
                 return pool;
@@ -27,7 +27,7 @@ class LoadedClusterTest {
         throw new AssertionError("no pool " + name);
     }
 
-    private static void awaitGroups(Operator operator, String name, int groups) {
+    private static void awaitPgs(ClusterAdmin operator, String name, int groups) {
         String wanted = groups + " " + groups;
         Await.that(
                 "in " + groups + " groups",
@@ -42,14 +42,14 @@ class LoadedClusterTest {
     @Test
     void groupsAreSplitAndMerged() throws Exception {
         try (VstartCluster cluster = VstartCluster.start("--osds", "3")) {
-            Operator operator = new Operator(cluster);
+            ClusterAdmin operator = new ClusterAdmin(cluster);
             operator.createPool("resized", 4, 2, 1);
             operator.awaitClean();
-            Load load = new Load(operator, "resized");
+            VerifiedWriteLoad load = new VerifiedWriteLoad(operator, "resized");
             operator.ceph("osd pool set resized pg_num 8");
-            awaitGroups(operator, "resized", 8);
+            awaitPgs(operator, "resized", 8);
             operator.ceph("osd pool set resized pg_num 6");
-            awaitGroups(operator, "resized", 6);
+            awaitPgs(operator, "resized", 6);
             load.verify();
             operator.awaitClean();
             assertThat(operator.states()).hasSize(6);
@@ -57,7 +57,7 @@ class LoadedClusterTest {
         }
     }
 
-    private static void logsAndMapsAreTrimmed(Operator operator) {
+    private static void logsAndMapsAreTrimmed(ClusterAdmin operator) {
         operator.ceph("config set osd osd_target_pg_log_entries_per_osd 0");
         operator.ceph("config set osd osd_min_pg_log_entries 5");
         operator.ceph("config set osd osd_max_pg_log_entries 10");
@@ -98,14 +98,14 @@ class LoadedClusterTest {
     @Test
     void workIsQueuedOtherwise() throws Exception {
         try (VstartCluster cluster = VstartCluster.start("--osds", "3")) {
-            Operator operator = new Operator(cluster);
+            ClusterAdmin operator = new ClusterAdmin(cluster);
             operator.createPool("queued", 8, 2, 1);
             assertThat(operator.ceph("tell osd.0 config get osd_op_queue")).contains("wpq");
             operator.ceph("config set osd osd_op_queue mclock_scheduler");
             cluster.vstart("restart");
             operator.awaitClean();
             assertThat(operator.ceph("tell osd.0 config get osd_op_queue")).contains("mclock_scheduler");
-            Load load = new Load(operator, "queued");
+            VerifiedWriteLoad load = new VerifiedWriteLoad(operator, "queued");
             operator.ceph("osd out 2");
             for (String profile : new String[] {"high_recovery_ops", "balanced", "custom", "high_client_ops"}) {
                 operator.ceph("config set osd osd_mclock_profile " + profile);

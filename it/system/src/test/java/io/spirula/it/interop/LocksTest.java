@@ -46,7 +46,7 @@ class LocksTest {
 
     @BeforeAll
     static void start() {
-        StockCeph.require();
+        UpstreamCeph.require();
         cluster = InProcessCluster.builder().osds(1).start();
         conf = cluster.writeConf(temp).toString();
         rados = cluster.connect();
@@ -77,7 +77,7 @@ class LocksTest {
     }
 
     @Test
-    void stockClientsRespectAnExclusiveLock() {
+    void upstreamClientsRespectAnExclusiveLock() {
         Bytes object = Bytes.of("exclusive");
         try (HeldLock lock = io.holdExclusive(object, LockRequest.of("l").withDescription("ours"))) {
             assertThat(python("io.lock_exclusive('exclusive', 'l', 'c')")).isEqualTo("ObjectBusy");
@@ -90,7 +90,7 @@ class LocksTest {
     }
 
     @Test
-    void stockClientsShareALockWithTheSameTag() {
+    void upstreamClientsShareALockWithTheSameTag() {
         Bytes object = Bytes.of("shared");
         io.lockShared(object, LockRequest.of("l").withCookie("ours").withTag("tag"));
         assertThat(python("io.lock_shared('shared', 'l', 'theirs', 'other')")).isEqualTo("ObjectBusy");
@@ -106,7 +106,7 @@ class LocksTest {
     }
 
     @Test
-    void ourClientRespectsAndBreaksLocksOfStockClients() {
+    void ourClientRespectsAndBreaksLocksOfUpstreamClients() {
         Bytes object = Bytes.of("theirs");
         lockCommand("get", "theirs", "l", "--lock-cookie", "c").ok();
         LockRequest request = LockRequest.of("l").withCookie("ours");
@@ -119,7 +119,7 @@ class LocksTest {
     }
 
     @Test
-    void aLockWithADurationExpiresForStockClients() {
+    void aLockWithADurationExpiresForUpstreamClients() {
         Bytes object = Bytes.of("expiring");
         LockRequest request = LockRequest.of("l").withDuration(Duration.ofMillis(1));
         io.lockExclusive(object, request);

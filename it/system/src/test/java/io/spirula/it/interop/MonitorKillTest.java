@@ -23,7 +23,7 @@ class MonitorKillTest {
 
     @Test
     void whatWasAcknowledgedIsOnEveryMonitorHoweverManyTwoWereKilled() throws Exception {
-        StockCeph.require();
+        UpstreamCeph.require();
         int rounds = Integer.getInteger("monitor.kills", 2);
         Random random = new Random(1);
         List<String> acknowledged = new ArrayList<>();

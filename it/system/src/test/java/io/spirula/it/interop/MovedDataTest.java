@@ -25,11 +25,11 @@ class MovedDataTest {
     private static final Pattern UP = Pattern.compile("(?m)^(1\\.[0-9a-f]+) raw .* up \\(\\[([0-9,]*)\\].*$");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /** Returns the up sets of the placement groups as upstream Ceph's osdmaptool computes them from the newest map. */
-    private TreeMap<String, String> wanted(Operator operator) {
-        Path map = folder.resolve("map");
+    private TreeMap<String, String> wanted(ClusterAdmin operator) {
+        Path map = directory.resolve("map");
         operator.ceph("osd getmap -o " + map);
         String dump = operator.run("osdmaptool", map.toString(), "--test-map-pgs-dump-all", "--pool", "1")
                 .ok()
@@ -42,7 +42,7 @@ class MovedDataTest {
         return up;
     }
 
-    private static TreeMap<String, String> members(Operator operator, String which) {
+    private static TreeMap<String, String> members(ClusterAdmin operator, String which) {
         TreeMap<String, String> members = new TreeMap<>();
         for (JsonNode pg : operator.json("pg dump pgs_brief").path("pg_stats")) {
             members.put(pg.path("pgid").asText(), pg.path(which).toString().replaceAll("[\\[\\]]", ""));
@@ -50,7 +50,7 @@ class MovedDataTest {
         return members;
     }
 
-    private static Map<String, Long> copied(Operator operator) {
+    private static Map<String, Long> copied(ClusterAdmin operator) {
         TreeMap<String, Long> copied = new TreeMap<>();
         for (JsonNode pg : operator.json("pg dump pgs").path("pg_stats")) {
             copied.put(
@@ -61,7 +61,7 @@ class MovedDataTest {
     }
 
     /** Runs a command, waits until the data has been moved, and returns the placement groups that it affects. */
-    private TreeSet<String> move(Operator operator, String order) {
+    private TreeSet<String> move(ClusterAdmin operator, String order) {
         TreeMap<String, String> before = wanted(operator);
         Map<String, Long> copiedBefore = copied(operator);
         operator.ceph(order);
@@ -84,16 +84,16 @@ class MovedDataTest {
 
     @Test
     void onlyWhatIsToMoveMovesWhileClientsWrite() throws Exception {
-        StockCeph.require();
+        UpstreamCeph.require();
         try (VstartCluster cluster = VstartCluster.start("--osds", "4")) {
-            Operator operator = new Operator(cluster);
+            ClusterAdmin operator = new ClusterAdmin(cluster);
             operator.ceph("balancer off"); // The balancer would move placement groups automatically.
             operator.ceph("osd set-require-min-compat-client luminous");
             operator.ceph("config set mgr target_max_misplaced_ratio 1");
             operator.ceph("config set global mgr_stats_period 1");
             operator.createPool(POOL, 16, 2, 1);
             operator.awaitClean();
-            Load load = new Load(operator, POOL);
+            VerifiedWriteLoad load = new VerifiedWriteLoad(operator, POOL);
 
             String[] first = requireNonNull(wanted(operator).get("1.0")).split(",");
             int other = 0;

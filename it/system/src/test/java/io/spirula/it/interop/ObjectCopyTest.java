@@ -21,12 +21,12 @@ class ObjectCopyTest {
     private static final int COPIES = 12;
 
     @Test
-    void stockRadosCopiesObjectsFromOneOsdToOthers(@TempDir Path folder) {
-        StockCeph.require();
+    void upstreamRadosCopiesObjectsFromOneOsdToOthers(@TempDir Path directory) {
+        UpstreamCeph.require();
         try (InProcessCluster cluster = InProcessCluster.builder().osds(3).start();
                 Rados rados = cluster.connect()) {
             Shell shell =
-                    new Shell(Map.of("CEPH_CONF", cluster.writeConf(folder).toString()));
+                    new Shell(Map.of("CEPH_CONF", cluster.writeConf(directory).toString()));
             shell.run("ceph", "osd", "pool", "create", "P", "16", "16").ok();
             IoCtx io = rados.ioCtx("P");
             byte[] data = new byte[9 << 20]; // more than one part

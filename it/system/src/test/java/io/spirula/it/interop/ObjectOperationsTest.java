@@ -25,15 +25,15 @@ class ObjectOperationsTest {
     private static final int CLIENT_CRASHED = 139;
 
     @BeforeAll
-    static void stock() {
-        StockCeph.require();
+    static void upstream() {
+        UpstreamCeph.require();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"operations", "classes", "snapshots", "rados_commands"})
-    void resultsAreThoseOfStock(String script, @TempDir Path folder) throws IOException {
+    void resultsAreThoseOfUpstream(String script, @TempDir Path directory) throws IOException {
         try (InProcessCluster cluster = InProcessCluster.builder().osds(1).start()) {
-            String conf = cluster.writeConf(folder).toString();
+            String conf = cluster.writeConf(directory).toString();
             Shell.Result result = run(script, conf);
             if (result.code() == CLIENT_CRASHED) {
                 result = run(

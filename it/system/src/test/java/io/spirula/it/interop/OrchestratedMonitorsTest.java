@@ -34,15 +34,15 @@ class OrchestratedMonitorsTest {
     private static final int PORT = 3300;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /** A separate loopback network for this test, because the monitors use the default ports. */
     private final String network = "127." + ThreadLocalRandom.current().nextInt(1, 250) + "."
             + ThreadLocalRandom.current().nextInt(1, 250) + ".";
 
     @BeforeAll
-    static void stock() {
-        StockCeph.require();
+    static void upstream() {
+        UpstreamCeph.require();
     }
 
     private String address(int host) {
@@ -56,7 +56,7 @@ class OrchestratedMonitorsTest {
     private String[] arguments(int monitor, String fsid, String... more) {
         List<String> words = new ArrayList<>(List.of(
                 "--fsid=" + fsid,
-                "--keyring=" + folder.resolve("keyring"),
+                "--keyring=" + directory.resolve("keyring"),
                 "--mon-host=" + hosts(),
                 "--mon-initial-members=a,b,c",
                 "--id=" + NAMES.get(monitor),
@@ -64,8 +64,8 @@ class OrchestratedMonitorsTest {
                 "--setgroup=" + new UnixSystem().getGid(),
                 "--public-addr=" + network + (monitor + 1),
                 "--foreground",
-                "--conf=" + folder.resolve("ceph.conf"),
-                "--mon-data=" + folder.resolve(NAMES.get(monitor))));
+                "--conf=" + directory.resolve("ceph.conf"),
+                "--mon-data=" + directory.resolve(NAMES.get(monitor))));
         words.addAll(List.of(more));
         return words.toArray(String[]::new);
     }
@@ -75,11 +75,11 @@ class OrchestratedMonitorsTest {
         ClusterBlueprint blueprint =
                 ClusterBlueprint.of(0, "cephx", List.of(), new TreeMap<>(), ThreadLocalRandom.current(), Instant.now());
         String fsid = blueprint.fsid().toString();
-        Files.writeString(folder.resolve("keyring"), blueprint.keyring().print());
+        Files.writeString(directory.resolve("keyring"), blueprint.keyring().print());
         Files.writeString(
-                folder.resolve("admin.keyring"),
+                directory.resolve("admin.keyring"),
                 blueprint.keyringOf(EntityName.client("admin")).print());
-        Files.writeString(folder.resolve("ceph.conf"), "[global]\n");
+        Files.writeString(directory.resolve("ceph.conf"), "[global]\n");
         List<DaemonRun> running = new ArrayList<>();
         List<Service> services = new ArrayList<>();
         try {
@@ -95,9 +95,9 @@ class OrchestratedMonitorsTest {
                 services.add(new Service(network + (monitor + 1), listening));
                 running.add(DaemonRun.start("ceph-mon", arguments(monitor, fsid, "--public-bind-addr=" + listening)));
             }
-            String said = Await.that("a quorum of three", () -> stock("-s"), text -> text.contains("quorum a,b,c"));
+            String said = Await.that("a quorum of three", () -> upstream("-s"), text -> text.contains("quorum a,b,c"));
             assertThat(said).contains("mon: 3 daemons, quorum a,b,c");
-            assertThat(stock("mon", "dump"))
+            assertThat(upstream("mon", "dump"))
                     .contains(
                             "0: v2:" + network + "1:3300/0 mon.a",
                             "1: v2:" + network + "2:3300/0 mon.b",
@@ -114,11 +114,11 @@ class OrchestratedMonitorsTest {
         }
     }
 
-    private String stock(String... words) {
+    private String upstream(String... words) {
         List<String> command = new ArrayList<>(List.of(
                 "/usr/bin/ceph",
-                "--conf=" + folder.resolve("ceph.conf"),
-                "--keyring=" + folder.resolve("admin.keyring"),
+                "--conf=" + directory.resolve("ceph.conf"),
+                "--keyring=" + directory.resolve("admin.keyring"),
                 "--mon-host=" + hosts(),
                 "--connect-timeout=10"));
         command.addAll(List.of(words));

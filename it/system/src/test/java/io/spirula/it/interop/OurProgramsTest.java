@@ -17,16 +17,16 @@ class OurProgramsTest {
     private static final String RADOS = VstartCluster.BIN.resolve("rados").toString();
 
     @BeforeAll
-    static void stock() {
-        StockCeph.require();
+    static void upstream() {
+        UpstreamCeph.require();
     }
 
     @TempDir
     Path temp;
 
     @Test
-    void theyAdministerStoreAndReadBackOnStockCeph() throws Exception {
-        try (StockCluster cluster = StockCluster.start()) {
+    void theyAdministerStoreAndReadBackOnUpstreamCeph() throws Exception {
+        try (UpstreamCluster cluster = UpstreamCluster.start()) {
             Shell shell = cluster.shell();
             assertThat(shell.run(CEPH, "-s").ok().out()).contains("cluster:", "2 osds: 2 up");
             assertThat(shell.run(CEPH, "osd", "pool", "create", "P", "8").ok().err())

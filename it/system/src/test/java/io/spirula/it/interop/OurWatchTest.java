@@ -59,16 +59,16 @@ class OurWatchTest {
 
     @Test
     void onOurOsds() throws Exception {
-        StockCeph.require();
+        UpstreamCeph.require();
         try (VstartCluster cluster = VstartCluster.start("--osds", "3")) {
             run(cluster.shell(), cluster.conf(), cluster::kill);
         }
     }
 
     @Test
-    void onStockOsds() throws Exception {
-        StockCeph.require();
-        try (StockCluster cluster = StockCluster.start()) {
+    void onUpstreamOsds() throws Exception {
+        UpstreamCeph.require();
+        try (UpstreamCluster cluster = UpstreamCluster.start()) {
             run(cluster.shell(), cluster.conf(), cluster::kill);
         }
     }
@@ -88,7 +88,7 @@ class OurWatchTest {
                             .out());
             hears(shell, "rados", who, listener);
             hears(shell, RADOS, who, listener);
-            stockHears(conf, io);
+            upstreamHears(conf, io);
             listener.heard.clear();
             primaryDies(shell, killer);
             hears(shell, "rados", who, listener);
@@ -120,7 +120,7 @@ class OurWatchTest {
     }
 
     /** Checks that both programs receive notifications and print them in the same way. */
-    private static void stockHears(Path conf, IoCtx io) throws Exception {
+    private static void upstreamHears(Path conf, IoCtx io) throws Exception {
         for (String program : List.of("rados", RADOS)) {
             Process watcher = UpstreamRelease.CHOSEN
                     .process(program, "-c", conf.toString(), "-p", "P", "watch", "o")

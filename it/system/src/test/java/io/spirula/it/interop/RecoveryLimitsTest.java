@@ -20,13 +20,13 @@ class RecoveryLimitsTest {
     private static final String MOVING = "(?s).*(recovering|backfilling).*";
 
     /** The ways to change an option of running OSDs. */
-    private enum Way {
+    private enum OptionChangeMethod {
         CONFIG_SET,
         TELL,
         INJECTARGS,
         ADMIN_SOCKET;
 
-        void set(Operator operator, String option, String value) {
+        void set(ClusterAdmin operator, String option, String value) {
             if (this == CONFIG_SET) {
                 operator.ceph("config set osd " + option + " " + value);
                 return;
@@ -44,12 +44,12 @@ class RecoveryLimitsTest {
     }
 
     @BeforeAll
-    static void stock() {
-        StockCeph.require();
+    static void upstream() {
+        UpstreamCeph.require();
     }
 
     /** Creates two pools. One recovers by its logs; the other needs backfill, because its logs are too short. */
-    private static void createPools(Operator operator) {
+    private static void createPools(ClusterAdmin operator) {
         operator.createPool("logs", 8, 2, 1);
         operator.writeObjects("logs", OBJECTS);
         operator.createPool("scans", 8, 2, 1);
@@ -61,13 +61,13 @@ class RecoveryLimitsTest {
         operator.writeObjects("scans", OBJECTS);
     }
 
-    private static long moving(Operator operator) {
+    private static long moving(ClusterAdmin operator) {
         return operator.states().values().stream()
                 .filter(s -> s.matches(MOVING))
                 .count();
     }
 
-    private static String aGroupThatWaits(Operator operator, String forWhat) {
+    private static String aWaitingPg(ClusterAdmin operator, String forWhat) {
         return operator.states().entrySet().stream()
                 .filter(e -> e.getValue().contains(forWhat + "_wait"))
                 .findFirst()
@@ -75,7 +75,7 @@ class RecoveryLimitsTest {
                 .getKey();
     }
 
-    private static List<Integer> priorities(Operator operator, int pool) {
+    private static List<Integer> priorities(ClusterAdmin operator, int pool) {
         List<Integer> priorities = new ArrayList<>();
         for (int osd = 0; osd < OSDS; osd++) {
             JsonNode places = operator.json("daemon osd." + osd + " dump_recovery_reservations")
@@ -97,19 +97,19 @@ class RecoveryLimitsTest {
     }
 
     @Test
-    void whatIsSetActsAtOnceOnRecoveryThatIsUnderWay() throws Exception {
+    void optionChangesAffectRunningRecoveryImmediately() throws Exception {
         try (VstartCluster cluster = VstartCluster.start("--osds", Integer.toString(OSDS))) {
-            Operator operator = new Operator(cluster);
+            ClusterAdmin operator = new ClusterAdmin(cluster);
             createPools(operator);
             operator.awaitClean();
 
-            Way.CONFIG_SET.set(operator, "osd_recovery_sleep", "600");
-            Way.CONFIG_SET.set(operator, "osd_max_backfills", "1");
+            OptionChangeMethod.CONFIG_SET.set(operator, "osd_recovery_sleep", "600");
+            OptionChangeMethod.CONFIG_SET.set(operator, "osd_max_backfills", "1");
             operator.ceph("osd out 3");
             Await.that("copying", () -> operator.ceph("pg stat"), s -> s.matches(MOVING));
             placesAndPriorities(operator);
             progress(operator);
-            Way.CONFIG_SET.set(operator, "osd_recovery_sleep", "0");
+            OptionChangeMethod.CONFIG_SET.set(operator, "osd_recovery_sleep", "0");
             operator.awaitClean();
             Await.that(
                     "an end of the progress",
@@ -117,7 +117,8 @@ class RecoveryLimitsTest {
                     done -> done.contains("Rebalancing after osd.3 marked out"));
 
             boolean in = false;
-            for (Way way : List.of(Way.TELL, Way.INJECTARGS, Way.ADMIN_SOCKET)) {
+            for (OptionChangeMethod way :
+                    List.of(OptionChangeMethod.TELL, OptionChangeMethod.INJECTARGS, OptionChangeMethod.ADMIN_SOCKET)) {
                 way.set(operator, "osd_recovery_sleep", "600");
                 operator.ceph(in ? "osd out 3" : "osd in 3");
                 in = !in;
@@ -126,40 +127,40 @@ class RecoveryLimitsTest {
                 way.set(operator, "osd_recovery_sleep", "0");
                 operator.awaitClean();
             }
-            Way.TELL.set(operator, "debug_osd", "20");
+            OptionChangeMethod.TELL.set(operator, "debug_osd", "20");
             operator.ceph("osd out 3");
             operator.awaitClean();
-            assertThat(cluster.folder().resolve("log/osd.0.log")).content().contains("DEBUG PeeringDriver");
-            Way.TELL.set(operator, "debug_osd", "1");
+            assertThat(cluster.directory().resolve("log/osd.0.log")).content().contains("DEBUG PeeringDriver");
+            OptionChangeMethod.TELL.set(operator, "debug_osd", "1");
             flags(operator);
             operator.verifyObjects("logs");
             operator.verifyObjects("scans");
         }
     }
 
-    private static void placesAndPriorities(Operator operator) {
+    private static void placesAndPriorities(ClusterAdmin operator) {
         assertThat(moving(operator)).as("a place at each OSD").isBetween(1L, (long) OSDS);
         assertThat(priorities(operator, 1)).isNotEmpty().containsOnly(180);
         assertThat(priorities(operator, 2))
                 .isNotEmpty()
                 .containsOnly(107); // The priority is the sum of the one for misplaced objects and the pool's own.
-        String waiting = aGroupThatWaits(operator, "recovery");
+        String waiting = aWaitingPg(operator, "recovery");
         assertThat(operator.explain(waiting)).contains("'ceph pg force-recovery " + waiting + "' gives it priority");
         operator.ceph("pg force-recovery " + waiting);
         operator.await(waiting, "recovering", s -> s.contains("recovering+forced_recovery"));
         operator.ceph("pg cancel-force-recovery " + waiting);
         operator.await(waiting, "as the others", s -> !s.contains("forced"));
-        String scanning = aGroupThatWaits(operator, "backfill");
+        String scanning = aWaitingPg(operator, "backfill");
         operator.ceph("pg force-backfill " + scanning);
         operator.await(scanning, "backfilling", s -> s.contains("backfilling+forced_backfill"));
         operator.ceph("pg cancel-force-backfill " + scanning);
         operator.await(scanning, "as the others", s -> !s.contains("forced"));
-        Way.CONFIG_SET.set(operator, "osd_max_backfills", "8");
+        OptionChangeMethod.CONFIG_SET.set(operator, "osd_max_backfills", "8");
         Await.that("more at a time", () -> Long.toString(moving(operator)), n -> Long.parseLong(n) > OSDS);
         assertThat(operator.ceph("pg stat")).contains("objects misplaced");
     }
 
-    private static void progress(Operator operator) {
+    private static void progress(ClusterAdmin operator) {
         Await.that(
                 "the events of what goes on",
                 () -> operator.json("progress json").path("events").toString(),
@@ -171,7 +172,7 @@ class RecoveryLimitsTest {
         assertThat(operator.ceph("-s")).contains("Global Recovery Event");
     }
 
-    private static void flags(Operator operator) {
+    private static void flags(ClusterAdmin operator) {
         operator.ceph("osd set norecover");
         operator.ceph("osd set nobackfill");
         operator.ceph("osd in 3");
@@ -191,7 +192,7 @@ class RecoveryLimitsTest {
         operator.awaitClean();
     }
 
-    private static String first(Operator operator, int pool, String state) {
+    private static String first(ClusterAdmin operator, int pool, String state) {
         return operator.states().entrySet().stream()
                 .filter(e -> e.getKey().startsWith(pool + ".") && e.getValue().contains(state))
                 .map(e -> e.getKey())
@@ -199,7 +200,7 @@ class RecoveryLimitsTest {
                 .orElse("");
     }
 
-    private static int underWay(Operator operator) {
+    private static int inFlight(ClusterAdmin operator) {
         return operator.json("daemon osd.0 query 1.0")
                 .findPath("recovery_progress")
                 .path("recovering")
@@ -208,27 +209,27 @@ class RecoveryLimitsTest {
 
     /** Suspends the OSD that receives the objects, so that the operations stay in progress. */
     @Test
-    void moreObjectsAreUnderWayAsSoonAsMoreMayBe() throws Exception {
+    void moreObjectsAreInFlightOnceTheLimitIsRaised() throws Exception {
         try (VstartCluster cluster = VstartCluster.start("--osds", "2")) {
-            Operator operator = new Operator(cluster);
+            ClusterAdmin operator = new ClusterAdmin(cluster);
             operator.ceph("osd set-require-min-compat-client luminous");
             operator.createPool("one", 1, 2, 1);
             operator.ceph("osd pg-upmap 1.0 0 1");
             operator.awaitClean();
             operator.kill(1);
             operator.writeObjects("one", 60);
-            Way.CONFIG_SET.set(operator, "osd_recovery_max_active", "1");
-            Way.CONFIG_SET.set(operator, "osd_recovery_sleep", "600");
+            OptionChangeMethod.CONFIG_SET.set(operator, "osd_recovery_max_active", "1");
+            OptionChangeMethod.CONFIG_SET.set(operator, "osd_recovery_sleep", "600");
             operator.start(1);
             operator.await("1.0", "recovering", s -> s.contains("recovering"));
             operator.ceph("osd set nodown");
             cluster.signal("osd.1", "STOP");
-            Way.CONFIG_SET.set(operator, "osd_recovery_sleep", "0");
-            Await.that("one in flight", () -> "" + underWay(operator), "1"::equals);
-            Way.CONFIG_SET.set(operator, "osd_recovery_max_active", "5");
-            Await.that("five in flight", () -> "" + underWay(operator), "5"::equals);
+            OptionChangeMethod.CONFIG_SET.set(operator, "osd_recovery_sleep", "0");
+            Await.that("one in flight", () -> "" + inFlight(operator), "1"::equals);
+            OptionChangeMethod.CONFIG_SET.set(operator, "osd_recovery_max_active", "5");
+            Await.that("five in flight", () -> "" + inFlight(operator), "5"::equals);
             operator.ceph("tell osd.0 config set osd_recovery_max_active 7");
-            Await.that("seven in flight", () -> "" + underWay(operator), "7"::equals);
+            Await.that("seven in flight", () -> "" + inFlight(operator), "7"::equals);
             cluster.signal("osd.1", "CONT");
             operator.awaitClean();
             operator.verifyObjects("one");

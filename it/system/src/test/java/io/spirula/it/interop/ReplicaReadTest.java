@@ -26,11 +26,11 @@ class ReplicaReadTest {
             """;
 
     @Test
-    void balancedAndLocalizedReadsAreAnswered(@TempDir Path folder) {
-        StockCeph.require();
+    void balancedAndLocalizedReadsAreAnswered(@TempDir Path directory) {
+        UpstreamCeph.require();
         try (InProcessCluster cluster = InProcessCluster.builder().osds(3).start();
                 Rados rados = cluster.connect()) {
-            String conf = cluster.writeConf(folder).toString();
+            String conf = cluster.writeConf(directory).toString();
             Shell shell = new Shell(Map.of("CEPH_CONF", conf));
             shell.run("ceph", "osd", "pool", "create", "P", "16", "16").ok();
             for (int i = 0; i < 20; i++) {

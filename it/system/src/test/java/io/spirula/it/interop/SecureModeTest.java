@@ -26,8 +26,8 @@ class SecureModeTest {
             "ms_mon_client_mode");
 
     @BeforeAll
-    static void stock() {
-        StockCeph.require();
+    static void upstream() {
+        UpstreamCeph.require();
     }
 
     @Test

@@ -30,14 +30,14 @@ import org.junit.jupiter.api.Test;
 class SnapshotsTest {
     private static final Bytes OBJECT = Bytes.of("object");
 
-    private static StockCluster stock;
+    private static UpstreamCluster upstream;
     private static Rados rados;
 
     @BeforeAll
     static void start() throws IOException {
-        StockCeph.require();
-        stock = StockCluster.start();
-        rados = Rados.builder().conf(stock.conf()).connect();
+        UpstreamCeph.require();
+        upstream = UpstreamCluster.start();
+        rados = Rados.builder().conf(upstream.conf()).connect();
     }
 
     @AfterAll
@@ -45,8 +45,8 @@ class SnapshotsTest {
         if (rados != null) {
             rados.close();
         }
-        if (stock != null) {
-            stock.close();
+        if (upstream != null) {
+            upstream.close();
         }
     }
 
@@ -139,7 +139,8 @@ class SnapshotsTest {
     private static String ours(String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream printed = new PrintStream(out, true, StandardCharsets.UTF_8);
-        String[] all = Stream.concat(Stream.of("-c", stock.conf().toString(), "-p", "commands"), Stream.of(arguments))
+        String[] all = Stream.concat(
+                        Stream.of("-c", upstream.conf().toString(), "-p", "commands"), Stream.of(arguments))
                 .toArray(String[]::new);
         int code = RadosCommand.run(all, Map.of(), InputStream.nullInputStream(), printed, printed);
         return out.toString(StandardCharsets.UTF_8) + "exit " + code;
@@ -148,7 +149,7 @@ class SnapshotsTest {
     private static String theirs(String... arguments) {
         List<String> all = Stream.concat(Stream.of("/usr/bin/rados", "-p", "commands"), Stream.of(arguments))
                 .toList();
-        Shell.Result result = stock.shell().run(all);
+        Shell.Result result = upstream.shell().run(all);
         // On a slow machine, the upstream client logs lines that begin with the time.
         String errors = result.err().replaceAll("(?m)^\\d{4}-\\d\\d-\\d\\dT.*\n+", "");
         // Ceph 20 adds the newest snapshot of an object to the output of listsnaps.
@@ -157,7 +158,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void theCommandRadosShowsSnapshotsAsStocksDoes() {
+    void theCommandRadosShowsSnapshotsAsUpstreamsDoes() {
         IoCtx io = newPool("commands");
         assertThat(ours("lssnap")).isEqualTo("0 snaps\nexit 0").isEqualTo(theirs("lssnap"));
         io.writeFull(OBJECT, Bytes.of("0123456789"));

@@ -41,7 +41,7 @@ class StriperTest {
 
     @BeforeAll
     static void start() {
-        StockCeph.require();
+        UpstreamCeph.require();
         cluster = InProcessCluster.builder().osds(1).start();
         conf = cluster.writeConf(temp);
         rados = cluster.connect();
@@ -60,22 +60,22 @@ class StriperTest {
         return rados.ioCtx(name);
     }
 
-    private static Shell.Result stock(String pool, String... arguments) {
+    private static Shell.Result upstream(String pool, String... arguments) {
         List<String> command =
                 new ArrayList<>(List.of("/usr/bin/rados", "-c", conf.toString(), "-p", pool, "--striper"));
         command.addAll(List.of(arguments));
         return new Shell(Map.of()).run(command);
     }
 
-    private static byte[] stockReads(String pool, String object) throws IOException {
+    private static byte[] upstreamReads(String pool, String object) throws IOException {
         Path file = temp.resolve("read-" + pool);
-        stock(pool, "get", object, file.toString()).ok();
+        upstream(pool, "get", object, file.toString()).ok();
         return Files.readAllBytes(file);
     }
 
-    private static void stockWrites(String pool, String object, byte[] data) throws IOException {
+    private static void upstreamWrites(String pool, String object, byte[] data) throws IOException {
         Path file = Files.write(temp.resolve("written-" + pool), data);
-        stock(pool, "put", object, file.toString()).ok();
+        upstream(pool, "put", object, file.toString()).ok();
     }
 
     private static byte[] random(int size) {
@@ -89,12 +89,12 @@ class StriperTest {
     }
 
     @Test
-    void ourClientReadsTruncatesAndRemovesWhatStockWrote() throws IOException {
+    void ourClientReadsTruncatesAndRemovesWhatUpstreamWrote() throws IOException {
         IoCtx io = newPool("theirs");
         Striper striper = io.striper();
         Bytes object = Bytes.of("film");
         byte[] data = random(9_000 * KIB + 1);
-        stockWrites("theirs", "film", data);
+        upstreamWrites("theirs", "film", data);
         assertThat(striper.size(object)).isEqualTo(data.length);
         assertThat(readAll(striper, object)).isEqualTo(data);
         assertThat(striper.read(object, 4_000 * KIB, 200 * KIB).toArray())
@@ -103,7 +103,7 @@ class StriperTest {
 
         striper.truncate(object, 5_000 * KIB);
         striper.truncate(object, 6_000 * KIB);
-        assertThat(stockReads("theirs", "film"))
+        assertThat(upstreamReads("theirs", "film"))
                 .isEqualTo(Arrays.copyOf(Arrays.copyOf(data, 5_000 * KIB), 6_000 * KIB));
         striper.remove(object);
         assertThat(io.objects()).isEmpty();
@@ -112,7 +112,7 @@ class StriperTest {
     }
 
     @Test
-    void stockReadsTruncatesAndRemovesWhatOurClientWrote() throws IOException {
+    void upstreamReadsTruncatesAndRemovesWhatOurClientWrote() throws IOException {
         IoCtx io = newPool("ours");
         Striper striper = io.striper(new StripeLayout(64 * KIB, 3, 128 * KIB));
         Bytes object = Bytes.of("film");
@@ -122,19 +122,19 @@ class StriperTest {
         byte[] expected = Arrays.copyOf(Arrays.copyOf(data, 100 * KIB), 500 * KIB + 16);
         System.arraycopy(Bytes.of("hole before this").toArray(), 0, expected, 500 * KIB, 16);
         assertThat(readAll(striper, object)).isEqualTo(expected);
-        assertThat(stockReads("ours", "film")).isEqualTo(expected);
+        assertThat(upstreamReads("ours", "film")).isEqualTo(expected);
 
         striper.write(object, 0, Bytes.wrap(data));
-        assertThat(stockReads("ours", "film")).isEqualTo(data);
-        assertThat(stock("ours", "ls").ok().out()).isEqualTo("film\n");
-        stock("ours", "truncate", "film", String.valueOf(300 * KIB)).ok();
+        assertThat(upstreamReads("ours", "film")).isEqualTo(data);
+        assertThat(upstream("ours", "ls").ok().out()).isEqualTo("film\n");
+        upstream("ours", "truncate", "film", String.valueOf(300 * KIB)).ok();
         assertThat(readAll(striper, object)).isEqualTo(Arrays.copyOf(data, 300 * KIB));
         byte[] other = random(700 * KIB);
-        stockWrites("ours", "film", other);
+        upstreamWrites("ours", "film", other);
         assertThat(readAll(striper, object)).isEqualTo(other);
         striper.truncate(object, 0);
         assertThat(io.objects()).hasSize(1);
-        stock("ours", "rm", "film").ok();
+        upstream("ours", "rm", "film").ok();
         assertThat(io.objects()).isEmpty();
     }
 
@@ -147,14 +147,14 @@ class StriperTest {
         Bytes first = Bytes.of("film.0000000000000000");
         LockRequest lock = LockRequest.of("striper.lock");
         try (HeldLock removal = io.holdExclusive(first, lock)) {
-            assertThat(stock("locked", "get", "film", "-").code()).isNotZero();
+            assertThat(upstream("locked", "get", "film", "-").code()).isNotZero();
             assertThatThrownBy(() -> striper.read(object, 0, 4)).hasMessageStartingWith("EBUSY");
             assertThatThrownBy(() -> striper.write(object, 0, Bytes.of("new"))).hasMessageStartingWith("EBUSY");
             removal.check();
         }
         try (HeldLock read = io.holdShared(first, lock.withTag("Tag"))) {
             assertThat(striper.read(object, 0, 4)).isEqualTo(Bytes.of("data"));
-            assertThat(stock("locked", "truncate", "film", "1").code()).isNotZero();
+            assertThat(upstream("locked", "truncate", "film", "1").code()).isNotZero();
             assertThatThrownBy(() -> striper.remove(object)).hasMessageStartingWith("EBUSY");
             read.check();
         }

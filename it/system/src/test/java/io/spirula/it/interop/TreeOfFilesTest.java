@@ -48,8 +48,8 @@ class TreeOfFilesTest {
     private final SortedMap<String, String> sums = new TreeMap<>();
 
     @BeforeAll
-    static void stock() {
-        StockCeph.require();
+    static void upstream() {
+        UpstreamCeph.require();
     }
 
     @Test
@@ -62,16 +62,16 @@ class TreeOfFilesTest {
             try (Rados rados = RadosInternals.connect(config)) {
                 rados.createPool("stock");
                 rados.createPool("ours");
-                putByStock(cluster, tree, names);
-                IoCtx byStock = rados.ioCtx("stock");
+                putByUpstream(cluster, tree, names);
+                IoCtx byUpstream = rados.ioCtx("stock");
                 for (String name : names) {
-                    assertThat(sumByUs(byStock, name)).as(name).isEqualTo(sums.get(name));
+                    assertThat(sumByUs(byUpstream, name)).as(name).isEqualTo(sums.get(name));
                 }
             }
             List<String> acknowledged = putByUsUntilTheCut(cluster, config, tree, names);
             cluster.vstart("start");
-            assertThat(sumsByStock(cluster, "ours", acknowledged)).isEqualTo(expected(acknowledged));
-            assertThat(sumsByStock(cluster, "stock", names)).isEqualTo(expected(names));
+            assertThat(sumsByUpstream(cluster, "ours", acknowledged)).isEqualTo(expected(acknowledged));
+            assertThat(sumsByUpstream(cluster, "stock", names)).isEqualTo(expected(names));
         }
     }
 
@@ -104,7 +104,7 @@ class TreeOfFilesTest {
         sums.put(name, HexFormat.of().formatHex(sha256().digest(contents)));
     }
 
-    private static void putByStock(VstartCluster cluster, Path tree, List<String> names) throws IOException {
+    private static void putByUpstream(VstartCluster cluster, Path tree, List<String> names) throws IOException {
         List<String> byRados = new ArrayList<>(names.subList(0, BY_RADOS));
         byRados.add("large");
         for (String name : byRados) {
@@ -178,7 +178,8 @@ class TreeOfFilesTest {
         return some;
     }
 
-    private Map<String, String> sumsByStock(VstartCluster cluster, String pool, List<String> names) throws IOException {
+    private Map<String, String> sumsByUpstream(VstartCluster cluster, String pool, List<String> names)
+            throws IOException {
         SortedMap<String, String> found = new TreeMap<>();
         python(cluster, pool, names, "sums").lines().forEach(line -> {
             int space = line.indexOf(' ');
@@ -212,7 +213,7 @@ class TreeOfFilesTest {
     }
 
     @Test
-    void anObjectHoldsAsMuchAsStocks() throws Exception {
+    void anObjectHoldsAsMuchAsUpstreams() throws Exception {
         Path more = temp.resolve("more");
         try (VstartCluster cluster = VstartCluster.start("--auth", "none")) {
             Shell shell = cluster.shell();

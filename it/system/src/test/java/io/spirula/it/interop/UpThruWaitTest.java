@@ -15,18 +15,18 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTier
 class UpThruWaitTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void aPrimaryWithoutMonitorsWaitsForThemToNoteThatItIsAlive() throws Exception {
-        StockCeph.require();
+        UpstreamCeph.require();
         try (VstartCluster cluster = VstartCluster.start("--osds", "3")) {
-            Operator operator = new Operator(cluster);
+            ClusterAdmin operator = new ClusterAdmin(cluster);
             operator.ceph("osd set-require-min-compat-client luminous");
             operator.createPool("waiting", 1, 3, 1);
             operator.ceph("osd pg-upmap 1.0 0 1 2");
             operator.await("1.0", "clean", s -> s.startsWith("active+clean"));
-            Path text = Files.writeString(folder.resolve("text"), "before");
+            Path text = Files.writeString(directory.resolve("text"), "before");
             operator.rados("-p waiting put object " + text);
 
             cluster.signal("osd.0", "STOP"); // The OSD then has no request to the monitors when they are stopped.
@@ -50,7 +50,7 @@ class UpThruWaitTest {
             cluster.vstart("start", "mon.a");
             operator.await("1.0", "serving", s -> s.startsWith("active+undersized"));
             operator.rados("-p waiting put another " + text);
-            Path got = folder.resolve("got");
+            Path got = directory.resolve("got");
             operator.rados("-p waiting get object " + got);
             assertThat(got).hasContent("before");
             operator.start(2);

@@ -1,7 +1,7 @@
 package io.spirula.it.interop;
 
 import io.spirula.testing.FreePorts;
-import io.spirula.tools.vstart.Folders;
+import io.spirula.tools.vstart.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,16 +19,17 @@ public final class VstartCluster implements AutoCloseable {
     private static final int MOST_MONITORS = 5;
     private static final int DAEMON_PORTS = 64;
 
-    private final Path folder;
+    private final Path directory;
     private final Shell shell;
     private final String daemonOptions;
     /** If another cluster took the port of a killed OSD, no refused connection would show that the OSD has ended. */
     private final int firstDaemonPort = FreePorts.row(DAEMON_PORTS);
 
-    private VstartCluster(Path folder, String daemonOptions) {
+    private VstartCluster(Path directory, String daemonOptions) {
         this.daemonOptions = daemonOptions;
-        this.folder = folder;
-        this.shell = new Shell(Map.of("CEPH_CONF", folder.resolve("ceph.conf").toString()));
+        this.directory = directory;
+        this.shell =
+                new Shell(Map.of("CEPH_CONF", directory.resolve("ceph.conf").toString()));
     }
 
     public static VstartCluster start(String... options) throws IOException {
@@ -63,7 +64,7 @@ public final class VstartCluster implements AutoCloseable {
     public Shell.Result vstart(String... words) {
         List<String> command = new ArrayList<>(List.of(BIN.resolve("vstart").toString()));
         command.addAll(List.of(words));
-        command.addAll(List.of("--dir", folder.toString()));
+        command.addAll(List.of("--dir", directory.toString()));
         String options = "--osd_class=ssd --ms_bind_port_min=%d --ms_bind_port_max=%d"
                 .formatted(firstDaemonPort, firstDaemonPort + DAEMON_PORTS - 1);
         return new Shell(Map.of("CEPH_ARGS", (options + " " + daemonOptions).strip()))
@@ -71,12 +72,12 @@ public final class VstartCluster implements AutoCloseable {
                 .ok();
     }
 
-    public Path folder() {
-        return folder;
+    public Path directory() {
+        return directory;
     }
 
     public Path conf() {
-        return folder.resolve("ceph.conf");
+        return directory.resolve("ceph.conf");
     }
 
     /** Returns a shell whose programs use this cluster through CEPH_CONF. */
@@ -87,7 +88,7 @@ public final class VstartCluster implements AutoCloseable {
     /** Kills daemons, like a power failure. */
     public void kill(String... daemons) throws IOException {
         for (String daemon : daemons) {
-            DaemonProcess.of(folder, daemon).kill();
+            DaemonProcess.of(directory, daemon).kill();
         }
     }
 
@@ -97,18 +98,18 @@ public final class VstartCluster implements AutoCloseable {
     }
 
     public String pid(String daemon) throws IOException {
-        return Long.toString(DaemonProcess.of(folder, daemon).pid());
+        return Long.toString(DaemonProcess.of(directory, daemon).pid());
     }
 
     @Override
     public void close() {
-        if (Files.exists(folder.resolve("ceph.conf"))) {
-            new Shell(Map.of()).run(BIN.resolve("vstart").toString(), "destroy", "--dir", folder.toString());
+        if (Files.exists(directory.resolve("ceph.conf"))) {
+            new Shell(Map.of()).run(BIN.resolve("vstart").toString(), "destroy", "--dir", directory.toString());
         }
         try {
-            if (!Files.exists(folder.resolve("ceph.conf"))) {
-                Folders.delete(folder);
-                Files.delete(folder.getParent());
+            if (!Files.exists(directory.resolve("ceph.conf"))) {
+                Directories.delete(directory);
+                Files.delete(directory.getParent());
             }
         } catch (IOException e) {
             throw new AssertionError(e);

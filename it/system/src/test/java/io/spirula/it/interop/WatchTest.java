@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 @SystemTier
 class WatchTest {
     @Test
-    void stockClientsGoOnWatchingWhenPrimariesDieAndComeBack() throws Exception {
-        StockCeph.require();
+    void upstreamClientsGoOnWatchingWhenPrimariesDieAndComeBack() throws Exception {
+        UpstreamCeph.require();
         try (VstartCluster cluster = VstartCluster.start("--osds", "3")) {
             Shell shell = cluster.shell();
             shell.run("ceph", "osd", "pool", "create", "P", "4", "4").ok();
@@ -25,7 +25,7 @@ class WatchTest {
                                     cluster.conf().toString(),
                                     "P",
                                     VstartCluster.BIN.resolve("vstart").toString(),
-                                    cluster.folder().toString())
+                                    cluster.directory().toString())
                             .ok()
                             .out())
                     .isEqualTo("answered\nprimary_dies\nsilent_clients\n");

@@ -3,7 +3,7 @@ package io.spirula.it.kernel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import java.io.IOException;
@@ -26,7 +26,7 @@ class KernelClientsTest {
 
     @Test
     void theKernelMountsAFileSystemAndMapsAnImageWithoutAWarning() throws IOException {
-        StockCeph.require(
+        UpstreamCeph.require(
                 List.of(
                         "/usr/bin/qemu-system-x86_64",
                         "/usr/bin/rbd",
@@ -40,7 +40,7 @@ class KernelClientsTest {
             String key = shell.run(CEPH, "fs", "authorize", "a", "client.reader", "/", "r", "/many", "rw")
                     .ok()
                     .out();
-            Path keyring = cluster.folder().resolve("keyring");
+            Path keyring = cluster.directory().resolve("keyring");
             Files.writeString(keyring, key, StandardOpenOption.APPEND);
             shell.run(CEPH, "osd", "pool", "create", "images", "8").ok();
             shell.run("rbd", "create", "--size", "8M", "images/disk").ok();

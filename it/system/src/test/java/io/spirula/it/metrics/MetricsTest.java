@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.common.config.HostName;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.testing.FreePorts;
@@ -49,7 +49,7 @@ class MetricsTest {
     private static final String KEY = "ABCDEFGHIJ0123456789";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final int managerPort = FreePorts.one();
     private final int gatewayPort = FreePorts.one();
@@ -58,7 +58,7 @@ class MetricsTest {
 
     @BeforeAll
     static void packages() {
-        StockCeph.require(
+        UpstreamCeph.require(
                 List.of(
                         "/usr/bin/prometheus",
                         "/usr/bin/promtool",
@@ -94,7 +94,7 @@ class MetricsTest {
                         () -> ceph(cluster, "mgr", "services"),
                         out -> out.contains("http://127.0.0.1:" + managerPort));
                 useGateway();
-                try (Prometheus prometheus = new Prometheus(configuration(), folder)) {
+                try (Prometheus prometheus = new Prometheus(configuration(), directory)) {
                     Await.that("ready", () -> Boolean.toString(prometheus.isReady()), "true"::equals);
                     check(cluster, prometheus);
                 }
@@ -190,7 +190,8 @@ class MetricsTest {
     private Process start(String... command) throws IOException {
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(Files.createTempFile(folder, "process", ".log").toFile())
+                .redirectOutput(
+                        Files.createTempFile(directory, "process", ".log").toFile())
                 .start();
     }
 
@@ -235,7 +236,7 @@ class MetricsTest {
                 .replace("10.0.0.1:9926", "127.0.0.1:" + gatewayMetricsPort)
                 .replace("10.0.0.1:9100", "127.0.0.1:" + nodePort)
                 .replace("host1", HostName.brief());
-        return Files.writeString(folder.resolve("prometheus.yml"), text);
+        return Files.writeString(directory.resolve("prometheus.yml"), text);
     }
 
     /** Checks that {@code promtool} complains about nothing but Ceph's names, on the pages of all daemons. */
@@ -247,7 +248,7 @@ class MetricsTest {
         }
         assertThat(pages).hasSize(6);
         for (String page : pages) {
-            Path copy = Files.write(folder.resolve("page"), read("http://" + page + "/metrics"));
+            Path copy = Files.write(directory.resolve("page"), read("http://" + page + "/metrics"));
             Shell.Result result = new Shell(Map.of()).run("sh", "-c", "promtool check metrics < " + copy);
             assertThat(result.err().lines())
                     .as(page)
@@ -271,7 +272,7 @@ class MetricsTest {
         Set<String> found = new TreeSet<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(DASHBOARDS, "*.json")) {
             for (Path file : files) {
-                for (Dashboard.Query query : new Dashboard(file, prometheus).queries()) {
+                for (GrafanaDashboard.Query query : new GrafanaDashboard(file, prometheus).queries()) {
                     boolean isOfHost =
                             !query.text().contains("ceph_") || query.text().contains("ceph_disk_occupation");
                     if (!prometheus.hasData(query.text()) && !isOfHost) {

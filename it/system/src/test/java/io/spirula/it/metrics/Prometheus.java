@@ -25,15 +25,15 @@ final class Prometheus implements AutoCloseable {
     private final int port = FreePorts.one();
     private final Process process;
 
-    /** @param folder an empty directory for the data */
-    Prometheus(Path configuration, Path folder) throws IOException {
+    /** @param directory an empty directory for the data */
+    Prometheus(Path configuration, Path directory) throws IOException {
         process = new ProcessBuilder(
                         "prometheus",
                         "--config.file=" + configuration,
-                        "--storage.tsdb.path=" + folder.resolve("data"),
+                        "--storage.tsdb.path=" + directory.resolve("data"),
                         "--web.listen-address=127.0.0.1:" + port)
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("log").toFile())
+                .redirectOutput(directory.resolve("log").toFile())
                 .start();
     }
 

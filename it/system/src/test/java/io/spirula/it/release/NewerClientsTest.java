@@ -3,7 +3,7 @@ package io.spirula.it.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.it.tier.UpstreamRelease;
@@ -20,7 +20,7 @@ class NewerClientsTest {
 
     @Test
     void theyAdministerAndUseObjectsImagesAndFiles() throws IOException {
-        StockCeph.require(UpstreamRelease.NEWER);
+        UpstreamCeph.require(UpstreamRelease.NEWER);
         try (VstartCluster cluster = VstartCluster.start("--osds", "1", "--mds", "1", "--objectstore", "memory")) {
             String conf = cluster.conf().toString();
             Shell shell = new Shell(Map.of("CEPH_CONF", conf), UpstreamRelease.NEWER);

@@ -11,8 +11,8 @@ import io.spirula.common.types.PgId;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.DaemonRun;
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
-import io.spirula.it.interop.StockCluster;
+import io.spirula.it.interop.UpstreamCeph;
+import io.spirula.it.interop.UpstreamCluster;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.it.tier.UpstreamRelease;
@@ -41,13 +41,13 @@ class NewerClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Bytes OBJECT = Bytes.of("object");
 
-    private static StockCluster cluster;
+    private static UpstreamCluster cluster;
     private static Rados rados;
 
     @BeforeAll
     static void start() throws IOException {
-        StockCeph.require(UpstreamRelease.NEWER);
-        cluster = StockCluster.start(UpstreamRelease.NEWER, 3, "paxos propose interval = 0.05");
+        UpstreamCeph.require(UpstreamRelease.NEWER);
+        cluster = UpstreamCluster.start(UpstreamRelease.NEWER, 3, "paxos propose interval = 0.05");
         rados = Rados.builder().conf(cluster.conf()).connect();
     }
 
@@ -198,7 +198,7 @@ class NewerClusterTest {
 
     @Test
     void theGatewayCreatesItsPoolsAndServesAnObject() throws Exception {
-        StockCeph.require(List.of("/usr/bin/curl"), "curl");
+        UpstreamCeph.require(List.of("/usr/bin/curl"), "curl");
         ceph("config set global mon_max_pg_per_osd 1000");
         String admin = VstartCluster.BIN.resolve("radosgw-admin").toString();
         cluster.shell()

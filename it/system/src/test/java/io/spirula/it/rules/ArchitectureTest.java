@@ -7,10 +7,10 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static io.spirula.it.rules.Forbidden.BE_PUBLIC_AND_MUTABLE;
-import static io.spirula.it.rules.Forbidden.DRAW_RANDOM_NUMBERS;
-import static io.spirula.it.rules.Forbidden.READ_A_CLOCK;
-import static io.spirula.it.rules.Forbidden.USE_THREADS;
+import static io.spirula.it.rules.ForbiddenConditions.BE_PUBLIC_AND_MUTABLE;
+import static io.spirula.it.rules.ForbiddenConditions.DRAW_RANDOM_NUMBERS;
+import static io.spirula.it.rules.ForbiddenConditions.READ_A_CLOCK;
+import static io.spirula.it.rules.ForbiddenConditions.USE_THREADS;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -58,10 +58,10 @@ class ArchitectureTest {
             // The programs, and the threads and processes that only they start. The simulator runs the rest of a
             // daemon.
             .and(not(HasName.Predicates.nameMatching(
-                    ".*\\.daemon\\.(\\w+Main|MonCreation|CommitThread|HookProcess)(\\$.*)?")))
+                    ".*\\.daemon\\.(\\w+Main|MonMkfs|CommitThread|CrushLocationHookProcess)(\\$.*)?")))
             // The manager's blocking clients, and the lock of a page that the threads of requests share.
             .and(not(resideInAPackage("io.spirula.mgr..client..")))
-            .and(not(HasName.Predicates.nameMatching("io\\.spirula\\.mgr\\.prometheus\\.SharedPage")))
+            .and(not(HasName.Predicates.nameMatching("io\\.spirula\\.mgr\\.prometheus\\.MetricsResponseCache")))
             // The real devices of the stores. The simulator has others.
             .and(not(resideInAPackage("io.spirula.osd.store.rocks..")))
             .and(not(HasName.Predicates.nameMatching("io\\.spirula\\.mon\\.store\\.Rocks.*")))

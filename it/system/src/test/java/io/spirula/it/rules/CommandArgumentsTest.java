@@ -3,7 +3,7 @@ package io.spirula.it.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.command.CommandSpec;
-import io.spirula.common.command.NoEffect;
+import io.spirula.common.command.IgnoredArguments;
 import io.spirula.mgr.daemon.MgrDaemon;
 import io.spirula.mon.daemon.MonDaemon;
 import java.io.IOException;
@@ -168,7 +168,7 @@ class CommandArgumentsTest {
                 .filter(a -> !a.required()
                         || !a.attributes().getOrDefault("strings", "").matches("[^|]+")) // Else a fixed word.
                 .map(argument -> argument.name())
-                .filter(name -> !NoEffect.isListed(spec.prefix(), name)
+                .filter(name -> !IgnoredArguments.isListed(spec.prefix(), name)
                         && !spec.prefix().matches(FIXED_ANSWER))
 
                 // A confirmation that is not needed has its effect: the command runs.
@@ -180,7 +180,7 @@ class CommandArgumentsTest {
     @Test
     void theMonitorsAndTheManagerReadEveryArgument() throws IOException {
         Set<String> ofVolumes = constants(methods.keySet().stream()
-                .filter(m -> m.owner.matches(".*/(mgr/volumes/.*|mon/fs/(SubvolumeKeys|VolumePools))"))
+                .filter(m -> m.owner.matches(".*/(mgr/volumes/.*|mon/fs/(SubvolumeAuthCommands|VolumePoolRenamer))"))
                 .collect(Collectors.toSet()));
         List<String> ignored = new ArrayList<>();
         List<String> lines = new ArrayList<>();
@@ -231,7 +231,7 @@ class CommandArgumentsTest {
                                             Stream.ofNullable(a.attributes().get("strings")))
                                     .flatMap(Pattern.compile("\\|")::splitAsStream))
                             .isNotEmpty()
-                            .allMatch(name -> name.matches(honored) != NoEffect.isListed(spec.prefix(), name));
+                            .allMatch(name -> name.matches(honored) != IgnoredArguments.isListed(spec.prefix(), name));
                 });
     }
 

@@ -96,12 +96,12 @@ class SourcesTest {
         return found;
     }
 
-    private static List<Path> filesMatching(String folder, Pattern pattern) throws IOException {
+    private static List<Path> filesMatching(String directory, Pattern pattern) throws IOException {
         List<Path> found = new ArrayList<>();
         for (Path file : SourceFormat.sources(CHECKOUT)) {
             boolean self = file.endsWith("SourcesTest.java");
             if (!self
-                    && file.toString().contains(folder)
+                    && file.toString().contains(directory)
                     && pattern.matcher(Files.readString(file)).find()) {
                 found.add(CHECKOUT.relativize(file));
             }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * verify} runs them, several classes at a time in separate JVMs.
  */
 @Tag("system")
-@ExtendWith(OwnSession.class)
+@ExtendWith(SetsidExtension.class)
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface SystemTier {}

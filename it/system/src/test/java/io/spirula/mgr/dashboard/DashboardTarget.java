@@ -1,7 +1,7 @@
 package io.spirula.mgr.dashboard;
 
-import io.spirula.common.admin.http.PageRequest;
-import io.spirula.common.admin.http.PageResponse;
+import io.spirula.common.admin.http.HttpServerRequest;
+import io.spirula.common.admin.http.HttpServerResponse;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.it.fuzz.FuzzTarget;
 import io.spirula.it.fuzz.TextRequest;
@@ -16,13 +16,13 @@ public final class DashboardTarget {
 
     @SuppressWarnings("NullAway") // Routes without a login use neither the accounts nor the monitor.
     public static FuzzTarget create() {
-        Routes routes = new Routes();
+        RouteTable routes = new RouteTable();
         routes.post("/api/auth", "", call -> call.text("username"))
-                .required("username", Parameter.Type.STRING, "")
-                .required("password", Parameter.Type.STRING, "");
-        Route typed =
+                .required("username", RouteParameter.Type.STRING, "")
+                .required("password", RouteParameter.Type.STRING, "");
+        ApiRoute typed =
                 routes.put("/api/types/{STRING}", "", call -> call.arguments().toString());
-        for (Parameter.Type type : Parameter.Type.values()) {
+        for (RouteParameter.Type type : RouteParameter.Type.values()) {
             typed.optional(type.name(), type, "");
         }
         ManagementApi api = new ManagementApi(routes.all(), null, null);
@@ -33,7 +33,7 @@ public final class DashboardTarget {
                 "PUT /api/types/a?INTEGER=1\nAuthorization: Bearer a\nAccept: application/vnd.ceph.api.v1.0+json");
         return FuzzTarget.ofText(List.of(), seeds, text -> {
             TextRequest request = TextRequest.parse(text);
-            PageResponse response = api.handle(new PageRequest(
+            HttpServerResponse response = api.handle(new HttpServerRequest(
                     request.method(),
                     request.path(),
                     request.query(),

@@ -17,7 +17,7 @@ import java.util.function.Function;
 public record TypedCommand(String json, boolean forManager, boolean changes) {
     /** Splits a line into words as a shell does, with quotes and backslashes. */
     public static List<String> words(String line) {
-        return Interpreter.words(line);
+        return InteractiveShell.words(line);
     }
 
     /**
@@ -34,7 +34,7 @@ public record TypedCommand(String json, boolean forManager, boolean changes) {
     private static TypedCommand of(List<CommandSignature> signatures, List<String> words) {
         ByteArrayOutputStream complaints = new ByteArrayOutputStream();
         PrintStream err = new PrintStream(complaints, true, StandardCharsets.UTF_8);
-        CommandSearch.Found found = new CommandSearch(signatures, err).find(words);
+        CommandSearch.MatchedCommand found = new CommandSearch(signatures, err).find(words);
         if (found == null) {
             throw new IllegalArgumentException(complaints.toString(StandardCharsets.UTF_8));
         }

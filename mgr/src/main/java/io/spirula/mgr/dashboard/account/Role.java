@@ -1,11 +1,11 @@
 package io.spirula.mgr.dashboard.account;
 
-import static io.spirula.common.control.Refusals.orMissing;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandSpec;
 import io.spirula.common.command.Json;
-import io.spirula.common.control.Answers;
+import io.spirula.common.control.CommandOutputs;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /** A role of a user, with Ceph's name and permissions. Source: dashboard/services/access_control.py. */
 public enum Role {
-    ADMINISTRATOR("administrator", "allows full permissions for all security scopes", EnumSet.allOf(Scope.class), true),
+    ADMINISTRATOR(
+            "administrator",
+            "allows full permissions for all security scopes",
+            EnumSet.allOf(SecurityScope.class),
+            true),
     READ_ONLY(
             "read-only",
             "allows read permission for all security scope except dashboard settings and config-opt",
-            EnumSet.complementOf(EnumSet.of(Scope.DASHBOARD_SETTINGS, Scope.CONFIG_OPT)),
+            EnumSet.complementOf(EnumSet.of(SecurityScope.DASHBOARD_SETTINGS, SecurityScope.CONFIG_OPT)),
             false);
 
     private static final List<String> ALL = List.of("create", "delete", "read", "update");
@@ -31,7 +35,7 @@ public enum Role {
     private static final Set<String> SECRET = Set.of("config", "config-key", "dashboard");
 
     /** A security scope of Ceph's dashboard: the kind of resource to which a permission applies. */
-    public enum Scope {
+    public enum SecurityScope {
         HOSTS,
         CONFIG_OPT,
         POOL,
@@ -58,10 +62,10 @@ public enum Role {
 
     private final String title;
     private final String description;
-    private final Set<Scope> scopes;
+    private final Set<SecurityScope> scopes;
     private final boolean mayChange;
 
-    Role(String title, String description, Set<Scope> scopes, boolean mayChange) {
+    Role(String title, String description, Set<SecurityScope> scopes, boolean mayChange) {
         this.title = title;
         this.description = description;
         this.scopes = scopes;
@@ -79,7 +83,7 @@ public enum Role {
     }
 
     /** Returns whether the role permits reading a security scope, or modifying it if {@code change} is set. */
-    public boolean allows(Scope scope, boolean change) {
+    public boolean allows(SecurityScope scope, boolean change) {
         return scopes.contains(scope) && (mayChange || !change);
     }
 
@@ -102,7 +106,7 @@ public enum Role {
         return Json.object()
                 .put("name", title)
                 .put("description", description)
-                .put("scopes_permissions", Answers.object(permissions()));
+                .put("scopes_permissions", CommandOutputs.object(permissions()));
     }
 
     /**

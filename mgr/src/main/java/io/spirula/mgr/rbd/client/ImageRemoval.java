@@ -1,11 +1,11 @@
 package io.spirula.mgr.rbd.client;
 
-import io.spirula.common.command.Refusal;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.pg.ListWatchersResponse;
 import io.spirula.common.types.Errno;
-import io.spirula.mgr.client.Requests;
+import io.spirula.mgr.client.RadosCalls;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.function.BooleanSupplier;
@@ -26,20 +26,20 @@ final class ImageRemoval {
     private static final int IMAGE_REMOVED = 1;
 
     private final Clock clock;
-    private final DataObjects objects;
-    private final Clones clones = new Clones(this::removeUnusedParent);
+    private final ImageObjectRemover objects;
+    private final CloneDetacher clones = new CloneDetacher(this::removeUnusedParent);
 
     ImageRemoval(Clock clock, BooleanSupplier canceled) {
         this.clock = clock;
-        objects = new DataObjects(canceled);
+        objects = new ImageObjectRemover(canceled);
     }
 
     /**
      * Removes an image by name, as {@code rbd rm} does. Returns false if it does not exist under that name.
      *
-     * @throws Refusal if the image cannot be removed, for example because it has snapshots or watchers
+     * @throws CommandException if the image cannot be removed, for example because it has snapshots or watchers
      */
-    boolean removeNamed(Image image, String name, DoubleConsumer progress) {
+    boolean removeNamed(RbdImage image, String name, DoubleConsumer progress) {
         TrashEntry entry = TrashEntry.of(image);
         if (entry == null ? !image.name().equals(name) : entry.source() != TrashEntry.SOURCE_REMOVING) {
             return false;
@@ -51,57 +51,58 @@ final class ImageRemoval {
     /**
      * Removes an image from the rbd trash. Returns false if it is not there.
      *
-     * @throws Refusal if the image cannot be removed, for example because its deferment has not ended
+     * @throws CommandException if the image cannot be removed, for example because its deferment has not ended
      */
-    boolean removeTrashed(Image image, DoubleConsumer progress) {
+    boolean removeTrashed(RbdImage image, DoubleConsumer progress) {
         TrashEntry entry = TrashEntry.of(image);
         if (entry == null) {
             return false;
         }
         if (clock.now().isBefore(entry.keptUntil())) {
-            throw new Refusal(
+            throw new CommandException(
                     Errno.EPERM, "its deferment ends at " + entry.keptUntil().truncatedTo(ChronoUnit.SECONDS));
         }
         if (entry.state() != TrashEntry.NORMAL && entry.state() != TrashEntry.REMOVING) {
-            throw new Refusal(Errno.EBUSY, "it is being moved to or from the trash");
+            throw new CommandException(Errno.EBUSY, "it is being moved to or from the trash");
         }
         remove(image, () -> markAsRemoving(image, TrashEntry.NORMAL), progress);
         return true;
     }
 
-    /** @param condemn makes the trash list the image as being removed */
-    private void remove(Image image, Runnable condemn, DoubleConsumer progress) {
+    /** @param markRemoving makes the trash list the image as being removed */
+    private void remove(RbdImage image, Runnable markRemoving, DoubleConsumer progress) {
         RbdPool pool = image.pool();
         if (image.exists()) {
-            ImageLock lock = lock(image);
+            ImageExclusiveLock lock = lock(image);
             try (lock) {
                 // The image may have changed before it was locked.
                 checkWatchers(image);
                 checkHeader(image);
                 objects.checkCanceled();
-                condemn.run();
+                markRemoving.run();
                 image.snapshotIds().forEach(snapshot -> removeLeftOver(image, snapshot));
                 objects.removeData(image, progress);
                 if (!image.snapshotIds().isEmpty()) {
-                    throw new Refusal(Errno.ENOTEMPTY, "it got a snapshot while it was being removed");
+                    throw new CommandException(Errno.ENOTEMPTY, "it got a snapshot while it was being removed");
                 }
                 clones.detach(image);
                 pool.remove(image.header());
             }
         } else {
-            condemn.run();
+            markRemoving.run();
         }
         objects.removeJournal(image);
-        pool.remove(image.objectMap(Image.HEAD));
-        Requests.ifExists(() -> pool.change(TrashEntry.OBJECT, "trash_remove", in -> in.string(image.id())));
-        pool.announce(TrashEntry.OBJECT, 1, out -> out.u32(IMAGE_REMOVED).string(image.id()), RbdPool.NOTIFY_PATIENCE);
+        pool.remove(image.objectMap(RbdImage.HEAD));
+        RadosCalls.ifExists(() -> pool.change(TrashEntry.OBJECT, "trash_remove", in -> in.string(image.id())));
+        pool.notifyWatchers(
+                TrashEntry.OBJECT, 1, out -> out.u32(IMAGE_REMOVED).string(image.id()), RbdPool.NOTIFY_TIMEOUT);
     }
 
-    private void removeLeftOver(Image image, long id) {
-        Image.Snapshot snapshot = image.snapshot(id);
+    private void removeLeftOver(RbdImage image, long id) {
+        RbdImage.Snapshot snapshot = image.snapshot(id);
         if (snapshot != null) {
             refuseIf(!snapshot.isLeftOver(), Errno.ENOTEMPTY, "it got a snapshot while it was being removed");
-            refuseIf(image.hasForeignData(), Errno.EPERM, "it has a snapshot in another pool: use the rbd tool");
+            refuseIf(image.hasSeparateDataPool(), Errno.EPERM, "it has a snapshot in another pool: use the rbd tool");
             clones.removeSnapshot(image, image.pool(), id);
         }
     }
@@ -110,31 +111,31 @@ final class ImageRemoval {
      * Checks that an image can be removed, and acquires its exclusive lock. Returns null if the image lacks the
      * exclusive-lock feature.
      */
-    private static @Nullable ImageLock lock(Image image) {
+    private static @Nullable ImageExclusiveLock lock(RbdImage image) {
         checkHeader(image);
-        if (!image.has(Image.EXCLUSIVE_LOCK)) {
+        if (!image.has(RbdImage.EXCLUSIVE_LOCK)) {
             return null;
         }
         String held = "another client holds its lock";
-        refuseIf(!ImageLock.breakAbandoned(image), Errno.EBUSY, held);
+        refuseIf(!ImageExclusiveLock.breakAbandoned(image), Errno.EBUSY, held);
         checkWatchers(image); // A client that has the image open is not disturbed by a lock.
-        ImageLock lock = ImageLock.tryTake(image);
+        ImageExclusiveLock lock = ImageExclusiveLock.tryTake(image);
         refuseIf(lock == null, Errno.EBUSY, held);
         return lock;
     }
 
-    private static void checkHeader(Image image) {
+    private static void checkHeader(RbdImage image) {
         refuseIf(image.hasUnknownFeatures(), Errno.EROFS, "it has unknown features");
-        refuseIf(image.has(Image.MIGRATING), Errno.EBUSY, "it is being migrated");
+        refuseIf(image.has(RbdImage.MIGRATING), Errno.EBUSY, "it is being migrated");
         refuseIf(image.isMirrored(), Errno.EOPNOTSUPP, "it is mirrored");
         for (long id : image.snapshotIds()) {
-            Image.Snapshot snapshot = image.snapshot(id);
+            RbdImage.Snapshot snapshot = image.snapshot(id);
             refuseIf(snapshot != null && !snapshot.isLeftOver(), Errno.ENOTEMPTY, "it has snapshots or clones");
         }
         refuseIf(image.isInGroup(), Errno.EMLINK, "it is in a group");
     }
 
-    private static void checkWatchers(Image image) {
+    private static void checkWatchers(RbdImage image) {
         for (ListWatchersResponse.Watcher watcher : image.pool().io().listWatchers(Bytes.of(image.header()))) {
             refuseIf(
                     watcher.client().number() != image.pool().rados().instanceId(),
@@ -145,7 +146,7 @@ final class ImageRemoval {
 
     private static void refuseIf(boolean condition, int errno, String why) {
         if (condition) {
-            throw new Refusal(errno, why);
+            throw new CommandException(errno, why);
         }
     }
 
@@ -155,7 +156,7 @@ final class ImageRemoval {
      *
      * @param begun the trash entry from an earlier attempt, or null
      */
-    private void moveToTrash(Image image, String name, @Nullable TrashEntry begun) {
+    private void moveToTrash(RbdImage image, String name, @Nullable TrashEntry begun) {
         RbdPool pool = image.pool();
         if (begun == null) {
             Instant now = clock.now();
@@ -172,7 +173,7 @@ final class ImageRemoval {
                     RbdPool.DIRECTORY, "dir_remove_image", in -> in.string(name).string(image.id()));
         } else if (!current.isEmpty()) {
             pool.change(TrashEntry.OBJECT, "trash_remove", in -> in.string(image.id()));
-            throw new Refusal(Errno.EBUSY, "it has been renamed");
+            throw new CommandException(Errno.EBUSY, "it has been renamed");
         }
         markAsRemoving(
                 image, begun != null && begun.state() == TrashEntry.NORMAL ? TrashEntry.NORMAL : TrashEntry.MOVING);
@@ -182,7 +183,7 @@ final class ImageRemoval {
      * Sets the state of the image's trash entry to REMOVING. Fails unless the state is {@code expected} or already
      * REMOVING.
      */
-    private static void markAsRemoving(Image image, int expected) {
+    private static void markAsRemoving(RbdImage image, int expected) {
         image.pool()
                 .change(
                         TrashEntry.OBJECT,
@@ -191,12 +192,12 @@ final class ImageRemoval {
     }
 
     /** Removes a parent image that was kept in the trash only until its last clone was gone. */
-    private void removeUnusedParent(Image parent) {
+    private void removeUnusedParent(RbdImage parent) {
         TrashEntry entry = TrashEntry.of(parent);
         if (entry != null && entry.source() == TrashEntry.SOURCE_PARENT) {
             try {
                 removeTrashed(parent, done -> {});
-            } catch (Refusal refusal) {
+            } catch (CommandException refusal) {
                 LOG.info("the parent {} stays in the trash: {}", parent.header(), refusal.text());
             }
         }

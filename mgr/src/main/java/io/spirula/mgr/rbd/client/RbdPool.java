@@ -9,7 +9,7 @@ import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import io.spirula.librados.RadosException;
 import io.spirula.librados.WriteOperation;
-import io.spirula.mgr.client.Requests;
+import io.spirula.mgr.client.RadosCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,23 +29,23 @@ import org.jspecify.annotations.Nullable;
 record RbdPool(Rados rados, IoCtx io, Semaphore queries) {
     static final String DIRECTORY = "rbd_directory";
     static final Consumer<Encoder> NO_INPUT = in -> {};
-    static final Duration NOTIFY_PATIENCE = Duration.ofSeconds(5);
+    static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(5);
     private static final int NAMES_A_PAGE = 1024;
     private static final int LISTING_BYTES_MAX = 16 << 20;
     private static final int ANSWER_BYTES_MAX = 1 << 20;
     private static final Map<String, Integer> LARGER_ANSWERS =
             Map.of("object_map_load", 17 << 20, "metadata_list", LISTING_BYTES_MAX);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** Returns a namespace of another pool, or null if that pool has been deleted. */
     @Nullable
     RbdPool other(long pool, Bytes namespace) {
-        return Requests.orNull(() -> new RbdPool(rados, within(rados.ioCtx(pool), namespace), queries));
+        return RadosCalls.orNull(() -> new RbdPool(rados, within(rados.ioCtx(pool), namespace), queries));
     }
 
     /** Returns an I/O context for a namespace of the pool, with a timeout on every request. */
     static IoCtx within(IoCtx pool, Bytes namespace) {
-        return pool.withNamespace(namespace).withTimeout(PATIENCE);
+        return pool.withNamespace(namespace).withTimeout(TIMEOUT);
     }
 
     /**
@@ -67,7 +67,7 @@ record RbdPool(Rados rados, IoCtx io, Semaphore queries) {
 
     private void awaitTurn() {
         try {
-            if (!queries.tryAcquire(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            if (!queries.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 throw new RadosException(Errno.ETIMEDOUT, "the pool has not answered earlier queries");
             }
         } catch (InterruptedException e) {
@@ -79,7 +79,7 @@ record RbdPool(Rados rados, IoCtx io, Semaphore queries) {
     /** Calls a read-only method of the object class {@code rbd}. Returns its reply, or null on ENOENT. */
     @Nullable
     Decoder find(String object, String method, Consumer<Encoder> input) {
-        return Requests.orNull(() -> query(object, method, input));
+        return RadosCalls.orNull(() -> query(object, method, input));
     }
 
     /**
@@ -119,12 +119,12 @@ record RbdPool(Rados rados, IoCtx io, Semaphore queries) {
     }
 
     void remove(String object) {
-        Requests.ifExists(() -> io.remove(object));
+        RadosCalls.ifExists(() -> io.remove(object));
     }
 
     /** Sends one of librbd's notifications to an object's watchers. Ceph: librbd's NotifyMessage. */
-    NotifyReplies announce(String object, int version, Consumer<Encoder> message, Duration patience) {
-        return io.notify(Bytes.of(object), encode(out -> out.struct(version, 1, message)), patience);
+    NotifyReplies notifyWatchers(String object, int version, Consumer<Encoder> message, Duration timeout) {
+        return io.notify(Bytes.of(object), encode(out -> out.struct(version, 1, message)), timeout);
     }
 
     private static Bytes encode(Consumer<Encoder> input) {

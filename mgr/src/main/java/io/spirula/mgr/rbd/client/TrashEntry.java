@@ -29,7 +29,7 @@ record TrashEntry(int source, String name, Instant deleted, Instant keptUntil, i
     static final int MOVING = 1;
     static final int REMOVING = 2;
 
-    static @Nullable TrashEntry of(Image image) {
+    static @Nullable TrashEntry of(RbdImage image) {
         Decoder entry = image.pool().find(OBJECT, "trash_get", in -> in.string(image.id()));
         return entry == null ? null : entry.struct(2, TrashEntry::decode);
     }

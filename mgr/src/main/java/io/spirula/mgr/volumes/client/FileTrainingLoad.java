@@ -6,7 +6,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.cephfs.FileLayout;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.MdsOp;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.types.EntityName;
 import java.nio.file.Path;
@@ -25,7 +25,13 @@ final class FileTrainingLoad {
 
     /** A file with a size has to be purged from the data pool. */
     private static final RequestArgs GROW = new RequestArgs.Setattr(
-            RequestArgs.Setattr.LENGTH, new Ownership(0, 0, 0), Instant.EPOCH, Instant.EPOCH, Instant.EPOCH, 4096, 0);
+            RequestArgs.Setattr.LENGTH,
+            new ModeAndOwner(0, 0, 0),
+            Instant.EPOCH,
+            Instant.EPOCH,
+            Instant.EPOCH,
+            4096,
+            0);
 
     private FileTrainingLoad() {}
 
@@ -33,7 +39,7 @@ final class FileTrainingLoad {
     public static void main(String[] args) {
         Config config = Config.of(EntityName.client("admin"), CephConf.load(Path.of(args[0])));
         try (MdsClient client = MdsClient.connect(config, FIRST_FILE_SYSTEM)) {
-            Directory root = Directory.root(client);
+            CephFsDirectory root = CephFsDirectory.root(client);
             for (int i = 0; i < DIRECTORIES; i++) {
                 use(client, root.make("training", MODE));
                 root.removeDirectory(Bytes.of("training"));
@@ -41,14 +47,14 @@ final class FileTrainingLoad {
         }
     }
 
-    private static void use(MdsClient client, Directory directory) {
+    private static void use(MdsClient client, CephFsDirectory directory) {
         List<FilePath> files = IntStream.range(0, FILES)
                 .mapToObj(i -> FilePath.of(directory.stat().ino(), "file-" + i))
                 .toList();
         client.callAll(files, file -> client.request(MdsOp.CREATE, CREATE, file));
         client.callAll(files, file -> client.request(MdsOp.SETATTR, GROW, file));
         // One request at a time makes the paths of the sockets hot, too.
-        files.forEach(file -> client.call(client.request(MdsOp.LOOKUP, Directory.EVERYTHING, file)));
+        files.forEach(file -> client.call(client.request(MdsOp.LOOKUP, CephFsDirectory.EVERYTHING, file)));
         directory.unlink(directory.entries(FILES).keySet());
     }
 }

@@ -3,10 +3,10 @@ package io.spirula.mgr.volumes.client;
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.auth.ClientAuth;
 import io.spirula.common.auth.Keyring;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.config.Config;
-import io.spirula.common.config.SystemNames;
+import io.spirula.common.config.SystemNameService;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.maps.fs.MdsCompat;
@@ -16,7 +16,7 @@ import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.message.Command;
 import io.spirula.common.message.CommandReply;
 import io.spirula.common.message.Message;
-import io.spirula.common.message.cephfs.Caller;
+import io.spirula.common.message.cephfs.CallerCredentials;
 import io.spirula.common.message.cephfs.ClientReply;
 import io.spirula.common.message.cephfs.ClientRequest;
 import io.spirula.common.message.cephfs.ClientSession;
@@ -30,11 +30,11 @@ import io.spirula.common.monclient.MonClientException;
 import io.spirula.common.monclient.MonClientListener;
 import io.spirula.common.monclient.MonClientSettings;
 import io.spirula.common.msgr.Connection;
+import io.spirula.common.msgr.ConnectionPolicy;
 import io.spirula.common.msgr.Dispatcher;
 import io.spirula.common.msgr.MessageRegistry;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerOptions;
-import io.spirula.common.msgr.Policy;
 import io.spirula.common.msgr.netty.NettyMessenger;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.common.types.EntityId;
@@ -59,11 +59,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A minimal, short-lived CephFS metadata client with its own reactor thread. Its calls block, have a timeout, and throw
- * {@link Refusal} if they fail. One thread at a time may use it.
+ * {@link CommandException} if they fail. One thread at a time may use it.
  */
 public final class MdsClient implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration FAREWELL = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final Config config;
     private final NettyReactor reactor;
@@ -71,7 +71,7 @@ public final class MdsClient implements AutoCloseable {
     private final Messenger messenger;
     private final MonClient monitors;
     private final MdsSessions sessions;
-    private final MdsCommands commands;
+    private final MdsCommandTracker commands;
     private final int fileSystem;
     private final CompletableFuture<Void> hasMap = new CompletableFuture<>();
     private volatile FsMap map = FsMap.FIRST;
@@ -80,23 +80,24 @@ public final class MdsClient implements AutoCloseable {
     private MdsClient(Config config, int fileSystem) {
         this.config = config.with(Map.of()); // This copy gets the monitors' options.
         this.fileSystem = fileSystem;
-        List<MonInfo> first = InitialMonitors.find(config, new SystemNames(PATIENCE));
+        List<MonInfo> first = InitialMonitors.find(config, new SystemNameService(TIMEOUT));
         AuthSettings settings = AuthSettings.configured(EntityType.CLIENT, config);
         Keyring keyring = RadosInternals.keyring(config);
         RandomGenerator random = new SecureRandom();
         reactor = NettyReactor.start("mds-client");
         auth = new ClientAuth(
                 settings, config.name(), keyring, List.of(EntityType.MON, EntityType.MDS), random, reactor.clock());
-        MessengerOptions options = MessengerOptions.client().withPolicy(EntityType.MDS, Policy.LOSSLESS_CLIENT);
+        MessengerOptions options =
+                MessengerOptions.client().withPolicy(EntityType.MDS, ConnectionPolicy.LOSSLESS_CLIENT);
         messenger = new NettyMessenger(
                 reactor, new EntityId(EntityType.CLIENT, -1), options, auth, null, random, MessageRegistry.CLIENTS);
-        Events events = new Events();
+        MessageDispatcher events = new MessageDispatcher();
         messenger.setDispatcher(events);
         monitors = new MonClient(MonClientSettings.of(config), first, reactor, random, messenger, auth, events);
         // One quiesced subvolume must not stop the manager's work on all others.
         sessions = new MdsSessions(
                 messenger, Map.of("entity_id", config.name().id(), "root", "/", ClientSession.NO_QUIESCE_WAIT, "true"));
-        commands = new MdsCommands(messenger, reactor);
+        commands = new MdsCommandTracker(messenger, reactor);
     }
 
     /**
@@ -108,13 +109,13 @@ public final class MdsClient implements AutoCloseable {
     public static MdsClient connect(Config config, int fileSystem) {
         MdsClient client = new MdsClient(config, fileSystem);
         try {
-            client.await("the monitors", PATIENCE, () -> {
+            client.await("the monitors", TIMEOUT, () -> {
                 client.monitors.subscribe("fsmap", 0);
                 client.monitors.start();
-                return client.monitors.authenticated(PATIENCE).thenCompose(v -> client.hasMap);
+                return client.monitors.authenticated(TIMEOUT).thenCompose(v -> client.hasMap);
             });
             return client;
-        } catch (Refusal r) {
+        } catch (CommandException r) {
             client.close();
             throw r;
         }
@@ -125,7 +126,7 @@ public final class MdsClient implements AutoCloseable {
         return config;
     }
 
-    private final class Events implements Dispatcher, MonClientListener {
+    private final class MessageDispatcher implements Dispatcher, MonClientListener {
         @Override
         public void sessionOpened(long globalId) {
             messenger.setSelf(new EntityId(EntityType.CLIENT, globalId));
@@ -196,16 +197,16 @@ public final class MdsClient implements AutoCloseable {
 
     /** Sends a command to one MDS, as {@code ceph tell} does. */
     public Outcome tell(MdsInfo daemon, String json, Bytes input) {
-        return await("mds." + daemon.name(), PATIENCE, () -> tellLater(daemon, json, input, PATIENCE));
+        return await("mds." + daemon.name(), TIMEOUT, () -> tellLater(daemon, json, input, TIMEOUT));
     }
 
     /** Sends a command without blocking. Any thread may call this, also while other commands are in flight. */
-    CompletableFuture<Outcome> tellLater(MdsInfo daemon, String json, Bytes input, Duration patience) {
+    CompletableFuture<Outcome> tellLater(MdsInfo daemon, String json, Bytes input, Duration timeout) {
         Supplier<CompletableFuture<Outcome>> send = () -> {
             if (!map.daemons().containsKey(daemon.gid())) {
-                throw new Refusal(Errno.EAGAIN, "mds." + daemon.name() + " has been replaced, try again");
+                throw new CommandException(Errno.EAGAIN, "mds." + daemon.name() + " has been replaced, try again");
             }
-            return commands.send(daemon, tid -> new Command(tid, monitors.fsid(), List.of(json), input), patience);
+            return commands.send(daemon, tid -> new Command(tid, monitors.fsid(), List.of(json), input), timeout);
         };
         return CompletableFuture.completedFuture(send).thenComposeAsync(Supplier::get, reactor);
     }
@@ -213,7 +214,14 @@ public final class MdsClient implements AutoCloseable {
     /** Creates a request on behalf of root. */
     ClientRequest request(MdsOp op, RequestArgs args, FilePath path, FilePath path2, Bytes data) {
         return ClientRequest.of(
-                ++lastTid, op, Caller.ROOT, args, path, path2, reactor.clock().now(), data);
+                ++lastTid,
+                op,
+                CallerCredentials.ROOT,
+                args,
+                path,
+                path2,
+                reactor.clock().now(),
+                data);
     }
 
     ClientRequest request(MdsOp op, RequestArgs args, FilePath path) {
@@ -227,7 +235,7 @@ public final class MdsClient implements AutoCloseable {
     /**
      * Sends an MDS request and waits for its safe reply. Retries once after ESTALE.
      *
-     * @throws Refusal if the request fails
+     * @throws CommandException if the request fails
      */
     ClientReply call(ClientRequest request) {
         ClientReply reply = send(List.of(request)).getFirst();
@@ -245,7 +253,7 @@ public final class MdsClient implements AutoCloseable {
     /**
      * Sends one MDS request per item concurrently, and waits for all replies.
      *
-     * @throws Refusal if a request fails
+     * @throws CommandException if a request fails
      */
     <T> List<ClientReply> callAll(List<T> items, Function<T, ClientRequest> request) {
         List<ClientRequest> requests = items.stream().map(request).toList();
@@ -262,7 +270,7 @@ public final class MdsClient implements AutoCloseable {
 
     static ClientReply checked(ClientReply reply) {
         if (reply.result() < 0) {
-            throw new Refusal(
+            throw new CommandException(
                     -reply.result(), "error in " + MdsOp.of(reply.code()) + ": " + Errno.textOf(-reply.result()));
         }
         return reply;
@@ -270,7 +278,7 @@ public final class MdsClient implements AutoCloseable {
 
     /** Sends MDS requests concurrently, and waits for their safe replies. Does not check the result codes. */
     List<ClientReply> send(List<ClientRequest> requests) {
-        return await("the metadata servers", PATIENCE, () -> {
+        return await("the metadata servers", TIMEOUT, () -> {
             List<CompletableFuture<ClientReply>> replies =
                     requests.stream().map(sessions::submit).toList();
             return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
@@ -285,13 +293,14 @@ public final class MdsClient implements AutoCloseable {
                     .thenComposeAsync(Supplier::get, reactor)
                     .get(most.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw new Refusal(Errno.ETIMEDOUT, "no answer from " + whom + " within " + most.toSeconds() + " s");
+            throw new CommandException(
+                    Errno.ETIMEDOUT, "no answer from " + whom + " within " + most.toSeconds() + " s");
         } catch (InterruptedException e) {
-            throw new Refusal(Errno.EINTR, "interrupted");
+            throw new CommandException(Errno.EINTR, "interrupted");
         } catch (ExecutionException e) {
             throw switch (e.getCause()) {
-                case Refusal r -> r;
-                case MonClientException m -> new Refusal(m.errno(), String.valueOf(m.getMessage()));
+                case CommandException r -> r;
+                case MonClientException m -> new CommandException(m.errno(), String.valueOf(m.getMessage()));
                 case null, default -> new IllegalStateException(e);
             };
         }
@@ -300,8 +309,8 @@ public final class MdsClient implements AutoCloseable {
     @Override
     public void close() {
         try {
-            await("the metadata servers", FAREWELL, sessions::close);
-        } catch (Refusal r) {
+            await("the metadata servers", CLOSE_TIMEOUT, sessions::close);
+        } catch (CommandException r) {
             LoggerFactory.getLogger(MdsClient.class).info("leaving a session to time out: {}", r.text());
         } finally {
             reactor.execute(() -> {

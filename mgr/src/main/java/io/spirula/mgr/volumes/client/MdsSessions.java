@@ -1,6 +1,6 @@
 package io.spirula.mgr.volumes.client;
 
-import io.spirula.common.command.Refusal;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.maps.fs.MdsInfo;
 import io.spirula.common.maps.fs.MdsMap;
 import io.spirula.common.maps.fs.MdsState;
@@ -16,8 +16,8 @@ import io.spirula.common.message.cephfs.ClientRequestForward;
 import io.spirula.common.message.cephfs.ClientSession;
 import io.spirula.common.message.cephfs.ClientSnap;
 import io.spirula.common.message.cephfs.InodeStat;
-import io.spirula.common.message.cephfs.Listing;
 import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.message.cephfs.ReaddirPage;
 import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.types.EntityType;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * methods are called on the reactor.
  */
 final class MdsSessions {
-    private enum Phase {
+    private enum SessionState {
         NEW,
         OPENING,
         OPEN,
@@ -45,7 +45,7 @@ final class MdsSessions {
     }
 
     private static final class RankSession {
-        private Phase phase = Phase.NEW;
+        private SessionState phase = SessionState.NEW;
         private long gid;
         private @Nullable Connection connection;
 
@@ -62,7 +62,7 @@ final class MdsSessions {
         }
     }
 
-    private static final class Pending {
+    private static final class InFlightMdsRequest {
         private final ClientRequest request;
         private final CompletableFuture<ClientReply> reply = new CompletableFuture<>();
         private int rank;
@@ -74,7 +74,7 @@ final class MdsSessions {
 
         private boolean sent;
 
-        Pending(ClientRequest request) {
+        InFlightMdsRequest(ClientRequest request) {
             this.request = request;
         }
     }
@@ -82,7 +82,7 @@ final class MdsSessions {
     private final Messenger messenger;
     private final Map<String, String> metadata;
     private final Map<Integer, RankSession> sessions = new TreeMap<>();
-    private final TreeMap<Long, Pending> pending = new TreeMap<>();
+    private final TreeMap<Long, InFlightMdsRequest> pending = new TreeMap<>();
     private MdsMap map = MdsMap.EMPTY;
     private @Nullable CompletableFuture<Void> closed;
 
@@ -98,7 +98,9 @@ final class MdsSessions {
             if (session.connection != null && (holder == null || holder.gid() != session.gid)) {
                 session.connection.close();
                 session.connection = null;
-                session.phase = session.phase == Phase.OPENING && !hasRequests(rank) ? Phase.NEW : Phase.LOST;
+                session.phase = session.phase == SessionState.OPENING && !hasRequests(rank)
+                        ? SessionState.NEW
+                        : SessionState.LOST;
                 pending.values().stream().filter(p -> p.rank == rank).forEach(p -> p.sent = false);
             }
         });
@@ -110,7 +112,7 @@ final class MdsSessions {
     }
 
     CompletableFuture<ClientReply> submit(ClientRequest request) {
-        Pending added = new Pending(request);
+        InFlightMdsRequest added = new InFlightMdsRequest(request);
         pending.put(request.tid(), added);
         advance();
         return added.reply;
@@ -127,12 +129,12 @@ final class MdsSessions {
 
     /** Opens, reconnects or closes sessions and sends pending requests, as far as the state of each MDS rank allows. */
     private void advance() {
-        for (Pending p : pending.values()) {
+        for (InFlightMdsRequest p : pending.values()) {
             p.rank = map.in().contains(p.rank) ? p.rank : 0;
             sessions.computeIfAbsent(p.rank, rank -> new RankSession());
         }
         sessions.forEach(this::advance);
-        if (closed != null && sessions.values().stream().allMatch(s -> s.phase == Phase.NEW)) {
+        if (closed != null && sessions.values().stream().allMatch(s -> s.phase == SessionState.NEW)) {
             closed.complete(null);
         }
     }
@@ -142,26 +144,26 @@ final class MdsSessions {
         if (holder == null) {
             return;
         }
-        if (session.phase == Phase.LOST && holder.state() == MdsState.RECONNECT) {
-            connect(session, holder, Phase.OPEN, new ClientReconnect(List.of(), false));
+        if (session.phase == SessionState.LOST && holder.state() == MdsState.RECONNECT) {
+            connect(session, holder, SessionState.OPEN, new ClientReconnect(List.of(), false));
         }
         if (holder.state() != MdsState.ACTIVE && holder.state() != MdsState.STOPPING) {
             return;
         }
-        if (session.phase == Phase.LOST) {
-            session.phase = Phase.NEW; // The daemon did not wait, so it does not know the session.
+        if (session.phase == SessionState.LOST) {
+            session.phase = SessionState.NEW; // The daemon did not wait, so it does not know the session.
         }
-        if (session.phase == Phase.NEW && hasRequests(rank)) {
-            connect(session, holder, Phase.OPENING, ClientSession.requestOpen(metadata));
-        } else if (session.phase == Phase.OPEN && closed != null) {
-            session.phase = Phase.CLOSING;
+        if (session.phase == SessionState.NEW && hasRequests(rank)) {
+            connect(session, holder, SessionState.OPENING, ClientSession.requestOpen(metadata));
+        } else if (session.phase == SessionState.OPEN && closed != null) {
+            session.phase = SessionState.CLOSING;
             session.send(ClientSession.of(ClientSession.REQUEST_CLOSE, session.pushed));
-        } else if (session.phase == Phase.OPEN) {
+        } else if (session.phase == SessionState.OPEN) {
             pending.values().stream().filter(p -> p.rank == rank && !p.sent).forEach(p -> send(session, p));
         }
     }
 
-    private void connect(RankSession session, MdsInfo holder, Phase phase, Message first) {
+    private void connect(RankSession session, MdsInfo holder, SessionState phase, Message first) {
         session.connection = messenger.connect(EntityType.MDS, holder.addrs());
         session.gid = holder.gid();
         session.phase = phase;
@@ -169,7 +171,7 @@ final class MdsSessions {
         session.send(first);
     }
 
-    private void send(RankSession session, Pending p) {
+    private void send(RankSession session, InFlightMdsRequest p) {
         ClientRequest r = p.request;
         p.sent = true;
         session.send(new ClientRequest(
@@ -207,7 +209,7 @@ final class MdsSessions {
             case ClientSession m -> received(session, m);
             case ClientReply m -> received(session, m);
             case ClientRequestForward m -> {
-                Pending p = pending.get(m.tid());
+                InFlightMdsRequest p = pending.get(m.tid());
                 if (p != null) {
                     p.forwards = m.forwards();
                     redirect(p, m.rank());
@@ -230,7 +232,7 @@ final class MdsSessions {
 
     private static void pushed(RankSession session) {
         session.pushed++;
-        if (session.phase == Phase.CLOSING) {
+        if (session.phase == SessionState.CLOSING) {
             session.send(ClientSession.of(ClientSession.REQUEST_CLOSE, session.pushed));
         }
     }
@@ -238,14 +240,16 @@ final class MdsSessions {
     private void received(RankSession session, ClientSession m) {
         switch (m.op()) {
             case ClientSession.OPEN -> {
-                session.phase = session.phase == Phase.OPENING ? Phase.OPEN : session.phase;
+                session.phase = session.phase == SessionState.OPENING ? SessionState.OPEN : session.phase;
                 advance();
             }
             case ClientSession.CLOSE ->
-                ended(session, new Refusal(Errno.EAGAIN, "the metadata server has closed the session; try again"));
+                ended(
+                        session,
+                        new CommandException(Errno.EAGAIN, "the metadata server has closed the session; try again"));
             case ClientSession.REJECT -> {
                 String reason = m.metadata().getOrDefault("error_string", "no reason given");
-                ended(session, new Refusal(Errno.EPERM, "the metadata server refuses the session: " + reason));
+                ended(session, new CommandException(Errno.EPERM, "the metadata server refuses the session: " + reason));
             }
             case ClientSession.FLUSHMSG -> session.send(ClientSession.of(ClientSession.FLUSHMSG_ACK, m.seq()));
             default -> {} // A client without a cache needs no renewals, and has nothing to recall.
@@ -256,15 +260,17 @@ final class MdsSessions {
     void reset(Connection connection) {
         RankSession session = sessionOf(connection);
         if (session != null) {
-            ended(session, new Refusal(Errno.EAGAIN, "the metadata server has dropped the session; try again"));
+            ended(
+                    session,
+                    new CommandException(Errno.EAGAIN, "the metadata server has dropped the session; try again"));
         }
     }
 
-    private void ended(RankSession session, Refusal why) {
+    private void ended(RankSession session, CommandException why) {
         if (session.connection != null) {
             session.connection.close();
         }
-        List<Pending> failed = pending.values().stream()
+        List<InFlightMdsRequest> failed = pending.values().stream()
                 .filter(p -> session.equals(sessions.get(p.rank)))
                 .toList();
         pending.values().removeAll(failed);
@@ -282,7 +288,7 @@ final class MdsSessions {
             inodes.add(m.target());
         }
         if (m.code() == MdsOp.READDIR.code() && m.result() >= 0) {
-            Listing.CODEC.fromBytes(m.extra()).entries().forEach(e -> inodes.add(e.inode()));
+            ReaddirPage.CODEC.fromBytes(m.extra()).entries().forEach(e -> inodes.add(e.inode()));
         }
         List<ClientCapRelease.Item> caps = inodes.stream()
                 .filter(i -> i.cap().id() != 0)
@@ -292,7 +298,7 @@ final class MdsSessions {
         if (!caps.isEmpty()) {
             session.send(new ClientCapRelease(caps, 0));
         }
-        Pending p = pending.get(m.tid());
+        InFlightMdsRequest p = pending.get(m.tid());
         if (!m.safe()) {
             session.send(ClientSession.of(ClientSession.REQUEST_FLUSH_MDLOG, 0));
         } else if (p != null && !(m.result() == -Errno.ESTALE && askNextRank(p))) {
@@ -305,7 +311,7 @@ final class MdsSessions {
      * Resends a request that failed with ESTALE to the next MDS rank. Returns false if there is none. Ceph's MDS does
      * not forward a snapshot request unless it has the directory in its cache.
      */
-    private boolean askNextRank(Pending p) {
+    private boolean askNextRank(InFlightMdsRequest p) {
         Integer next = map.in().higher(p.searchedUpTo);
         if (next != null) {
             p.searchedUpTo = next;
@@ -314,7 +320,7 @@ final class MdsSessions {
         return next != null;
     }
 
-    private void redirect(Pending p, int rank) {
+    private void redirect(InFlightMdsRequest p, int rank) {
         p.rank = rank;
         p.sent = false;
         advance();

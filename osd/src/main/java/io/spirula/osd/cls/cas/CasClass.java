@@ -1,9 +1,9 @@
 package io.spirula.osd.cls.cas;
 
-import static io.spirula.osd.cls.Methods.change;
-import static io.spirula.osd.cls.Methods.inStruct;
-import static io.spirula.osd.cls.Methods.query;
-import static io.spirula.osd.cls.Methods.require;
+import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethods.inStruct;
+import static io.spirula.osd.cls.ClassMethods.query;
+import static io.spirula.osd.cls.ClassMethods.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -40,7 +40,7 @@ public final class CasClass implements ObjectClass {
     private static ChunkReferences stored(ClassContext chunk) {
         require(chunk.existed(), Errno.ENOENT);
         Bytes value = chunk.attribute(ATTRIBUTE);
-        return value == null ? new ObjectReferences() : ClassContext.stored(ChunkReferences.CODEC, value);
+        return value == null ? new ChunkRefsByObject() : ClassContext.stored(ChunkReferences.CODEC, value);
     }
 
     private static void store(ClassContext chunk, ChunkReferences references) {
@@ -55,7 +55,7 @@ public final class CasClass implements ObjectClass {
         ObjectId source = in.get(ObjectId.CODEC);
         long flags = in.u64();
         Bytes data = in.bytes();
-        ChunkReferences references = chunk.existed() ? stored(chunk) : new ObjectReferences();
+        ChunkReferences references = chunk.existed() ? stored(chunk) : new ChunkRefsByObject();
         if (!chunk.existed()) {
             chunk.writeFull(data);
         } else if ((flags & VERIFY) != 0) {

@@ -9,26 +9,26 @@ import io.spirula.common.types.ObjectId;
  * The references of objects to a chunk. New chunks know each referring object. Chunks that Ceph's tools have compacted
  * know only the number of references, by hash, by pool or in total. Ceph: chunk_refs_t.
  */
-sealed interface ChunkReferences permits ObjectReferences, CountedReferences {
+sealed interface ChunkReferences permits ChunkRefsByObject, ChunkRefCounts {
     Codec<ChunkReferences> CODEC = Codec.struct(
             1,
             1,
             (references, out) -> {
                 switch (references) {
-                    case ObjectReferences r -> r.encode(out.u8(ObjectReferences.TYPE));
-                    case CountedReferences r -> r.encode(out.u8(r.grouping().code()));
+                    case ChunkRefsByObject r -> r.encode(out.u8(ChunkRefsByObject.TYPE));
+                    case ChunkRefCounts r -> r.encode(out.u8(r.grouping().code()));
                 }
             },
             in -> decode(in));
 
     private static ChunkReferences decode(Decoder in) {
         int type = in.u8();
-        if (type == ObjectReferences.TYPE) {
-            return ObjectReferences.decode(in);
+        if (type == ChunkRefsByObject.TYPE) {
+            return ChunkRefsByObject.decode(in);
         }
-        for (CountedReferences.Grouping grouping : CountedReferences.Grouping.values()) {
+        for (ChunkRefCounts.Grouping grouping : ChunkRefCounts.Grouping.values()) {
             if (grouping.code() == type) {
-                return CountedReferences.decode(grouping, in);
+                return ChunkRefCounts.decode(grouping, in);
             }
         }
         throw new MalformedInput("no type " + type + " of chunk references");

@@ -1,6 +1,6 @@
 package io.spirula.osd.cls.cephfs;
 
-import static io.spirula.osd.cls.Methods.change;
+import static io.spirula.osd.cls.ClassMethods.change;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
@@ -10,7 +10,7 @@ import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ListingFilter;
 import io.spirula.osd.cls.ObjectClass;
-import io.spirula.osd.cls.Omap;
+import io.spirula.osd.cls.OmapAccess;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -40,21 +40,25 @@ public final class CephfsClass implements ObjectClass {
     }
 
     /** The index and size of one data object of a CephFS file. Ceph: ObjCeiling. */
-    private record Part(long number, long size) {
-        static final Codec<Part> CODEC =
-                Codec.struct(1, 1, (p, out) -> out.u64(p.number).u64(p.size), in -> new Part(in.u64(), in.u64()));
+    private record ObjectCeiling(long number, long size) {
+        static final Codec<ObjectCeiling> CODEC = Codec.struct(
+                1, 1, (p, out) -> out.u64(p.number).u64(p.size), in -> new ObjectCeiling(in.u64(), in.u64()));
     }
 
     /**
      * The input of {@code accumulate_inode_metadata}: the names of three xattrs, and a data object's index, size and
      * mtime. Ceph: AccumulateArgs.
      */
-    private record Found(Bytes last, Bytes newest, Bytes greatest, Part part, long modified) {
-        static Found decode(Decoder in) {
+    private record AccumulateArgs(Bytes last, Bytes newest, Bytes greatest, ObjectCeiling part, long modified) {
+        static AccumulateArgs decode(Decoder in) {
             return in.struct(
                     1,
-                    (body, version) -> new Found(
-                            body.name(), body.name(), body.name(), new Part(body.u64(), body.u64()), body.u64()));
+                    (body, version) -> new AccumulateArgs(
+                            body.name(),
+                            body.name(),
+                            body.name(),
+                            new ObjectCeiling(body.u64(), body.u64()),
+                            body.u64()));
         }
     }
 
@@ -63,11 +67,16 @@ public final class CephfsClass implements ObjectClass {
      * largest object size.
      */
     private static void accumulate(ClassContext object, Decoder in) {
-        Found found = Found.decode(in);
-        Part part = found.part;
-        raise(object, found.last, Part.CODEC, part, Comparator.comparing(Part::number, Long::compareUnsigned));
-        raise(object, found.newest, Omap.U64, found.modified, Comparator.naturalOrder());
-        raise(object, found.greatest, Omap.U64, part.size, Long::compareUnsigned);
+        AccumulateArgs found = AccumulateArgs.decode(in);
+        ObjectCeiling part = found.part;
+        raise(
+                object,
+                found.last,
+                ObjectCeiling.CODEC,
+                part,
+                Comparator.comparing(ObjectCeiling::number, Long::compareUnsigned));
+        raise(object, found.newest, OmapAccess.U64, found.modified, Comparator.naturalOrder());
+        raise(object, found.greatest, OmapAccess.U64, part.size, Long::compareUnsigned);
     }
 
     /** Sets an xattr to {@code value}, unless its current value is greater or equal. */

@@ -1,9 +1,9 @@
 package io.spirula.osd.cls.cmpomap;
 
 import static io.spirula.osd.cls.ClassMethod.Flag.READ;
-import static io.spirula.osd.cls.Methods.change;
-import static io.spirula.osd.cls.Methods.inStruct;
-import static io.spirula.osd.cls.Methods.require;
+import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethods.inStruct;
+import static io.spirula.osd.cls.ClassMethods.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -45,7 +45,7 @@ public final class CmpomapClass implements ObjectClass {
 
     /** Implements {@code cmp_vals}: fails with ECANCELED unless the comparison succeeds for all given omap keys. */
     private static void compare(ClassContext object, Decoder in) {
-        Comparison comparison = Comparison.decode(in);
+        OmapComparison comparison = OmapComparison.decode(in);
         Bytes fallback = fallback(in);
         SortedMap<Bytes, Bytes> stored = object.omapValues(comparison.given().keySet());
         comparison.given().forEach((key, given) -> {
@@ -56,7 +56,7 @@ public final class CmpomapClass implements ObjectClass {
 
     /** Implements {@code cmp_set_vals}: sets each omap key to the given value if its comparison succeeds. */
     private static void set(ClassContext object, Decoder in) {
-        Comparison comparison = Comparison.decode(in);
+        OmapComparison comparison = OmapComparison.decode(in);
         Bytes fallback = fallback(in);
         SortedMap<Bytes, Bytes> stored = object.omapValues(comparison.given().keySet());
         SortedMap<Bytes, Bytes> changed = new TreeMap<>();
@@ -73,7 +73,7 @@ public final class CmpomapClass implements ObjectClass {
 
     /** Implements {@code cmp_rm_keys}: removes each omap key whose comparison succeeds. */
     private static void remove(ClassContext object, Decoder in) {
-        Comparison comparison = Comparison.decode(in);
+        OmapComparison comparison = OmapComparison.decode(in);
         List<Bytes> removed = new ArrayList<>();
         object.omapValues(comparison.given().keySet()).forEach((key, value) -> {
             if (comparison.selects(comparison.given().getOrDefault(key, Bytes.EMPTY), value)) {

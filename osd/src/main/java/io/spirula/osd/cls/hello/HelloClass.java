@@ -6,12 +6,12 @@ import static io.spirula.osd.cls.ClassMethod.Flag.WRITE;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.AttributeFilter;
 import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ClassMethod.Result;
 import io.spirula.osd.cls.ListingFilter;
 import io.spirula.osd.cls.ObjectClass;
+import io.spirula.osd.cls.XattrListingFilter;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,7 +42,7 @@ public final class HelloClass implements ObjectClass {
 
     @Override
     public Map<String, ListingFilter.Factory> filters() {
-        return Map.of("hello", AttributeFilter::decode);
+        return Map.of("hello", XattrListingFilter::decode);
     }
 
     /** Returns a greeting. Does not use the object. */

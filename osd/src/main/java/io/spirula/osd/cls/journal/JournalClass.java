@@ -1,8 +1,8 @@
 package io.spirula.osd.cls.journal;
 
-import static io.spirula.osd.cls.Methods.change;
-import static io.spirula.osd.cls.Methods.query;
-import static io.spirula.osd.cls.Methods.require;
+import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethods.query;
+import static io.spirula.osd.cls.ClassMethods.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
@@ -11,7 +11,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ObjectClass;
-import io.spirula.osd.cls.Omap;
+import io.spirula.osd.cls.OmapAccess;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -35,17 +35,17 @@ public final class JournalClass implements ObjectClass {
         return Stream.of(
                         List.of(
                                 change("create", JournalClass::create),
-                                value("get_order", ORDER, Omap.U8),
-                                value("get_splay_width", SPLAY_WIDTH, Omap.U8),
-                                value("get_pool_id", POOL, Omap.U64),
-                                value("get_minimum_set", MINIMUM_SET, Omap.U64),
+                                value("get_order", ORDER, OmapAccess.U8),
+                                value("get_splay_width", SPLAY_WIDTH, OmapAccess.U8),
+                                value("get_pool_id", POOL, OmapAccess.U64),
+                                value("get_minimum_set", MINIMUM_SET, OmapAccess.U64),
                                 change("set_minimum_set", JournalClass::setMinimumSet),
-                                value("get_active_set", ACTIVE_SET, Omap.U64),
+                                value("get_active_set", ACTIVE_SET, OmapAccess.U64),
                                 change("set_active_set", JournalClass::setActiveSet),
                                 change("guard_append", (object, in) -> requireSpace(object, in.u64())),
                                 change("append", JournalClass::append)),
-                        Clients.methods(),
-                        Tags.methods())
+                        JournalClientMethods.methods(),
+                        JournalTagMethods.methods())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -60,50 +60,50 @@ public final class JournalClass implements ObjectClass {
      * and MalformedInput if the value is malformed.
      */
     static <T> T get(ClassContext object, Bytes key, Codec<T> codec) {
-        return codec.fromBytes(Omap.getRaw(object, key));
+        return codec.fromBytes(OmapAccess.getRaw(object, key));
     }
 
     /** Returns the journal's splay width: the number of data objects over which it spreads its entries. */
     static int splayWidth(ClassContext object) {
-        return get(object, Bytes.of(SPLAY_WIDTH), Omap.U8);
+        return get(object, Bytes.of(SPLAY_WIDTH), OmapAccess.U8);
     }
 
     static void requireJournal(ClassContext object) {
-        get(object, Bytes.of(ORDER), Omap.U8);
+        get(object, Bytes.of(ORDER), OmapAccess.U8);
     }
 
     private static void create(ClassContext object, Decoder in) {
         int order = in.u8();
         int splayWidth = in.u8();
         long pool = in.u64();
-        require(Omap.raw(object, Bytes.of(ORDER)) == null, Errno.EEXIST);
-        Omap.put(object, ORDER, Omap.U8, order);
-        Omap.put(object, SPLAY_WIDTH, Omap.U8, splayWidth);
-        Omap.put(object, POOL, Omap.U64, pool);
-        Omap.put(object, ACTIVE_SET, Omap.U64, 0L);
-        Omap.put(object, MINIMUM_SET, Omap.U64, 0L);
-        Tags.create(object);
+        require(OmapAccess.raw(object, Bytes.of(ORDER)) == null, Errno.EEXIST);
+        OmapAccess.put(object, ORDER, OmapAccess.U8, order);
+        OmapAccess.put(object, SPLAY_WIDTH, OmapAccess.U8, splayWidth);
+        OmapAccess.put(object, POOL, OmapAccess.U64, pool);
+        OmapAccess.put(object, ACTIVE_SET, OmapAccess.U64, 0L);
+        OmapAccess.put(object, MINIMUM_SET, OmapAccess.U64, 0L);
+        JournalTagMethods.create(object);
     }
 
     /** Advances the journal's minimum set: the oldest object set with entries that a client still needs. */
     private static void setMinimumSet(ClassContext object, Decoder in) {
         long set = in.u64();
-        require(Long.compareUnsigned(set, get(object, Bytes.of(ACTIVE_SET), Omap.U64)) <= 0, Errno.EINVAL);
+        require(Long.compareUnsigned(set, get(object, Bytes.of(ACTIVE_SET), OmapAccess.U64)) <= 0, Errno.EINVAL);
         advance(object, MINIMUM_SET, set);
     }
 
     /** Advances the journal's active set: the object set that receives new entries. */
     private static void setActiveSet(ClassContext object, Decoder in) {
         long set = in.u64();
-        require(Long.compareUnsigned(set, get(object, Bytes.of(MINIMUM_SET), Omap.U64)) >= 0, Errno.EINVAL);
+        require(Long.compareUnsigned(set, get(object, Bytes.of(MINIMUM_SET), OmapAccess.U64)) >= 0, Errno.EINVAL);
         advance(object, ACTIVE_SET, set);
     }
 
     private static void advance(ClassContext object, String key, long set) {
-        long current = get(object, Bytes.of(key), Omap.U64);
+        long current = get(object, Bytes.of(key), OmapAccess.U64);
         require(Long.compareUnsigned(set, current) >= 0, Errno.ESTALE);
         if (set != current) {
-            Omap.put(object, key, Omap.U64, set);
+            OmapAccess.put(object, key, OmapAccess.U64, set);
         }
     }
 

@@ -3,10 +3,10 @@ package io.spirula.osd.cls.lock;
 import static io.spirula.osd.cls.ClassMethod.Flag.PROMOTE;
 import static io.spirula.osd.cls.ClassMethod.Flag.READ;
 import static io.spirula.osd.cls.ClassMethod.Flag.WRITE;
-import static io.spirula.osd.cls.Methods.change;
-import static io.spirula.osd.cls.Methods.inStruct;
-import static io.spirula.osd.cls.Methods.query;
-import static io.spirula.osd.cls.Methods.require;
+import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethods.inStruct;
+import static io.spirula.osd.cls.ClassMethods.query;
+import static io.spirula.osd.cls.ClassMethods.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -21,7 +21,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ObjectClass;
-import io.spirula.osd.cls.Omap;
+import io.spirula.osd.cls.OmapAccess;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -58,9 +58,9 @@ public final class LockClass implements ObjectClass {
     }
 
     /** The lock that a client asks for, or claims to hold. Ceph: cls_lock_assert_op. */
-    private record Claim(Bytes name, LockType type, Bytes cookie, Bytes tag) {
-        static Claim decode(Decoder in) {
-            return new Claim(in.name(), LockType.of(in.u8()), in.name(), in.name());
+    private record RequestedLock(Bytes name, LockType type, Bytes cookie, Bytes tag) {
+        static RequestedLock decode(Decoder in) {
+            return new RequestedLock(in.name(), LockType.of(in.u8()), in.name(), in.name());
         }
 
         boolean isValid() {
@@ -79,7 +79,7 @@ public final class LockClass implements ObjectClass {
 
     /** Acquires or renews an advisory lock for the caller. Ceph: cls_lock_lock_op. */
     private static void lock(ClassContext object, Decoder in) {
-        Claim claim = Claim.decode(in);
+        RequestedLock claim = RequestedLock.decode(in);
         Bytes description = in.name();
         Duration duration = in.span();
         int renewal = in.u8() & (MAY_RENEW | MUST_RENEW);
@@ -149,15 +149,15 @@ public final class LockClass implements ObjectClass {
                 .filter(a -> a.startsWith(PREFIX))
                 .map(a -> a.slice(PREFIX.size(), a.size() - PREFIX.size()))
                 .toList();
-        out.struct(1, 1, o -> o.list(names, Omap.STRING::encode));
+        out.struct(1, 1, o -> o.list(names, OmapAccess.STRING::encode));
     }
 
     private static void assertLocked(ClassContext object, Decoder in) {
-        Claim.decode(in).check(object);
+        RequestedLock.decode(in).check(object);
     }
 
     private static void setCookie(ClassContext object, Decoder in) {
-        Claim claim = Claim.decode(in);
+        RequestedLock claim = RequestedLock.decode(in);
         LockerId changed = new LockerId(object.caller(), in.name());
         LockInfo info = claim.check(object);
         require(!info.lockers().containsKey(changed), Errno.EBUSY);

@@ -1,8 +1,8 @@
 package io.spirula.osd.cls.log;
 
-import static io.spirula.osd.cls.Methods.change;
-import static io.spirula.osd.cls.Methods.query;
-import static io.spirula.osd.cls.Methods.require;
+import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethods.query;
+import static io.spirula.osd.cls.ClassMethods.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -13,7 +13,7 @@ import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ObjectClass;
 import io.spirula.osd.cls.OmapPage;
-import io.spirula.osd.cls.timeindex.TimeKeys;
+import io.spirula.osd.cls.timeindex.TimeOrderedOmapKeys;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,11 +53,11 @@ public final class LogClass implements ObjectClass {
      *
      * @param monotonic whether an entry that is older than the newest one is stored under the newest one's time
      */
-    private record Addition(List<LogEntry> entries, boolean monotonic) {}
+    private record AddRequest(List<LogEntry> entries, boolean monotonic) {}
 
     private static void add(ClassContext object, Decoder in) {
-        Addition addition = in.struct(
-                2, (body, version) -> new Addition(body.list(LogEntry.CODEC::decode), version < 2 || body.bool()));
+        AddRequest addition = in.struct(
+                2, (body, version) -> new AddRequest(body.list(LogEntry.CODEC::decode), version < 2 || body.bool()));
         LogHeader header = header(object);
         Bytes maxMarker = header.maxMarker();
         Instant maxTime = header.maxTime();
@@ -66,7 +66,7 @@ public final class LogClass implements ObjectClass {
             Instant time = addition.monotonic && entry.time().isBefore(maxTime) ? maxTime : entry.time();
             maxTime = time.isAfter(maxTime) ? time : maxTime;
             Bytes id = entry.id().isEmpty()
-                    ? Bytes.concat(List.of(TimeKeys.of(time), Bytes.of(object.uniqueId())))
+                    ? Bytes.concat(List.of(TimeOrderedOmapKeys.of(time), Bytes.of(object.uniqueId())))
                     : entry.id();
             maxMarker = id.compareTo(maxMarker) > 0 ? id : maxMarker;
             pairs.put(id, LogEntry.CODEC.toBytes(entry.withId(id)));
@@ -79,8 +79,8 @@ public final class LogClass implements ObjectClass {
 
     /** Lists log entries in a time range. If the start time is 0, the end time is ignored. */
     private static void list(ClassContext object, Decoder in, Encoder out) {
-        TimeKeys.Listing asked = TimeKeys.Listing.decode(in);
-        OmapPage read = asked.read(object, asked.max() <= 0 ? TimeKeys.MOST_ENTRIES : asked.max());
+        TimeOrderedOmapKeys.ListRequest asked = TimeOrderedOmapKeys.ListRequest.decode(in);
+        OmapPage read = asked.read(object, asked.max() <= 0 ? TimeOrderedOmapKeys.MOST_ENTRIES : asked.max());
         Predicate<Bytes> ends = asked.from().equals(Instant.EPOCH) ? _ -> false : asked.ends();
         OmapPage page = read.until(ends);
         List<LogEntry> entries = new ArrayList<>();
@@ -100,9 +100,9 @@ public final class LogClass implements ObjectClass {
      * The input of the method {@code log.trim}: a range of times, or of markers if these are not empty. Ceph:
      * cls_log_trim_op.
      */
-    private record Trim(Instant from, Instant to, Bytes fromMarker, Bytes toMarker) {
-        static Trim decode(Decoder in, int version) {
-            return new Trim(
+    private record TrimRequest(Instant from, Instant to, Bytes fromMarker, Bytes toMarker) {
+        static TrimRequest decode(Decoder in, int version) {
+            return new TrimRequest(
                     in.time(),
                     in.time(),
                     version >= 2 ? in.bytes() : Bytes.EMPTY,
@@ -112,15 +112,15 @@ public final class LogClass implements ObjectClass {
         /** Returns the exclusive end key of the range to trim. The range includes its end time or end marker. */
         Bytes end() {
             return toMarker.isEmpty()
-                    ? TimeKeys.of(to.plusNanos(NANOS_PER_MICRO))
+                    ? TimeOrderedOmapKeys.of(to.plusNanos(NANOS_PER_MICRO))
                     : Bytes.concat(List.of(toMarker, Bytes.zeros(1)));
         }
     }
 
     /** Removes all entries of a range. Fails with ENODATA if there are none. */
     private static void trim(ClassContext object, Decoder in) {
-        Trim trim = in.struct(2, Trim::decode);
-        Bytes from = trim.fromMarker.isEmpty() ? TimeKeys.of(trim.from) : trim.fromMarker;
+        TrimRequest trim = in.struct(2, TrimRequest::decode);
+        Bytes from = trim.fromMarker.isEmpty() ? TimeOrderedOmapKeys.of(trim.from) : trim.fromMarker;
         SortedMap<Bytes, Bytes> first = object.omap(from, Bytes.EMPTY, 1).pairs();
         require(!first.isEmpty() && first.firstKey().compareTo(trim.end()) <= 0, Errno.ENODATA);
         object.removeOmapRange(first.firstKey(), trim.end());

@@ -1,7 +1,7 @@
 package io.spirula.osd.cls.numops;
 
-import static io.spirula.osd.cls.Methods.change;
-import static io.spirula.osd.cls.Methods.found;
+import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethods.found;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -9,7 +9,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ObjectClass;
-import io.spirula.osd.cls.Omap;
+import io.spirula.osd.cls.OmapAccess;
 import java.util.List;
 import java.util.function.DoubleBinaryOperator;
 
@@ -32,9 +32,9 @@ public final class NumopsClass implements ObjectClass {
 
     private static void compute(ClassContext object, Decoder in, DoubleBinaryOperator operator) {
         Bytes key = in.name();
-        double operand = found(NumberText.parse(in.string()), Errno.EINVAL);
-        Bytes stored = Omap.raw(object, key);
-        double value = stored == null ? 0 : found(NumberText.parse(stored.utf8()), Errno.EBADMSG);
-        Omap.putRaw(object, key, Bytes.of(NumberText.print(operator.applyAsDouble(value, operand))));
+        double operand = found(NumberStringFormat.parse(in.string()), Errno.EINVAL);
+        Bytes stored = OmapAccess.raw(object, key);
+        double value = stored == null ? 0 : found(NumberStringFormat.parse(stored.utf8()), Errno.EBADMSG);
+        OmapAccess.putRaw(object, key, Bytes.of(NumberStringFormat.print(operator.applyAsDouble(value, operand))));
     }
 }

@@ -1,8 +1,8 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.Methods.change;
-import static io.spirula.osd.cls.Methods.query;
-import static io.spirula.osd.cls.Methods.require;
+import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethods.query;
+import static io.spirula.osd.cls.ClassMethods.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -11,8 +11,8 @@ import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassException;
 import io.spirula.osd.cls.ClassMethod;
-import io.spirula.osd.cls.Methods;
-import io.spirula.osd.cls.Omap;
+import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.OmapAccess;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -57,23 +57,24 @@ final class DirectoryMethods {
     private static void getId(ClassContext object, Decoder in, Encoder out) {
         Bytes stored = object.read(0, 0);
         require(!stored.isEmpty(), Errno.ENOENT);
-        out.bytes(ClassContext.stored(Omap.STRING, stored));
+        out.bytes(ClassContext.stored(OmapAccess.STRING, stored));
     }
 
     private static void setId(ClassContext object, Decoder in) {
-        Methods.requireExistence(object);
+        ClassMethods.requireExistence(object);
         Bytes id = in.name();
         require(isValidId(id), Errno.EINVAL);
         require(object.size() == 0, Errno.EEXIST);
-        object.write(0, Omap.STRING.toBytes(id));
+        object.write(0, OmapAccess.STRING.toBytes(id));
     }
 
     private static void lookUp(ClassContext object, String prefix, Decoder in, Encoder out) {
-        out.bytes(Omap.get(object, Omap.key(prefix, in.bytes()), Omap.STRING));
+        out.bytes(OmapAccess.get(object, OmapAccess.key(prefix, in.bytes()), OmapAccess.STRING));
     }
 
     private static void list(ClassContext object, Decoder in, Encoder out) {
-        Omap.encode(Omap.Listing.decode(in).read(object, NAME, Omap.STRING), Omap.STRING, out);
+        OmapAccess.encode(
+                OmapAccess.ListRequest.decode(in).read(object, NAME, OmapAccess.STRING), OmapAccess.STRING, out);
     }
 
     private static void add(ClassContext object, Decoder in) {
@@ -83,19 +84,19 @@ final class DirectoryMethods {
 
     private static void add(ClassContext object, Bytes name, Bytes id, boolean newId) {
         require(!name.isEmpty() && isValidId(id), Errno.EINVAL);
-        require(Omap.raw(object, Omap.key(NAME, name)) == null, Errno.EEXIST);
-        require(!newId || Omap.raw(object, Omap.key(ID, id)) == null, Errno.EBADF);
+        require(OmapAccess.raw(object, OmapAccess.key(NAME, name)) == null, Errno.EEXIST);
+        require(!newId || OmapAccess.raw(object, OmapAccess.key(ID, id)) == null, Errno.EBADF);
         SortedMap<Bytes, Bytes> entries = new TreeMap<>();
-        entries.put(Omap.key(NAME, name), Omap.STRING.toBytes(id));
-        entries.put(Omap.key(ID, id), Omap.STRING.toBytes(name));
+        entries.put(OmapAccess.key(NAME, name), OmapAccess.STRING.toBytes(id));
+        entries.put(OmapAccess.key(ID, id), OmapAccess.STRING.toBytes(name));
         object.setOmap(entries);
     }
 
     private static void remove(ClassContext object, Bytes name, Bytes id) {
-        Bytes storedId = Omap.get(object, Omap.key(NAME, name), Omap.STRING);
-        Bytes storedName = Omap.get(object, Omap.key(ID, id), Omap.STRING);
+        Bytes storedId = OmapAccess.get(object, OmapAccess.key(NAME, name), OmapAccess.STRING);
+        Bytes storedName = OmapAccess.get(object, OmapAccess.key(ID, id), OmapAccess.STRING);
         require(storedId.equals(id) && storedName.equals(name), Errno.ESTALE); // Another client has renamed the image.
-        object.removeOmap(List.of(Omap.key(NAME, name), Omap.key(ID, id)));
+        object.removeOmap(List.of(OmapAccess.key(NAME, name), OmapAccess.key(ID, id)));
     }
 
     private static void rename(ClassContext object, Decoder in) {
@@ -108,7 +109,7 @@ final class DirectoryMethods {
 
     private static void assertState(ClassContext object, Decoder in, Encoder out) {
         int expected = in.u8();
-        require(Omap.get(object, STATE, Omap.U8) == expected, Errno.ENOENT);
+        require(OmapAccess.get(object, STATE, OmapAccess.U8) == expected, Errno.ENOENT);
     }
 
     /**
@@ -120,11 +121,11 @@ final class DirectoryMethods {
         switch (state) {
             case READY -> {}
             case ADD_DISABLED -> {
-                Methods.requireExistence(object);
-                require(Omap.pairs(object, NAME).findAny().isEmpty(), Errno.EBUSY);
+                ClassMethods.requireExistence(object);
+                require(OmapAccess.pairs(object, NAME).findAny().isEmpty(), Errno.EBUSY);
             }
             default -> throw new ClassException(Errno.EINVAL);
         }
-        Omap.put(object, STATE, Omap.U8, state);
+        OmapAccess.put(object, STATE, OmapAccess.U8, state);
     }
 }

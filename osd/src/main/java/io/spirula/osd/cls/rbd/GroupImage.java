@@ -3,8 +3,8 @@ package io.spirula.osd.cls.rbd;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.types.Errno;
-import io.spirula.osd.cls.Methods;
-import io.spirula.osd.cls.Omap;
+import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.OmapAccess;
 
 /** The identity of an image that belongs to a group. Ceph: cls::rbd::GroupImageSpec. */
 record GroupImage(Bytes id, long pool) {
@@ -19,7 +19,7 @@ record GroupImage(Bytes id, long pool) {
      * Returns the image's omap key in the group header, without the prefix. It is empty if the pool is -1 (no image).
      */
     Bytes name() {
-        return pool == -1 ? Bytes.EMPTY : Omap.key(String.format("%016x_", pool), id);
+        return pool == -1 ? Bytes.EMPTY : OmapAccess.key(String.format("%016x_", pool), id);
     }
 
     /**
@@ -28,7 +28,7 @@ record GroupImage(Bytes id, long pool) {
      */
     static GroupImage ofName(Bytes name) {
         String text = name.utf8();
-        Methods.require(text.matches("[0-9a-f]{16}_.*"), Errno.EIO);
+        ClassMethods.require(text.matches("[0-9a-f]{16}_.*"), Errno.EIO);
         long pool = Long.parseUnsignedLong(text.substring(0, POOL_DIGITS), 16);
         return new GroupImage(name.slice(POOL_DIGITS + 1, name.size() - POOL_DIGITS - 1), pool);
     }

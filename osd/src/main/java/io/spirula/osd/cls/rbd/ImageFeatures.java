@@ -2,8 +2,8 @@ package io.spirula.osd.cls.rbd;
 
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassContext;
-import io.spirula.osd.cls.Methods;
-import io.spirula.osd.cls.Omap;
+import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.OmapAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +49,7 @@ final class ImageFeatures {
 
     /** Returns the features of an image, or null if the image is of the old format, or does not exist. */
     static @Nullable Long find(ClassContext object) {
-        return Omap.find(object, KEY, Omap.U64);
+        return OmapAccess.find(object, KEY, OmapAccess.U64);
     }
 
     static boolean has(ClassContext object, long feature) {
@@ -59,15 +59,15 @@ final class ImageFeatures {
 
     /** Throws ClassException with ENOEXEC if the image does not have a feature. */
     static void require(ClassContext object, long feature) {
-        Methods.require(has(object, feature), Errno.ENOEXEC);
+        ClassMethods.require(has(object, feature), Errno.ENOEXEC);
     }
 
     static void store(ClassContext object, long features) {
-        Omap.put(object, KEY, Omap.U64, features);
+        OmapAccess.put(object, KEY, OmapAccess.U64, features);
     }
 
     static long operations(ClassContext object) {
-        return Omap.getOr(object, OPERATIONS_KEY, Omap.U64, 0L);
+        return OmapAccess.getOr(object, OPERATIONS_KEY, OmapAccess.U64, 0L);
     }
 
     /**
@@ -75,16 +75,16 @@ final class ImageFeatures {
      * match.
      */
     static void setOperations(ClassContext object, long values, long mask) {
-        long features = Omap.get(object, KEY, Omap.U64);
+        long features = OmapAccess.get(object, KEY, OmapAccess.U64);
         long old = operations(object);
         long changed = old & ~mask | values & mask;
         if (changed == old) {
             return;
         }
         if (changed == 0) {
-            Omap.removeAny(object, OPERATIONS_KEY);
+            OmapAccess.removeAny(object, OPERATIONS_KEY);
         } else {
-            Omap.put(object, OPERATIONS_KEY, Omap.U64, changed);
+            OmapAccess.put(object, OPERATIONS_KEY, OmapAccess.U64, changed);
         }
         long marked = changed == 0 ? features & ~OPERATIONS : features | OPERATIONS;
         if (marked != features) {

@@ -5,7 +5,7 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.osd.cls.ClassContext;
-import io.spirula.osd.cls.Omap;
+import io.spirula.osd.cls.OmapAccess;
 import java.time.Instant;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,18 +53,18 @@ record ImageSnapshot(
     }
 
     static @Nullable ImageSnapshot find(ClassContext object, long id) {
-        return Omap.find(object, key(id), CODEC);
+        return OmapAccess.find(object, key(id), CODEC);
     }
 
     static ImageSnapshot get(ClassContext object, long id) {
-        return Omap.get(object, key(id), CODEC);
+        return OmapAccess.get(object, key(id), CODEC);
     }
 
     /**
      * Returns all snapshots, the oldest first. Do not collect them: a decoded one can take 17 times its stored size.
      */
     static Stream<ImageSnapshot> all(ClassContext object) {
-        return Omap.values(object, PREFIX, CODEC);
+        return OmapAccess.values(object, PREFIX, CODEC);
     }
 
     /**
@@ -79,7 +79,7 @@ record ImageSnapshot(
             }
             stored = withParentOverlap(parent.overlap());
         }
-        Omap.put(object, key(id), CODEC, stored);
+        OmapAccess.put(object, key(id), CODEC, stored);
     }
 
     boolean hasParent() {

@@ -3,9 +3,9 @@ package io.spirula.osd.cls.rbd;
 import static io.spirula.osd.cls.ClassMethod.Flag.PROMOTE;
 import static io.spirula.osd.cls.ClassMethod.Flag.READ;
 import static io.spirula.osd.cls.ClassMethod.Flag.WRITE;
-import static io.spirula.osd.cls.Methods.change;
-import static io.spirula.osd.cls.Methods.query;
-import static io.spirula.osd.cls.Methods.require;
+import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethods.query;
+import static io.spirula.osd.cls.ClassMethods.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
@@ -15,7 +15,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassException;
 import io.spirula.osd.cls.ClassMethod;
-import io.spirula.osd.cls.Omap;
+import io.spirula.osd.cls.OmapAccess;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -30,12 +30,12 @@ final class MirrorImageMethods {
     private MirrorImageMethods() {}
 
     /** The assignment of an image to the rbd-mirror instance that replicates it. Ceph: cls::rbd::MirrorImageMap. */
-    private record Assignment(Bytes instance, Instant time, Bytes data) {
-        static final Codec<Assignment> CODEC = Codec.struct(
+    private record InstanceAssignment(Bytes instance, Instant time, Bytes data) {
+        static final Codec<InstanceAssignment> CODEC = Codec.struct(
                 1,
                 1,
                 (a, out) -> out.bytes(a.instance).time(a.time).bytes(a.data),
-                in -> new Assignment(in.name(), in.time(), in.name()));
+                in -> new InstanceAssignment(in.name(), in.time(), in.name()));
     }
 
     static List<ClassMethod> methods() {
@@ -43,7 +43,8 @@ final class MirrorImageMethods {
                 query("mirror_image_list", MirrorImageMethods::list),
                 query(
                         "mirror_image_get_image_id",
-                        (object, in, out) -> out.bytes(Omap.get(object, Omap.key(GLOBAL, in.bytes()), Omap.STRING))),
+                        (object, in, out) -> out.bytes(
+                                OmapAccess.get(object, OmapAccess.key(GLOBAL, in.bytes()), OmapAccess.STRING))),
                 query("mirror_image_get", (object, in, out) -> out.put(MirrorImage.CODEC, get(object, in.bytes()))),
                 change("mirror_image_set", MirrorImageMethods::set),
                 change("mirror_image_remove", MirrorImageMethods::remove),
@@ -53,30 +54,32 @@ final class MirrorImageMethods {
                 change(
                         "mirror_instances_add",
                         Set.of(READ, WRITE, PROMOTE),
-                        (object, in) -> Omap.putRaw(object, Omap.key(INSTANCE, in.name()), Bytes.EMPTY)),
-                change("mirror_instances_remove", (object, in) -> Omap.remove(object, Omap.key(INSTANCE, in.name()))),
+                        (object, in) -> OmapAccess.putRaw(object, OmapAccess.key(INSTANCE, in.name()), Bytes.EMPTY)),
+                change(
+                        "mirror_instances_remove",
+                        (object, in) -> OmapAccess.remove(object, OmapAccess.key(INSTANCE, in.name()))),
                 query("mirror_image_map_list", MirrorImageMethods::listAssignments),
                 change("mirror_image_map_update", Set.of(WRITE), MirrorImageMethods::assign),
                 change(
                         "mirror_image_map_remove",
                         Set.of(WRITE),
-                        (object, in) -> Omap.removeAny(object, Omap.key(ASSIGNMENT, in.name()))));
+                        (object, in) -> OmapAccess.removeAny(object, OmapAccess.key(ASSIGNMENT, in.name()))));
     }
 
     private static MirrorImage get(ClassContext object, Bytes id) {
-        return Omap.get(object, Omap.key(IMAGE, id), MirrorImage.CODEC);
+        return OmapAccess.get(object, OmapAccess.key(IMAGE, id), MirrorImage.CODEC);
     }
 
     /** Returns whether an image with a global id is mirrored now. */
     static boolean isEnabled(ClassContext object, Bytes globalId) {
-        Bytes id = Omap.find(object, Omap.key(GLOBAL, globalId), Omap.STRING);
-        MirrorImage image = id == null ? null : Omap.find(object, Omap.key(IMAGE, id), MirrorImage.CODEC);
+        Bytes id = OmapAccess.find(object, OmapAccess.key(GLOBAL, globalId), OmapAccess.STRING);
+        MirrorImage image = id == null ? null : OmapAccess.find(object, OmapAccess.key(IMAGE, id), MirrorImage.CODEC);
         return image != null && image.state() == MirrorImage.ENABLED;
     }
 
     private static void list(ClassContext object, Decoder in, Encoder out) {
         out.map(
-                Omap.Listing.decode(in).read(object, IMAGE, MirrorImage.CODEC),
+                OmapAccess.ListRequest.decode(in).read(object, IMAGE, MirrorImage.CODEC),
                 (id, o) -> o.bytes(id),
                 (image, o) -> o.bytes(image.globalId()));
     }
@@ -84,16 +87,16 @@ final class MirrorImageMethods {
     private static void set(ClassContext object, Decoder in) {
         Bytes id = in.name();
         MirrorImage image = in.get(MirrorImage.CODEC);
-        Bytes globalKey = Omap.key(GLOBAL, image.globalId());
-        MirrorImage old = Omap.find(object, Omap.key(IMAGE, id), MirrorImage.CODEC);
+        Bytes globalKey = OmapAccess.key(GLOBAL, image.globalId());
+        MirrorImage old = OmapAccess.find(object, OmapAccess.key(IMAGE, id), MirrorImage.CODEC);
         if (old == null) {
-            require(Omap.find(object, globalKey, Omap.STRING) == null, Errno.EEXIST);
+            require(OmapAccess.find(object, globalKey, OmapAccess.STRING) == null, Errno.EEXIST);
             require(image.state() != MirrorImage.DISABLING, Errno.ENOENT); // Another client has disabled it already.
         } else {
             require(old.globalId().equals(image.globalId()), Errno.EINVAL);
         }
-        Omap.put(object, Omap.key(IMAGE, id), MirrorImage.CODEC, image);
-        Omap.put(object, globalKey, Omap.STRING, id);
+        OmapAccess.put(object, OmapAccess.key(IMAGE, id), MirrorImage.CODEC, image);
+        OmapAccess.put(object, globalKey, OmapAccess.STRING, id);
     }
 
     private static void remove(ClassContext object, Decoder in) {
@@ -101,7 +104,7 @@ final class MirrorImageMethods {
         MirrorImage image = get(object, id);
         require(image.state() == MirrorImage.DISABLING, Errno.EBUSY);
         MirrorStatusMethods.remove(object, image.globalId());
-        object.removeOmap(List.of(Omap.key(IMAGE, id), Omap.key(GLOBAL, image.globalId())));
+        object.removeOmap(List.of(OmapAccess.key(IMAGE, id), OmapAccess.key(GLOBAL, image.globalId())));
     }
 
     private static SnapshotNamespace.Mirror mirrored(ImageSnapshot snapshot) {
@@ -131,18 +134,25 @@ final class MirrorImageMethods {
     }
 
     private static void listInstances(ClassContext object, Decoder in, Encoder out) {
-        List<Bytes> names = Omap.pairs(object, INSTANCE)
-                .map(pair -> Omap.name(INSTANCE, pair.getKey()))
+        List<Bytes> names = OmapAccess.pairs(object, INSTANCE)
+                .map(pair -> OmapAccess.name(INSTANCE, pair.getKey()))
                 .toList();
         out.list(names, (name, o) -> o.bytes(name));
     }
 
     private static void listAssignments(ClassContext object, Decoder in, Encoder out) {
-        Omap.encode(Omap.Listing.decode(in).read(object, ASSIGNMENT, Assignment.CODEC), Assignment.CODEC, out);
+        OmapAccess.encode(
+                OmapAccess.ListRequest.decode(in).read(object, ASSIGNMENT, InstanceAssignment.CODEC),
+                InstanceAssignment.CODEC,
+                out);
     }
 
     private static void assign(ClassContext object, Decoder in) {
         Bytes globalId = in.name();
-        Omap.put(object, Omap.key(ASSIGNMENT, globalId), Assignment.CODEC, in.get(Assignment.CODEC));
+        OmapAccess.put(
+                object,
+                OmapAccess.key(ASSIGNMENT, globalId),
+                InstanceAssignment.CODEC,
+                in.get(InstanceAssignment.CODEC));
     }
 }

@@ -1,17 +1,17 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.Methods.change;
-import static io.spirula.osd.cls.Methods.found;
-import static io.spirula.osd.cls.Methods.query;
-import static io.spirula.osd.cls.Methods.require;
+import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethods.found;
+import static io.spirula.osd.cls.ClassMethods.query;
+import static io.spirula.osd.cls.ClassMethods.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
-import io.spirula.osd.cls.Methods;
-import io.spirula.osd.cls.Omap;
+import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.OmapAccess;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
@@ -35,16 +35,18 @@ final class MirrorPoolMethods {
         return List.of(
                 query("mirror_uuid_get", (object, in, out) -> out.bytes(uuid(object, Errno.ENOENT))),
                 change("mirror_uuid_set", MirrorPoolMethods::setUuid),
-                query("mirror_mode_get", (object, in, out) -> out.u32(Omap.get(object, MODE, Omap.U32))),
+                query("mirror_mode_get", (object, in, out) -> out.u32(OmapAccess.get(object, MODE, OmapAccess.U32))),
                 change("mirror_mode_set", MirrorPoolMethods::setMode),
                 query(
                         "mirror_remote_namespace_get",
-                        (object, in, out) -> out.bytes(Omap.get(object, REMOTE_NAMESPACE, Omap.STRING))),
+                        (object, in, out) -> out.bytes(OmapAccess.get(object, REMOTE_NAMESPACE, OmapAccess.STRING))),
                 change("mirror_remote_namespace_set", MirrorPoolMethods::setRemoteNamespace),
                 change("mirror_peer_ping", MirrorPoolMethods::ping),
                 query("mirror_peer_list", (object, in, out) -> out.list(peers(object), MirrorPeer.CODEC::encode)),
                 change("mirror_peer_add", MirrorPoolMethods::addPeer),
-                change("mirror_peer_remove", (object, in) -> Omap.removeAny(object, Omap.key(PEER, in.name()))),
+                change(
+                        "mirror_peer_remove",
+                        (object, in) -> OmapAccess.removeAny(object, OmapAccess.key(PEER, in.name()))),
                 change("mirror_peer_set_client", MirrorPoolMethods::setClient),
                 change("mirror_peer_set_cluster", MirrorPoolMethods::setSite),
                 change("mirror_peer_set_direction", MirrorPoolMethods::setDirection));
@@ -52,17 +54,17 @@ final class MirrorPoolMethods {
 
     /** Returns the pool's mirror UUID. Throws ClassException with {@code otherwise} if it has none. */
     private static Bytes uuid(ClassContext object, int otherwise) {
-        return found(Omap.raw(object, UUID), otherwise);
+        return found(OmapAccess.raw(object, UUID), otherwise);
     }
 
     private static boolean isEnabled(ClassContext object) {
-        return Omap.getOr(object, MODE, Omap.U32, DISABLED) != DISABLED;
+        return OmapAccess.getOr(object, MODE, OmapAccess.U32, DISABLED) != DISABLED;
     }
 
     private static void setUuid(ClassContext object, Decoder in) {
         Bytes uuid = in.name();
         require(!uuid.isEmpty() && !isEnabled(object), Errno.EINVAL);
-        Omap.putRaw(object, UUID, uuid);
+        OmapAccess.putRaw(object, UUID, uuid);
     }
 
     private static void setMode(ClassContext object, Decoder in) {
@@ -70,12 +72,12 @@ final class MirrorPoolMethods {
         require(mode >= DISABLED && mode <= INIT_ONLY, Errno.EINVAL);
         if (mode != DISABLED) {
             uuid(object, Errno.EINVAL);
-            Omap.put(object, MODE, Omap.U32, mode);
+            OmapAccess.put(object, MODE, OmapAccess.U32, mode);
         } else {
             require(peers(object).isEmpty(), Errno.EBUSY);
-            Omap.removeAny(object, MODE);
-            Omap.removeAny(object, UUID);
-            Omap.removeAny(object, REMOTE_NAMESPACE);
+            OmapAccess.removeAny(object, MODE);
+            OmapAccess.removeAny(object, UUID);
+            OmapAccess.removeAny(object, REMOTE_NAMESPACE);
         }
     }
 
@@ -84,17 +86,17 @@ final class MirrorPoolMethods {
      */
     private static void setRemoteNamespace(ClassContext object, Decoder in) {
         Bytes namespace = in.name();
-        int mode = Omap.getOr(object, MODE, Omap.U32, DISABLED);
+        int mode = OmapAccess.getOr(object, MODE, OmapAccess.U32, DISABLED);
         require(mode == DISABLED || mode == INIT_ONLY, Errno.EINVAL);
-        Omap.put(object, REMOTE_NAMESPACE, Omap.STRING, namespace);
+        OmapAccess.put(object, REMOTE_NAMESPACE, OmapAccess.STRING, namespace);
     }
 
     private static List<MirrorPeer> peers(ClassContext object) {
-        return Omap.values(object, PEER, MirrorPeer.CODEC).toList();
+        return OmapAccess.values(object, PEER, MirrorPeer.CODEC).toList();
     }
 
     private static void store(ClassContext object, MirrorPeer peer) {
-        Omap.put(object, Omap.key(PEER, peer.uuid()), MirrorPeer.CODEC, peer);
+        OmapAccess.put(object, OmapAccess.key(PEER, peer.uuid()), MirrorPeer.CODEC, peer);
     }
 
     /**
@@ -109,7 +111,7 @@ final class MirrorPoolMethods {
         MirrorPeer peer = reporting(peers(object), site, mirrorUuid);
         if (peer == null) {
             peer = new MirrorPeer(
-                    Methods.randomUuid(object), site, Bytes.EMPTY, MirrorPeer.SEND, mirrorUuid, Instant.EPOCH);
+                    ClassMethods.randomUuid(object), site, Bytes.EMPTY, MirrorPeer.SEND, mirrorUuid, Instant.EPOCH);
         }
         MirrorPeer reported = peer.reported(mirrorUuid, object.now());
         require(reported.isValid(), Errno.EINVAL);
@@ -152,7 +154,7 @@ final class MirrorPoolMethods {
     }
 
     private static MirrorPeer peer(ClassContext object, Bytes uuid) {
-        return Omap.get(object, Omap.key(PEER, uuid), MirrorPeer.CODEC);
+        return OmapAccess.get(object, OmapAccess.key(PEER, uuid), MirrorPeer.CODEC);
     }
 
     private static void setClient(ClassContext object, Decoder in) {

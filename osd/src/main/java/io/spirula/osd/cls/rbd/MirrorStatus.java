@@ -46,14 +46,14 @@ record MirrorStatus(Bytes site, int state, Bytes description, Instant updated, b
     }
 
     /** A client with its address. Ceph: entity_inst_t. */
-    record Instance(EntityId name, EntityAddr address) {
-        static final Codec<Instance> CODEC = Codec.of(
+    record DaemonInstance(EntityId name, EntityAddr address) {
+        static final Codec<DaemonInstance> CODEC = Codec.of(
                 (i, out) -> out.put(EntityId.CODEC, i.name).put(EntityAddr.CODEC, i.address),
-                in -> new Instance(in.get(EntityId.CODEC), in.get(EntityAddr.CODEC)));
+                in -> new DaemonInstance(in.get(EntityId.CODEC), in.get(EntityAddr.CODEC)));
 
         /** Returns the calling client, with the address type {@code any}, because its messenger protocol may change. */
-        static Instance caller(ClassContext object) {
-            return new Instance(object.caller(), object.callerAddress().withKind(EntityAddr.Kind.ANY));
+        static DaemonInstance caller(ClassContext object) {
+            return new DaemonInstance(object.caller(), object.callerAddress().withKind(EntityAddr.Kind.ANY));
         }
 
         /**
@@ -66,11 +66,11 @@ record MirrorStatus(Bytes site, int state, Bytes description, Instant updated, b
     }
 
     /** An image's mirror status as stored in the omap, with the rbd-mirror instance that reported it. */
-    record Stored(Instance reporter, MirrorStatus status) {
-        static final Codec<Stored> CODEC = Codec.of(
-                (s, out) ->
-                        out.struct(1, 1, o -> o.put(Instance.CODEC, s.reporter)).put(MirrorStatus.CODEC, s.status),
-                in -> new Stored(
-                        in.struct(1, (body, version) -> body.get(Instance.CODEC)), in.get(MirrorStatus.CODEC)));
+    record OnDiskStatus(DaemonInstance reporter, MirrorStatus status) {
+        static final Codec<OnDiskStatus> CODEC = Codec.of(
+                (s, out) -> out.struct(1, 1, o -> o.put(DaemonInstance.CODEC, s.reporter))
+                        .put(MirrorStatus.CODEC, s.status),
+                in -> new OnDiskStatus(
+                        in.struct(1, (body, version) -> body.get(DaemonInstance.CODEC)), in.get(MirrorStatus.CODEC)));
     }
 }

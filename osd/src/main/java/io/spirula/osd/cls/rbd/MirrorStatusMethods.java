@@ -3,9 +3,9 @@ package io.spirula.osd.cls.rbd;
 import static io.spirula.osd.cls.ClassMethod.Flag.PROMOTE;
 import static io.spirula.osd.cls.ClassMethod.Flag.READ;
 import static io.spirula.osd.cls.ClassMethod.Flag.WRITE;
-import static io.spirula.osd.cls.Methods.change;
-import static io.spirula.osd.cls.Methods.query;
-import static io.spirula.osd.cls.Methods.require;
+import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethods.query;
+import static io.spirula.osd.cls.ClassMethods.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -13,8 +13,8 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
-import io.spirula.osd.cls.Omap;
-import io.spirula.osd.cls.rbd.MirrorStatus.Stored;
+import io.spirula.osd.cls.OmapAccess;
+import io.spirula.osd.cls.rbd.MirrorStatus.OnDiskStatus;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -56,23 +56,24 @@ final class MirrorStatusMethods {
             return;
         }
         Bytes key = status.site().isEmpty()
-                ? Omap.key(LOCAL, globalId)
+                ? OmapAccess.key(LOCAL, globalId)
                 : Bytes.concat(List.of(remotePrefix(globalId), status.site()));
         MirrorStatus stored = new MirrorStatus(Bytes.EMPTY, status.state(), status.description(), object.now(), false);
-        Omap.put(object, key, Stored.CODEC, new Stored(MirrorStatus.Instance.caller(object), stored));
+        OmapAccess.put(
+                object, key, OnDiskStatus.CODEC, new OnDiskStatus(MirrorStatus.DaemonInstance.caller(object), stored));
     }
 
     /** Removes an image's local and remote mirror statuses. */
     static void remove(ClassContext object, Bytes globalId) {
-        List<Bytes> keys = new ArrayList<>(List.of(Omap.key(LOCAL, globalId)));
-        Omap.pairs(object, remotePrefix(globalId)).forEach(pair -> keys.add(pair.getKey()));
+        List<Bytes> keys = new ArrayList<>(List.of(OmapAccess.key(LOCAL, globalId)));
+        OmapAccess.pairs(object, remotePrefix(globalId)).forEach(pair -> keys.add(pair.getKey()));
         if (object.exists()) {
             object.removeOmap(keys);
         }
     }
 
     private static MirrorStatus current(ClassContext object, Bytes site, Bytes value) {
-        Stored stored = ClassContext.stored(Stored.CODEC, value);
+        OnDiskStatus stored = ClassContext.stored(OnDiskStatus.CODEC, value);
         MirrorStatus status = stored.status();
         boolean isUp = stored.reporter().isUp(object);
         return new MirrorStatus(site, status.state(), status.description(), status.updated(), isUp);
@@ -81,13 +82,14 @@ final class MirrorStatusMethods {
     /** Returns the status of an image at each cluster. This cluster's is the first, if it has one. */
     private static List<MirrorStatus> statuses(ClassContext object, Bytes globalId) {
         List<MirrorStatus> statuses = new ArrayList<>();
-        Bytes local = Omap.raw(object, Omap.key(LOCAL, globalId));
+        Bytes local = OmapAccess.raw(object, OmapAccess.key(LOCAL, globalId));
         if (local != null) {
             statuses.add(current(object, Bytes.EMPTY, local));
         }
         Bytes prefix = remotePrefix(globalId);
-        Omap.pairs(object, prefix)
-                .forEach(pair -> statuses.add(current(object, Omap.name(prefix, pair.getKey()), pair.getValue())));
+        OmapAccess.pairs(object, prefix)
+                .forEach(
+                        pair -> statuses.add(current(object, OmapAccess.name(prefix, pair.getKey()), pair.getValue())));
         return statuses;
     }
 
@@ -113,8 +115,8 @@ final class MirrorStatusMethods {
 
     private static void list(ClassContext object, Decoder in, Encoder out) {
         SortedMap<Bytes, MirrorImage> images =
-                Omap.Listing.decode(in).read(object, MirrorImageMethods.IMAGE, MirrorImage.CODEC);
-        Omap.encode(images, MirrorImage.CODEC, out);
+                OmapAccess.ListRequest.decode(in).read(object, MirrorImageMethods.IMAGE, MirrorImage.CODEC);
+        OmapAccess.encode(images, MirrorImage.CODEC, out);
         SortedMap<Bytes, List<MirrorStatus>> statuses = new TreeMap<>();
         images.forEach((id, image) -> statuses.put(id, statuses(object, image.globalId())));
         statuses.values().removeIf(List::isEmpty);
@@ -139,7 +141,7 @@ final class MirrorStatusMethods {
                 ? MirrorPeer.RECEIVE
                 : directions.size() == 1 ? directions.iterator().next() : MirrorPeer.BOTH;
         SortedMap<Integer, Integer> counts = new TreeMap<>();
-        Omap.values(object, MirrorImageMethods.IMAGE, MirrorImage.CODEC)
+        OmapAccess.values(object, MirrorImageMethods.IMAGE, MirrorImage.CODEC)
                 .map(image -> summary(statuses(object, image.globalId()), direction, receivers))
                 .forEach(state -> counts.merge(state, 1, Integer::sum));
         out.map(counts, (state, o) -> o.u8(state), (count, o) -> o.u32(count));
@@ -177,8 +179,8 @@ final class MirrorStatusMethods {
     private static void removeDown(ClassContext object) {
         List<Bytes> down = new ArrayList<>();
         for (String prefix : List.of(LOCAL, REMOTE)) {
-            for (Map.Entry<Bytes, Bytes> pair : Omap.pairs(object, prefix).toList()) {
-                Stored stored = ClassContext.stored(Stored.CODEC, pair.getValue());
+            for (Map.Entry<Bytes, Bytes> pair : OmapAccess.pairs(object, prefix).toList()) {
+                OnDiskStatus stored = ClassContext.stored(OnDiskStatus.CODEC, pair.getValue());
                 if (!stored.reporter().isUp(object)) {
                     down.add(pair.getKey());
                 }
@@ -190,23 +192,24 @@ final class MirrorStatusMethods {
     }
 
     private static void getInstance(ClassContext object, Decoder in, Encoder out) {
-        Stored stored = Omap.get(object, Omap.key(LOCAL, in.bytes()), Stored.CODEC);
+        OnDiskStatus stored = OmapAccess.get(object, OmapAccess.key(LOCAL, in.bytes()), OnDiskStatus.CODEC);
         require(stored.reporter().isUp(object), Errno.ESTALE);
-        out.put(MirrorStatus.Instance.CODEC, stored.reporter());
+        out.put(MirrorStatus.DaemonInstance.CODEC, stored.reporter());
     }
 
     private static void listInstances(ClassContext object, Decoder in, Encoder out) {
-        Omap.Listing asked = Omap.Listing.decode(in);
-        SortedMap<Bytes, MirrorStatus.Instance> found = new TreeMap<>();
-        new Omap.Listing(asked.after(), Long.MAX_VALUE)
+        OmapAccess.ListRequest asked = OmapAccess.ListRequest.decode(in);
+        SortedMap<Bytes, MirrorStatus.DaemonInstance> found = new TreeMap<>();
+        new OmapAccess.ListRequest(asked.after(), Long.MAX_VALUE)
                 .read(object, MirrorImageMethods.IMAGE, MirrorImage.CODEC)
                 .forEach((id, image) -> {
-                    Stored stored = Omap.find(object, Omap.key(LOCAL, image.globalId()), Stored.CODEC);
+                    OnDiskStatus stored =
+                            OmapAccess.find(object, OmapAccess.key(LOCAL, image.globalId()), OnDiskStatus.CODEC);
                     boolean isFull = Long.compareUnsigned(found.size(), asked.max()) >= 0;
                     if (!isFull && stored != null && stored.reporter().isUp(object)) {
                         found.put(id, stored.reporter());
                     }
                 });
-        Omap.encode(found, MirrorStatus.Instance.CODEC, out);
+        OmapAccess.encode(found, MirrorStatus.DaemonInstance.CODEC, out);
     }
 }

@@ -1,8 +1,8 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.Methods.change;
-import static io.spirula.osd.cls.Methods.query;
-import static io.spirula.osd.cls.Methods.require;
+import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethods.query;
+import static io.spirula.osd.cls.ClassMethods.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -10,7 +10,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
-import io.spirula.osd.cls.Methods;
+import io.spirula.osd.cls.ClassMethods;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +68,7 @@ final class ObjectMapMethods {
         long to = in.u64();
         int state = in.u8();
         Integer expected = in.bool() ? in.u8() : null;
-        Methods.requireExistence(object);
+        ClassMethods.requireExistence(object);
         long size = ObjectMap.decodeSize(new Decoder(object.read(0, ObjectMap.HEADER)));
         require(Long.compareUnsigned(from, to) < 0 && Long.compareUnsigned(to, size) <= 0, Errno.ERANGE);
 

@@ -10,7 +10,7 @@ import io.spirula.common.encoding.Codec;
  */
 record ParentImage(long pool, Bytes namespace, Bytes image, long snapshot) {
     /** The value for an image that has no parent. */
-    static final ParentImage NONE = new ParentImage(-1, Bytes.EMPTY, Bytes.EMPTY, HeaderMethods.HEAD);
+    static final ParentImage NONE = new ParentImage(-1, Bytes.EMPTY, Bytes.EMPTY, ImageHeaderMethods.HEAD);
 
     static final Codec<ParentImage> CODEC = Codec.struct(
             1,
@@ -19,6 +19,6 @@ record ParentImage(long pool, Bytes namespace, Bytes image, long snapshot) {
             in -> new ParentImage(in.u64(), in.name(), in.name(), in.u64()));
 
     boolean exists() {
-        return pool >= 0 && !image.isEmpty() && snapshot != HeaderMethods.HEAD;
+        return pool >= 0 && !image.isEmpty() && snapshot != ImageHeaderMethods.HEAD;
     }
 }

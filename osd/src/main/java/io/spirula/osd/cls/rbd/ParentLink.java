@@ -5,7 +5,7 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.osd.cls.ClassContext;
-import io.spirula.osd.cls.Omap;
+import io.spirula.osd.cls.OmapAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,16 +22,16 @@ record ParentLink(ParentImage image, @Nullable Long overlap) {
     static final String KEY = "parent";
 
     static @Nullable ParentLink find(ClassContext object) {
-        return Omap.find(object, KEY, CODEC);
+        return OmapAccess.find(object, KEY, CODEC);
     }
 
     /** Returns the parent stored in an image's header, or {@link #NONE}. */
     static ParentLink of(ClassContext object) {
-        return Omap.getOr(object, KEY, CODEC, NONE);
+        return OmapAccess.getOr(object, KEY, CODEC, NONE);
     }
 
     void store(ClassContext object) {
-        Omap.put(object, KEY, CODEC, this);
+        OmapAccess.put(object, KEY, CODEC, this);
     }
 
     ParentLink withOverlap(@Nullable Long changed) {

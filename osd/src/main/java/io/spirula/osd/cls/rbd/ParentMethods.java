@@ -1,8 +1,8 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.Methods.change;
-import static io.spirula.osd.cls.Methods.query;
-import static io.spirula.osd.cls.Methods.require;
+import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethods.query;
+import static io.spirula.osd.cls.ClassMethods.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -10,8 +10,8 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
-import io.spirula.osd.cls.Methods;
-import io.spirula.osd.cls.Omap;
+import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.OmapAccess;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,7 @@ final class ParentMethods {
         if (ImageFeatures.has(object, ImageFeatures.LAYERING)) {
             parent = ParentLink.of(object);
             require(parent.image().namespace().isEmpty(), Errno.EXDEV);
-            if (snapshot != HeaderMethods.HEAD) {
+            if (snapshot != ImageHeaderMethods.HEAD) {
                 parent = parentOf(ImageSnapshot.find(object, snapshot), parent);
             }
         }
@@ -79,7 +79,7 @@ final class ParentMethods {
         long id = in.u64();
         Long overlap = null;
         if (ImageFeatures.has(object, ImageFeatures.LAYERING)) {
-            if (id == HeaderMethods.HEAD) {
+            if (id == ImageHeaderMethods.HEAD) {
                 overlap = ParentLink.of(object).overlap();
             } else {
                 ImageSnapshot snapshot = ImageSnapshot.get(object, id);
@@ -107,13 +107,13 @@ final class ParentMethods {
      * @param again whether an existing parent may be replaced
      */
     private static void attach(ClassContext object, ParentImage parent, long parentSize, boolean again) {
-        Methods.requireExistence(object);
+        ClassMethods.requireExistence(object);
         ImageFeatures.require(object, ImageFeatures.LAYERING);
         require(parent.exists() && parentSize != 0, Errno.EINVAL);
         ParentLink old = ParentLink.find(object);
         boolean free = old == null || old.overlap() == null && old.image().equals(parent);
         require(free || again, Errno.EEXIST);
-        long size = HeaderMethods.size(object);
+        long size = ImageHeaderMethods.size(object);
         long overlap = Long.compareUnsigned(parentSize, size) < 0 ? parentSize : size;
         new ParentLink(parent, overlap).store(object);
     }
@@ -123,7 +123,7 @@ final class ParentMethods {
      * deep-flatten feature.
      */
     private static void detach(ClassContext object, boolean withoutNamespace) {
-        Methods.requireExistence(object);
+        ClassMethods.requireExistence(object);
         ImageFeatures.require(object, ImageFeatures.LAYERING);
         ParentLink parent = ParentLink.of(object);
         require(!withoutNamespace || parent.image().namespace().isEmpty(), Errno.EXDEV);
@@ -135,7 +135,7 @@ final class ParentMethods {
             parent.withOverlap(null).store(object);
             return;
         }
-        Omap.removeAny(object, ParentLink.KEY);
+        OmapAccess.removeAny(object, ParentLink.KEY);
         ImageFeatures.setOperations(object, 0, ImageFeatures.CLONE_CHILD);
     }
 }

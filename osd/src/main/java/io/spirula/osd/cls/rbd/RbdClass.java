@@ -15,16 +15,16 @@ public final class RbdClass implements ObjectClass {
     @Override
     public List<ClassMethod> methods() {
         return Stream.of(
-                        HeaderMethods.methods(),
+                        ImageHeaderMethods.methods(),
                         ParentMethods.methods(),
-                        ChildMethods.methods(),
+                        ChildImageMethods.methods(),
                         SnapshotMethods.methods(),
                         DirectoryMethods.methods(),
-                        MetadataMethods.methods(),
-                        DataMethods.methods(),
+                        ImageMetadataMethods.methods(),
+                        DataObjectMethods.methods(),
                         ObjectMapMethods.methods(),
                         MigrationMethods.methods(),
-                        OldFormatMethods.methods(),
+                        Format1SnapshotMethods.methods(),
                         TrashMethods.methods(),
                         GroupMethods.methods(),
                         MirrorPoolMethods.methods(),

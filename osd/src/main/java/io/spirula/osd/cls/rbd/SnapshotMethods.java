@@ -1,8 +1,8 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.Methods.change;
-import static io.spirula.osd.cls.Methods.query;
-import static io.spirula.osd.cls.Methods.require;
+import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethods.query;
+import static io.spirula.osd.cls.ClassMethods.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -10,8 +10,8 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
-import io.spirula.osd.cls.Methods;
-import io.spirula.osd.cls.Omap;
+import io.spirula.osd.cls.ClassMethods;
+import io.spirula.osd.cls.OmapAccess;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -53,20 +53,21 @@ final class SnapshotMethods {
     /** Returns the snap context for writes to the image's data objects: the ids of all snapshots, the newest first. */
     private static void context(ClassContext object, Decoder in, Encoder out) {
         List<Long> ids = new ArrayList<>();
-        Omap.pairs(object, ImageSnapshot.PREFIX)
-                .map(pair -> Omap.name(ImageSnapshot.PREFIX, pair.getKey()).utf8())
+        OmapAccess.pairs(object, ImageSnapshot.PREFIX)
+                .map(pair ->
+                        OmapAccess.name(ImageSnapshot.PREFIX, pair.getKey()).utf8())
                 .forEach(hex -> ids.add(Long.parseUnsignedLong(hex, 16)));
-        out.u64(Omap.get(object, SEQUENCE, Omap.U64)).list(ids.reversed(), (id, o) -> o.u64(id));
+        out.u64(OmapAccess.get(object, SEQUENCE, OmapAccess.U64)).list(ids.reversed(), (id, o) -> o.u64(id));
     }
 
     private static ImageSnapshot named(ClassContext object, Decoder in) {
         long id = in.u64();
-        require(id != HeaderMethods.HEAD, Errno.EINVAL);
+        require(id != ImageHeaderMethods.HEAD, Errno.EINVAL);
         return ImageSnapshot.get(object, id);
     }
 
     static long limit(ClassContext object) {
-        return Omap.getOr(object, LIMIT, Omap.U64, UNLIMITED);
+        return OmapAccess.getOr(object, LIMIT, OmapAccess.U64, UNLIMITED);
     }
 
     private static void add(ClassContext object, Decoder in) {
@@ -75,16 +76,16 @@ final class SnapshotMethods {
         SnapshotNamespace namespace = in.hasRemaining() ? SnapshotNamespace.decode(in) : new SnapshotNamespace.User();
         require(!(namespace instanceof SnapshotNamespace.Unknown), Errno.EINVAL);
         require(Long.compareUnsigned(id, GREATEST_ID) <= 0, Errno.EINVAL);
-        long sequence = Omap.get(object, SEQUENCE, Omap.U64);
+        long sequence = OmapAccess.get(object, SEQUENCE, OmapAccess.U64);
         require(Long.compareUnsigned(id, sequence) >= 0, Errno.ESTALE); // Another client was faster.
-        long size = HeaderMethods.size(object);
-        long flags = HeaderMethods.flags(object);
+        long size = ImageHeaderMethods.size(object);
+        long flags = ImageHeaderMethods.flags(object);
         checkNewSnapshot(object, id, name, namespace);
         ParentLink parent = ParentLink.of(object);
         if (namespace instanceof SnapshotNamespace.Trash) {
             ImageFeatures.setOperations(object, ImageFeatures.SNAPSHOT_TRASH, ImageFeatures.SNAPSHOT_TRASH);
         }
-        Omap.put(object, SEQUENCE, Omap.U64, id);
+        OmapAccess.put(object, SEQUENCE, OmapAccess.U64, id);
         ImageSnapshot snapshot = new ImageSnapshot(
                 id, name, size, ImageSnapshot.UNPROTECTED, parent, flags, namespace, object.now(), 0, null);
         snapshot.store(object);
@@ -115,9 +116,9 @@ final class SnapshotMethods {
         ParentLink parent = ParentLink.of(object);
         boolean hasParent = parent.image().exists();
         boolean headHasParent = hasParent && parent.overlap() != null;
-        Omap.remove(object, ImageSnapshot.key(id));
+        OmapAccess.remove(object, ImageSnapshot.key(id));
         if (hasParent && !headHasParent && !othersHaveParent) {
-            Omap.removeAny(object, ParentLink.KEY);
+            OmapAccess.removeAny(object, ParentLink.KEY);
         }
         long ended = othersHaveParent || headHasParent ? 0 : ImageFeatures.CLONE_CHILD;
         if (!othersAreInTrash) {
@@ -147,7 +148,7 @@ final class SnapshotMethods {
         require(!(snapshot.namespace() instanceof SnapshotNamespace.Trash), Errno.EEXIST);
         ImageFeatures.setOperations(object, ImageFeatures.SNAPSHOT_TRASH, ImageFeatures.SNAPSHOT_TRASH);
         int type = snapshot.namespace().type();
-        snapshot.withName(new SnapshotNamespace.Trash(snapshot.name(), type), Methods.randomUuid(object))
+        snapshot.withName(new SnapshotNamespace.Trash(snapshot.name(), type), ClassMethods.randomUuid(object))
                 .store(object);
     }
 
@@ -160,22 +161,22 @@ final class SnapshotMethods {
     private static void setProtection(ClassContext object, Decoder in) {
         long id = in.u64();
         int protection = in.u8();
-        Methods.requireExistence(object);
+        ClassMethods.requireExistence(object);
         ImageFeatures.require(object, ImageFeatures.LAYERING);
-        require(id != HeaderMethods.HEAD && protection < ImageSnapshot.PROTECTIONS, Errno.EINVAL);
+        require(id != ImageHeaderMethods.HEAD && protection < ImageSnapshot.PROTECTIONS, Errno.EINVAL);
         ImageSnapshot.get(object, id).withProtection(protection).store(object);
     }
 
     private static void setLimit(ClassContext object, Decoder in) {
         long limit = in.u64();
         if (limit == UNLIMITED) {
-            Omap.remove(object, Bytes.of(LIMIT));
+            OmapAccess.remove(object, Bytes.of(LIMIT));
             return;
         }
-        long count = OldHeader.isIn(object)
-                ? OldHeader.read(object).snapshots().size()
-                : Omap.pairs(object, ImageSnapshot.PREFIX).count();
+        long count = Format1Header.isIn(object)
+                ? Format1Header.read(object).snapshots().size()
+                : OmapAccess.pairs(object, ImageSnapshot.PREFIX).count();
         require(Long.compareUnsigned(limit, count) >= 0, Errno.ERANGE);
-        Omap.put(object, LIMIT, Omap.U64, limit);
+        OmapAccess.put(object, LIMIT, OmapAccess.U64, limit);
     }
 }

@@ -3,7 +3,7 @@ package io.spirula.osd.cls.rbd;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -100,7 +100,7 @@ sealed interface SnapshotNamespace {
         }
 
         /** Returns whether this is a non-primary mirror snapshot, demoted or not. */
-        boolean isCopy() {
+        boolean isNonPrimary() {
             return state == NON_PRIMARY || state == NON_PRIMARY + 1;
         }
 
@@ -112,7 +112,13 @@ sealed interface SnapshotNamespace {
 
         Mirror withProgress(boolean nowComplete, long objects) {
             return new Mirror(
-                    state, nowComplete, peers, primary, primarySnapshot, isCopy() ? objects : copiedObjects, snapshots);
+                    state,
+                    nowComplete,
+                    peers,
+                    primary,
+                    primarySnapshot,
+                    isNonPrimary() ? objects : copiedObjects,
+                    snapshots);
         }
 
         private void encodeBody(Encoder out) {
@@ -131,6 +137,6 @@ sealed interface SnapshotNamespace {
 
     /** Decodes a map of snapshots' ids, and sorts it as Ceph does. */
     static SortedMap<Long, Long> decodeIds(Decoder in) {
-        return Sorted.map(in, 16, new TreeMap<>(Long::compareUnsigned), Decoder::u64, Decoder::u64);
+        return SortedCollections.map(in, 16, new TreeMap<>(Long::compareUnsigned), Decoder::u64, Decoder::u64);
     }
 }

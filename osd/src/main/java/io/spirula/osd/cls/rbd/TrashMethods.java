@@ -1,8 +1,8 @@
 package io.spirula.osd.cls.rbd;
 
-import static io.spirula.osd.cls.Methods.change;
-import static io.spirula.osd.cls.Methods.query;
-import static io.spirula.osd.cls.Methods.require;
+import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethods.query;
+import static io.spirula.osd.cls.ClassMethods.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -10,7 +10,7 @@ import io.spirula.common.encoding.Encoder;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
-import io.spirula.osd.cls.Omap;
+import io.spirula.osd.cls.OmapAccess;
 import java.util.List;
 
 /** The cls_rbd methods for a pool's trash and for its list of namespaces. */
@@ -23,12 +23,16 @@ final class TrashMethods {
     static List<ClassMethod> methods() {
         return List.of(
                 change("trash_add", TrashMethods::add),
-                change("trash_remove", (object, in) -> removeExisting(object, Omap.key(IMAGE, in.name()))),
+                change("trash_remove", (object, in) -> removeExisting(object, OmapAccess.key(IMAGE, in.name()))),
                 query("trash_list", TrashMethods::list),
-                query("trash_get", (object, in, out) -> out.raw(Omap.getRaw(object, Omap.key(IMAGE, in.bytes())))),
+                query(
+                        "trash_get",
+                        (object, in, out) -> out.raw(OmapAccess.getRaw(object, OmapAccess.key(IMAGE, in.bytes())))),
                 change("trash_state_set", TrashMethods::setState),
                 change("namespace_add", TrashMethods::addNamespace),
-                change("namespace_remove", (object, in) -> removeExisting(object, Omap.key(NAMESPACE, in.name()))),
+                change(
+                        "namespace_remove",
+                        (object, in) -> removeExisting(object, OmapAccess.key(NAMESPACE, in.name()))),
                 query("namespace_list", TrashMethods::listNamespaces));
     }
 
@@ -37,17 +41,18 @@ final class TrashMethods {
         Bytes id = in.name();
         TrashedImage image = in.get(TrashedImage.CODEC);
         require(DirectoryMethods.isValidId(id), Errno.EINVAL);
-        require(Omap.find(object, Omap.key(IMAGE, id), TrashedImage.CODEC) == null, Errno.EEXIST);
-        Omap.put(object, Omap.key(IMAGE, id), TrashedImage.CODEC, image);
+        require(OmapAccess.find(object, OmapAccess.key(IMAGE, id), TrashedImage.CODEC) == null, Errno.EEXIST);
+        OmapAccess.put(object, OmapAccess.key(IMAGE, id), TrashedImage.CODEC, image);
     }
 
     private static void removeExisting(ClassContext object, Bytes key) {
-        require(Omap.raw(object, key) != null, Errno.ENOENT);
-        Omap.remove(object, key);
+        require(OmapAccess.raw(object, key) != null, Errno.ENOENT);
+        OmapAccess.remove(object, key);
     }
 
     private static void list(ClassContext object, Decoder in, Encoder out) {
-        Omap.encode(Omap.Listing.decode(in).read(object, IMAGE, TrashedImage.CODEC), TrashedImage.CODEC, out);
+        OmapAccess.encode(
+                OmapAccess.ListRequest.decode(in).read(object, IMAGE, TrashedImage.CODEC), TrashedImage.CODEC, out);
     }
 
     /**
@@ -55,25 +60,25 @@ final class TrashMethods {
      * nor the new one.
      */
     private static void setState(ClassContext object, Decoder in) {
-        Bytes key = Omap.key(IMAGE, in.name());
+        Bytes key = OmapAccess.key(IMAGE, in.name());
         int state = in.u8();
         int expected = in.u8();
-        TrashedImage old = Omap.get(object, key, TrashedImage.CODEC);
+        TrashedImage old = OmapAccess.get(object, key, TrashedImage.CODEC);
         if (old.state() == expected) {
             TrashedImage changed = new TrashedImage(old.source(), old.name(), old.deleted(), old.kept(), state);
-            Omap.put(object, key, TrashedImage.CODEC, changed);
+            OmapAccess.put(object, key, TrashedImage.CODEC, changed);
         } else {
             require(old.state() == state, Errno.ESTALE);
         }
     }
 
     private static void addNamespace(ClassContext object, Decoder in) {
-        Bytes key = Omap.key(NAMESPACE, in.name());
-        require(Omap.raw(object, key) == null, Errno.EEXIST);
-        Omap.putRaw(object, key, Bytes.EMPTY);
+        Bytes key = OmapAccess.key(NAMESPACE, in.name());
+        require(OmapAccess.raw(object, key) == null, Errno.EEXIST);
+        OmapAccess.putRaw(object, key, Bytes.EMPTY);
     }
 
     private static void listNamespaces(ClassContext object, Decoder in, Encoder out) {
-        out.list(Omap.Listing.decode(in).read(object, NAMESPACE).keySet(), (name, o) -> o.bytes(name));
+        out.list(OmapAccess.ListRequest.decode(in).read(object, NAMESPACE).keySet(), (name, o) -> o.bytes(name));
     }
 }

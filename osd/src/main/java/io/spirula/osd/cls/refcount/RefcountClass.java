@@ -1,9 +1,9 @@
 package io.spirula.osd.cls.refcount;
 
-import static io.spirula.osd.cls.Methods.change;
-import static io.spirula.osd.cls.Methods.inStruct;
-import static io.spirula.osd.cls.Methods.query;
-import static io.spirula.osd.cls.Methods.require;
+import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethods.inStruct;
+import static io.spirula.osd.cls.ClassMethods.query;
+import static io.spirula.osd.cls.ClassMethods.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -12,7 +12,7 @@ import io.spirula.common.types.Errno;
 import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ObjectClass;
-import io.spirula.osd.cls.Omap;
+import io.spirula.osd.cls.OmapAccess;
 import java.util.List;
 
 /**
@@ -35,7 +35,7 @@ public final class RefcountClass implements ObjectClass {
         return List.of(
                 change("get", inStruct((object, in) -> get(object, in.name(), in.bool()))),
                 change("put", inStruct((object, in) -> put(object, in.name(), in.bool()))),
-                change("set", inStruct((object, in) -> store(object, References.of(in.list(Decoder::name))))),
+                change("set", inStruct((object, in) -> store(object, ObjectRefcount.of(in.list(Decoder::name))))),
                 query("read", RefcountClass::read));
     }
 
@@ -44,31 +44,31 @@ public final class RefcountClass implements ObjectClass {
      *
      * @param implicit whether an object without stored references has one with any tag
      */
-    private static References stored(ClassContext object, boolean implicit) {
+    private static ObjectRefcount stored(ClassContext object, boolean implicit) {
         require(object.existed(), Errno.ENOENT);
         Bytes value = object.attribute(ATTRIBUTE);
         return value == null
-                ? References.of(implicit ? List.of(IMPLICIT) : List.of())
-                : ClassContext.stored(References.CODEC, value);
+                ? ObjectRefcount.of(implicit ? List.of(IMPLICIT) : List.of())
+                : ClassContext.stored(ObjectRefcount.CODEC, value);
     }
 
-    private static void store(ClassContext object, References references) {
+    private static void store(ClassContext object, ObjectRefcount references) {
         if (references.tags().isEmpty()) {
             object.remove();
         } else {
-            object.setAttribute(ATTRIBUTE, References.CODEC.toBytes(references));
+            object.setAttribute(ATTRIBUTE, ObjectRefcount.CODEC.toBytes(references));
         }
     }
 
     /** Adds a reference with the given tag to the object. Ceph: cls_refcount_get_op. */
     private static void get(ClassContext object, Bytes tag, boolean implicit) {
-        References references = stored(object, implicit);
+        ObjectRefcount references = stored(object, implicit);
         references.tags().add(tag);
         store(object, references);
     }
 
     private static void put(ClassContext object, Bytes tag, boolean implicit) {
-        References references = stored(object, implicit);
+        ObjectRefcount references = stored(object, implicit);
         require(!references.tags().isEmpty(), Errno.EINVAL);
         Bytes removed = implicit && !references.tags().contains(tag) ? IMPLICIT : tag;
         if (references.tags().remove(removed) && references.retired().add(tag)) {
@@ -77,7 +77,7 @@ public final class RefcountClass implements ObjectClass {
     }
 
     private static void read(ClassContext object, Decoder in, Encoder out) {
-        References references = stored(object, in.struct(1, (body, version) -> body.bool()));
-        out.struct(1, 1, o -> o.list(references.tags(), Omap.STRING::encode));
+        ObjectRefcount references = stored(object, in.struct(1, (body, version) -> body.bool()));
+        out.struct(1, 1, o -> o.list(references.tags(), OmapAccess.STRING::encode));
     }
 }

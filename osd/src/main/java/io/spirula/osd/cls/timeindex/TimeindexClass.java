@@ -1,9 +1,9 @@
 package io.spirula.osd.cls.timeindex;
 
-import static io.spirula.osd.cls.Methods.change;
-import static io.spirula.osd.cls.Methods.inStruct;
-import static io.spirula.osd.cls.Methods.query;
-import static io.spirula.osd.cls.Methods.require;
+import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethods.inStruct;
+import static io.spirula.osd.cls.ClassMethods.query;
+import static io.spirula.osd.cls.ClassMethods.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
@@ -69,7 +69,7 @@ public final class TimeindexClass implements ObjectClass {
     private static void add(ClassContext object, Decoder in) {
         SortedMap<Bytes, Bytes> pairs = new TreeMap<>();
         for (Entry e : in.list(Entry.CODEC::decode)) {
-            pairs.put(Bytes.concat(List.of(TimeKeys.of(e.time), e.extension)), e.value);
+            pairs.put(Bytes.concat(List.of(TimeOrderedOmapKeys.of(e.time), e.extension)), e.value);
         }
         if (!pairs.isEmpty()) {
             object.setOmap(pairs);
@@ -77,8 +77,8 @@ public final class TimeindexClass implements ObjectClass {
     }
 
     private static void list(ClassContext object, Decoder in, Encoder out) {
-        TimeKeys.Listing asked = TimeKeys.Listing.decode(in);
-        OmapPage page = asked.read(object, asked.max() < 0 ? TimeKeys.MOST_ENTRIES : asked.max())
+        TimeOrderedOmapKeys.ListRequest asked = TimeOrderedOmapKeys.ListRequest.decode(in);
+        OmapPage page = asked.read(object, asked.max() < 0 ? TimeOrderedOmapKeys.MOST_ENTRIES : asked.max())
                 .until(asked.ends());
         List<Entry> entries = page.pairs().entrySet().stream()
                 .map(pair -> Entry.of(pair.getKey(), pair.getValue()))
@@ -99,10 +99,10 @@ public final class TimeindexClass implements ObjectClass {
         Instant toTime = in.time();
         Bytes fromMarker = in.bytes();
         Bytes toMarker = in.bytes();
-        Bytes from = fromMarker.isEmpty() ? TimeKeys.of(fromTime) : fromMarker;
-        Bytes to = toMarker.isEmpty() ? TimeKeys.of(toTime) : toMarker;
-        OmapPage page =
-                object.omap(from, TimeKeys.PREFIX, TimeKeys.MOST_ENTRIES).until(key -> TimeKeys.compare(key, to) > 0);
+        Bytes from = fromMarker.isEmpty() ? TimeOrderedOmapKeys.of(fromTime) : fromMarker;
+        Bytes to = toMarker.isEmpty() ? TimeOrderedOmapKeys.of(toTime) : toMarker;
+        OmapPage page = object.omap(from, TimeOrderedOmapKeys.PREFIX, TimeOrderedOmapKeys.MOST_ENTRIES)
+                .until(key -> TimeOrderedOmapKeys.compare(key, to) > 0);
         require(!page.pairs().isEmpty(), Errno.ENODATA);
         object.removeOmap(page.pairs().keySet());
     }

@@ -10,11 +10,11 @@ import io.spirula.common.encoding.Encoder;
  *
  * @param placement the name of the placement rule, or empty for a bucket with explicit pools. Ceph: cls_user_bucket.
  */
-record UserBucket(Bytes name, Bytes marker, Bytes id, Bytes placement, Pools pools) {
+record UserBucket(Bytes name, Bytes marker, Bytes id, Bytes placement, ExplicitPlacement pools) {
     static final Codec<UserBucket> CODEC = Codec.of(UserBucket::encode, UserBucket::decode);
 
-    record Pools(Bytes data, Bytes index, Bytes extra) {
-        static final Pools NONE = new Pools(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY);
+    record ExplicitPlacement(Bytes data, Bytes index, Bytes extra) {
+        static final ExplicitPlacement NONE = new ExplicitPlacement(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY);
     }
 
     UserBucket withId(Bytes changed) {
@@ -49,7 +49,7 @@ record UserBucket(Bytes name, Bytes marker, Bytes id, Bytes placement, Pools poo
         Bytes id = version <= 3 ? Bytes.of(Long.toUnsignedString(in.u64())) : in.name();
         Bytes index = version >= 5 ? in.name() : data;
         Bytes extra = version >= 7 ? in.name() : Bytes.EMPTY;
-        return new UserBucket(name, marker, id, Bytes.EMPTY, new Pools(data, index, extra));
+        return new UserBucket(name, marker, id, Bytes.EMPTY, new ExplicitPlacement(data, index, extra));
     }
 
     private static UserBucket decodeNew(Decoder in, int version) {
@@ -57,7 +57,9 @@ record UserBucket(Bytes name, Bytes marker, Bytes id, Bytes placement, Pools poo
         Bytes marker = in.name();
         Bytes id = in.name();
         Bytes placement = in.name();
-        Pools pools = version == 8 && placement.isEmpty() ? new Pools(in.name(), in.name(), in.name()) : Pools.NONE;
+        ExplicitPlacement pools = version == 8 && placement.isEmpty()
+                ? new ExplicitPlacement(in.name(), in.name(), in.name())
+                : ExplicitPlacement.NONE;
         return new UserBucket(name, marker, id, placement, pools);
     }
 }

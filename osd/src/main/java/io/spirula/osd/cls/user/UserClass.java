@@ -2,10 +2,10 @@ package io.spirula.osd.cls.user;
 
 import static io.spirula.osd.cls.ClassMethod.Flag.READ;
 import static io.spirula.osd.cls.ClassMethod.Flag.WRITE;
-import static io.spirula.osd.cls.Methods.change;
-import static io.spirula.osd.cls.Methods.inStruct;
-import static io.spirula.osd.cls.Methods.query;
-import static io.spirula.osd.cls.Methods.require;
+import static io.spirula.osd.cls.ClassMethods.change;
+import static io.spirula.osd.cls.ClassMethods.inStruct;
+import static io.spirula.osd.cls.ClassMethods.query;
+import static io.spirula.osd.cls.ClassMethods.require;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
@@ -16,7 +16,7 @@ import io.spirula.osd.cls.ClassContext;
 import io.spirula.osd.cls.ClassMethod;
 import io.spirula.osd.cls.ClassMethod.Result;
 import io.spirula.osd.cls.ObjectClass;
-import io.spirula.osd.cls.Omap;
+import io.spirula.osd.cls.OmapAccess;
 import io.spirula.osd.cls.OmapPage;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ public final class UserClass implements ObjectClass {
 
     private static @Nullable BucketEntry entry(ClassContext object, Bytes name) {
         require(!name.isEmpty(), Errno.EINVAL);
-        return Omap.find(object, name, BucketEntry.CODEC);
+        return OmapAccess.find(object, name, BucketEntry.CODEC);
     }
 
     private static Instant later(Instant a, Instant b) {
@@ -118,7 +118,7 @@ public final class UserClass implements ObjectClass {
         if (entry == null) {
             return;
         }
-        Omap.remove(object, bucket.name());
+        OmapAccess.remove(object, bucket.name());
         if (entry.counted()) {
             store(object, new UserHeader(header.stats().minus(entry.stats()), header.synced(), header.updated()));
         }
@@ -130,11 +130,13 @@ public final class UserClass implements ObjectClass {
      * @param marker the name after which the list starts
      * @param end the name before which the list ends, or empty
      */
-    private record Listing(Bytes marker, int max, Bytes end) {}
+    private record ListBucketsRequest(Bytes marker, int max, Bytes end) {}
 
     private static void listBuckets(ClassContext object, Decoder in, Encoder out) {
-        Listing asked = in.struct(
-                2, (body, version) -> new Listing(body.bytes(), body.i32(), version >= 2 ? body.bytes() : Bytes.EMPTY));
+        ListBucketsRequest asked = in.struct(
+                2,
+                (body, version) ->
+                        new ListBucketsRequest(body.bytes(), body.i32(), version >= 2 ? body.bytes() : Bytes.EMPTY));
         int max = asked.max < 0 ? MOST_ENTRIES : Math.min(asked.max, MOST_ENTRIES);
         OmapPage page = object.omap(asked.marker, Bytes.EMPTY, max)
                 .until(name -> !asked.end.isEmpty() && asked.end.compareTo(name) <= 0);

@@ -53,8 +53,8 @@ public interface BlockFile extends AutoCloseable {
         return false;
     }
 
-    /** Calls {@link PageWaits#await} for a page of this file. Returns false if that is not possible. */
-    default boolean awaitCached(PageWaits waits, long position, Runnable arrived) {
+    /** Calls {@link PageCacheNotifier#await} for a page of this file. Returns false if that is not possible. */
+    default boolean awaitCached(PageCacheNotifier waits, long position, Runnable arrived) {
         return false;
     }
 

@@ -1,7 +1,7 @@
 package io.spirula.osd.store.disk;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.osd.store.StoreException;
 import java.io.IOException;
 import java.lang.ref.Reference;
@@ -44,7 +44,7 @@ public final class BlockIo {
     public final BlockFile file;
 
     /** The reads, writes and syncs that the disk has not finished. */
-    public final DiskOperations operations;
+    public final DiskOperationTracker operations;
 
     private final Queue<ByteBuffer> small = new ConcurrentLinkedQueue<>();
     private final Queue<ByteBuffer> large = new ConcurrentLinkedQueue<>();
@@ -59,7 +59,7 @@ public final class BlockIo {
 
     public BlockIo(BlockFile file, LongSupplier nanoTime) {
         this.file = file;
-        operations = new DiskOperations(nanoTime);
+        operations = new DiskOperationTracker(nanoTime);
     }
 
     /**
@@ -94,18 +94,18 @@ public final class BlockIo {
      * A large pooled read buffer that is lent out until its data has been sent. {@code giveBack} returns it to the
      * pool.
      */
-    public record Loan(ByteBuffer buffer, Runnable giveBack) {}
+    public record BorrowedBuffer(ByteBuffer buffer, Runnable giveBack) {}
 
     /**
-     * Borrows a large buffer whose data may be {@linkplain LentBuffer#wrap sent without a copy}. Returns null if too
+     * Borrows a large buffer whose data may be {@linkplain PooledBuffer#wrap sent without a copy}. Returns null if too
      * many are in use.
      */
-    public @Nullable Loan lend() {
+    public @Nullable BorrowedBuffer lend() {
         if (!lendable.tryAcquire()) {
             return null;
         }
         ByteBuffer buffer = fromPool(LARGE_BUFFER);
-        return new Loan(buffer, () -> {
+        return new BorrowedBuffer(buffer, () -> {
             toPool(buffer);
             lendable.release();
         });
@@ -128,7 +128,7 @@ public final class BlockIo {
         }
         ByteBuffer buffer = fromPool(copied);
         try (var _ = operations.begin()) {
-            Gathering gathering = new Gathering(buffer);
+            WriteCoalescer gathering = new WriteCoalescer(buffer);
             for (BlockWrite one : writes) {
                 recentReads.compareAndSet((int) (one.address() % RECENT_READS), ~one.address(), 0);
                 gathering.add(one.address() * BlockFile.BLOCK, one.data());
@@ -147,12 +147,12 @@ public final class BlockIo {
      * null if the data must be copied.
      */
     private static @Nullable ByteBuffer asItIs(Bytes data) {
-        ByteBuffer lent = data.size() < SMALL_BUFFER ? null : LentBuffer.adjacent(List.of(data));
+        ByteBuffer lent = data.size() < SMALL_BUFFER ? null : PooledBuffer.adjacent(List.of(data));
         return lent != null && lent.alignmentOffset(0, BlockFile.BLOCK) == 0 ? lent : null;
     }
 
     /** Collects writes in a buffer, and passes them to the disk when it is full. */
-    private final class Gathering {
+    private final class WriteCoalescer {
         private final ByteBuffer buffer;
         private final List<BlockFile.Transfer> transfers = new ArrayList<>();
 
@@ -160,7 +160,7 @@ public final class BlockIo {
         private int runStart;
         private long runPosition;
 
-        Gathering(ByteBuffer buffer) {
+        WriteCoalescer(ByteBuffer buffer) {
             this.buffer = buffer;
         }
 
@@ -170,7 +170,7 @@ public final class BlockIo {
                 transfers.add(new BlockFile.Transfer(position, lent));
                 return;
             }
-            ByteBuffer source = LentBuffer.view(data);
+            ByteBuffer source = PooledBuffer.view(data);
             for (int done = 0; done < data.size(); ) {
                 if (!buffer.hasRemaining()) {
                     write();

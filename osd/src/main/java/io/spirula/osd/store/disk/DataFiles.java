@@ -145,7 +145,7 @@ public final class DataFiles implements BlockFile {
     }
 
     @Override
-    public boolean awaitCached(PageWaits waits, long position, Runnable arrived) {
+    public boolean awaitCached(PageCacheNotifier waits, long position, Runnable arrived) {
         DirectFile file = files.get(position / fileBytes);
         return file != null && file.awaitCached(waits, position % fileBytes, arrived);
     }

@@ -126,19 +126,19 @@ public final class DirectFile implements BlockFile {
         for (Transfer one : transfers) {
             grow(one.position() + one.buffer().remaining());
         }
-        BlockFile.super.writeAll(atOnce(true, transfers));
+        BlockFile.super.writeAll(submitWithAio(true, transfers));
     }
 
     @Override
     public void readAll(List<Transfer> transfers) throws IOException {
-        BlockFile.super.readAll(atOnce(false, transfers));
+        BlockFile.super.readAll(submitWithAio(false, transfers));
     }
 
     /**
      * Submits many transfers together with Linux AIO. Returns those that failed or were not submitted; the caller
      * repeats them one by one to get their errors.
      */
-    private List<Transfer> atOnce(boolean writes, List<Transfer> transfers) {
+    private List<Transfer> submitWithAio(boolean writes, List<Transfer> transfers) {
         // A buffered write to a page could undo a direct write to another block of that page.
         LinuxFile opened = isDirect && transfers.size() > 1 ? linux() : null;
         return opened == null ? transfers : opened.transfer(writes, start, transfers);
@@ -203,7 +203,7 @@ public final class DirectFile implements BlockFile {
     }
 
     @Override
-    public boolean awaitCached(PageWaits waits, long position, Runnable arrived) {
+    public boolean awaitCached(PageCacheNotifier waits, long position, Runnable arrived) {
         LinuxFile opened = linux;
         return opened != null && waits.await(opened.descriptor(), start + position, arrived);
     }

@@ -26,20 +26,20 @@ public record MemoryTarget(long bytes) {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryTarget.class);
 
     /** The smallest osd_memory_target that Ceph accepts, in bytes. */
-    private static final long LEAST = 896L << 20;
+    private static final long MIN_BYTES = 896L << 20;
 
     public MemoryTarget {
-        bytes = bytes <= 0 ? 0 : Math.max(bytes, LEAST);
+        bytes = bytes <= 0 ? 0 : Math.max(bytes, MIN_BYTES);
     }
 
     /** Returns osd_memory_target from the local configuration, or else the value saved in the OSD's data directory. */
-    public static MemoryTarget read(Config config, Path folder) {
-        return new MemoryTarget(config.ifSet(OSD_MEMORY_TARGET).orElse(noted(folder)));
+    public static MemoryTarget read(Config config, Path directory) {
+        return new MemoryTarget(config.ifSet(OSD_MEMORY_TARGET).orElse(noted(directory)));
     }
 
-    private static long noted(Path folder) {
+    private static long noted(Path directory) {
         try {
-            return Long.parseLong(Files.readString(folder.resolve(OPTION)).strip());
+            return Long.parseLong(Files.readString(directory.resolve(OPTION)).strip());
         } catch (IOException | NumberFormatException e) {
             return 0; // The monitors send the value again.
         }
@@ -50,31 +50,31 @@ public record MemoryTarget(long bytes) {
      * monitors send their configuration. The saved value stands in for theirs until then, so that a removal while the
      * OSD was down is seen as a change.
      */
-    public static void follow(Config config, Path folder) {
-        long noted = noted(folder);
+    public static void follow(Config config, Path directory) {
+        long noted = noted(directory);
         if (noted > 0) {
-            config.setMonitors(Map.of(OPTION, Long.toString(Math.max(noted, LEAST))));
+            config.setMonitors(Map.of(OPTION, Long.toString(Math.max(noted, MIN_BYTES))));
         }
         Option option = OSD_MEMORY_TARGET.option();
         config.observe(option, () -> {
             String value = config.sources(option).get(Config.Source.MON);
-            note(value == null ? 0 : Long.parseUnsignedLong(option.normalized(value)), folder);
+            note(value == null ? 0 : Long.parseUnsignedLong(option.normalized(value)), directory);
         });
     }
 
-    private static void note(long bytes, Path folder) {
+    private static void note(long bytes, Path directory) {
         try {
-            if (bytes != noted(folder)) {
-                Files.writeString(folder.resolve(OPTION), bytes + "\n");
+            if (bytes != noted(directory)) {
+                Files.writeString(directory.resolve(OPTION), bytes + "\n");
                 LOG.info("the monitors' change of {} takes effect at the next start", OPTION);
             }
         } catch (IOException e) {
-            LOG.warn("cannot save {} in {}: {}", OPTION, folder, e.getMessage());
+            LOG.warn("cannot save {} in {}: {}", OPTION, directory, e.getMessage());
         }
     }
 
     private long spareBytes() {
-        return Math.max(0, bytes - LEAST);
+        return Math.max(0, bytes - MIN_BYTES);
     }
 
     /** Returns the size of the cache for onodes, omaps and indexes in bytes. */

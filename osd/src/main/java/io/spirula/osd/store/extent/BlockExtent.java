@@ -107,7 +107,7 @@ record BlockExtent(
     }
 
     void encode(Encoder out) {
-        out.u8(first % ExtentShard.BLOCKS).u8(blocks).u64(address).u8(algorithm == null ? 0 : algorithm.code);
+        out.u8(first % ExtentMapShard.BLOCKS).u8(blocks).u64(address).u8(algorithm == null ? 0 : algorithm.code);
         if (isCompressed()) {
             out.u16(compressedBytes);
         }
@@ -117,7 +117,7 @@ record BlockExtent(
     }
 
     static BlockExtent decode(Decoder in, int shard) {
-        int first = shard * ExtentShard.BLOCKS + in.u8();
+        int first = shard * ExtentMapShard.BLOCKS + in.u8();
         int blocks = in.u8();
         long address = in.u64();
         int code = in.u8();

@@ -4,34 +4,34 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.store.Attempt;
-import io.spirula.osd.store.Backlog;
+import io.spirula.osd.store.CacheMissException;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.CollectionRange;
 import io.spirula.osd.store.Compression;
-import io.spirula.osd.store.NotInMemory;
+import io.spirula.osd.store.NonBlockingAttempt;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.PoolUsage;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.TransactionBacklog;
 import io.spirula.osd.store.disk.BlockIo;
 import io.spirula.osd.store.disk.BlockRange;
 import io.spirula.osd.store.disk.BlockWrite;
-import io.spirula.osd.store.disk.Workers;
-import io.spirula.osd.store.extent.Catalog.Ref;
+import io.spirula.osd.store.disk.IoWorkers;
+import io.spirula.osd.store.extent.OnodeCatalog.OnodeKey;
 import io.spirula.osd.store.journal.CommitPacing;
-import io.spirula.osd.store.journal.Committer;
+import io.spirula.osd.store.journal.DeferredWriteBack;
+import io.spirula.osd.store.journal.JournalCommitter;
 import io.spirula.osd.store.journal.JournalReplay;
 import io.spirula.osd.store.journal.JournalWriter;
-import io.spirula.osd.store.journal.WriteBack;
-import io.spirula.osd.store.kv.DirectReads;
-import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.ColumnFamily;
+import io.spirula.osd.store.kv.InlineReadPolicy;
 import io.spirula.osd.store.kv.KeyValueDatabase;
+import io.spirula.osd.store.kv.NonBlockingDatabaseReader;
 import io.spirula.osd.store.kv.OverlayDatabase;
-import io.spirula.osd.store.kv.ReactorReads;
-import io.spirula.osd.store.space.BlockSpace;
-import io.spirula.osd.store.space.DamagedCounts;
+import io.spirula.osd.store.space.BlockAllocator;
+import io.spirula.osd.store.space.DamagedRefcountsException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -58,11 +58,11 @@ import org.slf4j.LoggerFactory;
  * every record has a CRC32C, which every read verifies. Memory and the time of a start do not depend on the amount of
  * data. docs/internals/store.md explains the design.
  *
- * <p>The reactor turns each transaction into a batch for the database and writes for the device. The {@link Committer}
- * makes large (direct) writes durable in free blocks, and then the batch and the small (deferred) writes in the
- * journal. Later the database gets the batch, and the {@link WriteBack} applies the deferred writes to the data device.
- * Until then, reads find both in memory. The store has no threads, clock or files of its own, so the simulator runs it
- * as it is.
+ * <p>The reactor turns each transaction into a batch for the database and writes for the device. The
+ * {@link JournalCommitter} makes large (direct) writes durable in free blocks, and then the batch and the small
+ * (deferred) writes in the journal. Later the database gets the batch, and the {@link DeferredWriteBack} applies the
+ * deferred writes to the data device. Until then, reads find both in memory. The store has no threads, clock or files
+ * of its own, so the simulator runs it as it is.
  */
 public final class ExtentStore implements ObjectStore {
     private static final Logger LOG = LoggerFactory.getLogger(ExtentStore.class);
@@ -70,27 +70,27 @@ public final class ExtentStore implements ObjectStore {
     private static final int MAX_SHARES = 10_000;
 
     /** Thrown by a look-up that needs an object which a transaction in the backlog changes. */
-    private final NotInMemory behindBacklog = new NotInMemory(List.of());
+    private final CacheMissException behindBacklog = new CacheMissException(List.of());
 
-    private final Devices devices;
-    private final Workers workers;
+    private final StoreDevices devices;
+    private final IoWorkers workers;
     private final Reactor owner;
     private final Executor reactor;
     private final FailureHandler onFailure;
     private final boolean isReadOnly;
-    private final ReactorReads reads;
-    private final Catalog catalog;
-    private final Pending pending = new Pending();
-    private final StoreParts parts;
-    private final RemovedRecords removed;
-    private final Listings listings;
-    private final Capacity capacity;
-    private final Compactions compactions;
-    private final DiskReads diskReads;
-    private final Submitter submitter;
+    private final NonBlockingDatabaseReader reads;
+    private final OnodeCatalog catalog;
+    private final UnappliedOnodes pending = new UnappliedOnodes();
+    private final StoreComponents parts;
+    private final RemovedOnodeScanner removed;
+    private final ObjectKeyLister listings;
+    private final SpaceUsageTracker capacity;
+    private final CompactionScheduler compactions;
+    private final AsyncDiskReader diskReads;
+    private final TransactionSubmitter submitter;
 
     /** The calls of {@link #share} that have not ended. They run in order, because each may build on the one before. */
-    private final ArrayDeque<Function<TransactionWriter, TransactionWriter.Built>> shares = new ArrayDeque<>();
+    private final ArrayDeque<Function<TransactionWriter, TransactionWriter.BuildResult>> shares = new ArrayDeque<>();
 
     private Reactor.@Nullable Timer timer;
     private boolean failed;
@@ -107,7 +107,7 @@ public final class ExtentStore implements ObjectStore {
      * @throws StoreException if the store is damaged, or cannot be read or written
      */
     public static ExtentStore open(
-            Devices devices, Workers workers, StoreOptions options, Reactor reactor, FailureHandler onFailure) {
+            StoreDevices devices, IoWorkers workers, StoreOptions options, Reactor reactor, FailureHandler onFailure) {
         return open(devices, workers, options, reactor, onFailure, false);
     }
 
@@ -118,13 +118,13 @@ public final class ExtentStore implements ObjectStore {
      * @param warnings gets a line for each loss or damage that the store skips
      */
     public static ExtentStore openReadOnly(
-            Devices devices, Workers workers, StoreOptions options, Reactor reactor, Consumer<String> warnings) {
+            StoreDevices devices, IoWorkers workers, StoreOptions options, Reactor reactor, Consumer<String> warnings) {
         return open(devices, workers, options, reactor, why -> warnings.accept(String.valueOf(why.getMessage())), true);
     }
 
     private static ExtentStore open(
-            Devices devices,
-            Workers workers,
+            StoreDevices devices,
+            IoWorkers workers,
             StoreOptions options,
             Reactor reactor,
             FailureHandler onFailure,
@@ -134,13 +134,13 @@ public final class ExtentStore implements ObjectStore {
         } catch (RuntimeException e) {
             workers.close();
             devices.close();
-            throw e instanceof DamagedCounts counts ? counts.toFailure() : e;
+            throw e instanceof DamagedRefcountsException counts ? counts.toFailure() : e;
         }
     }
 
     private ExtentStore(
-            Devices devices,
-            Workers workers,
+            StoreDevices devices,
+            IoWorkers workers,
             StoreOptions options,
             Reactor owner,
             FailureHandler onFailure,
@@ -161,25 +161,27 @@ public final class ExtentStore implements ObjectStore {
         JournalReplay replay = isReadOnly
                 ? JournalReplay.run(devices.journal(), db, onFailure)
                 : JournalReplay.run(devices.journal(), db);
-        Events events = new Events();
+        ComponentListener events = new ComponentListener();
         BlockIo io = new BlockIo(devices.data(), workers::nanoTime);
-        WriteBack writeBack = new WriteBack(io, workers, reactor, options.writeBackBytes(), events);
+        DeferredWriteBack writeBack = new DeferredWriteBack(io, workers, reactor, options.writeBackBytes(), events);
         JournalWriter journal = isReadOnly ? replay.keepIn(writeBack) : replay.finish(io, devices.newIdentifier());
-        reads = new ReactorReads(db, new DirectReads(workers::nanoTime, workers::diskReads));
-        catalog = new Catalog(reads, pending, options.cachedObjects());
-        BlockSpace space = isReadOnly
-                ? BlockSpace.none(reads)
-                : BlockSpace.open(reads, devices.blocks(), devices.regionPages(), options.countCacheBytes());
+        reads = new NonBlockingDatabaseReader(db, new InlineReadPolicy(workers::nanoTime, workers::diskReads));
+        catalog = new OnodeCatalog(reads, pending, options.cachedObjects());
+        BlockAllocator space = isReadOnly
+                ? BlockAllocator.none(reads)
+                : BlockAllocator.open(reads, devices.blocks(), devices.regionPages(), options.countCacheBytes());
         CommitPacing pacing = new CommitPacing(options.commitDelayNanos());
-        Committer committer = new Committer(journal, io, workers, options.unappliedBytes(), pacing, reactor, events);
-        DataReader reader = new DataReader(reads, writeBack::unwritten, options.shardCacheBytes());
-        parts = new StoreParts(reads, catalog, pending, reader, space, new PoolTotals(db), io, committer, writeBack);
-        removed = new RemovedRecords(reads, catalog, pending);
-        listings = new Listings(parts);
-        capacity = new Capacity(devices, parts, options.blockBytes(), workers, reactor, events);
-        compactions = new Compactions(db, committer, workers, reactor);
-        diskReads = new DiskReads(parts, workers, owner, reactor, events::eased);
-        submitter = new Submitter(parts, diskReads, listings, capacity, compactions, reactor, this::fail);
+        JournalCommitter committer =
+                new JournalCommitter(journal, io, workers, options.unappliedBytes(), pacing, reactor, events);
+        ExtentMapReader reader = new ExtentMapReader(reads, writeBack::unwritten, options.shardCacheBytes());
+        parts = new StoreComponents(
+                reads, catalog, pending, reader, space, new PoolUsageTotals(db), io, committer, writeBack);
+        removed = new RemovedOnodeScanner(reads, catalog, pending);
+        listings = new ObjectKeyLister(parts);
+        capacity = new SpaceUsageTracker(devices, parts, options.blockBytes(), workers, reactor, events);
+        compactions = new CompactionScheduler(db, committer, workers, reactor);
+        diskReads = new AsyncDiskReader(parts, workers, owner, reactor, events::eased);
+        submitter = new TransactionSubmitter(parts, diskReads, listings, capacity, compactions, reactor, this::fail);
         if (!isReadOnly) {
             db.startCompactions(e -> reactor.execute(() -> fail(e)));
             timer = owner.schedule(TICK, this::tick);
@@ -187,7 +189,8 @@ public final class ExtentStore implements ObjectStore {
     }
 
     /** Routes the callbacks of the committer, the write-back and the space tracker to the store's other components. */
-    private final class Events implements Committer.Listener, WriteBack.Listener, Capacity.Listener {
+    private final class ComponentListener
+            implements JournalCommitter.Listener, DeferredWriteBack.Listener, SpaceUsageTracker.Listener {
         @Override
         public void applied(long transaction) {
             pending.removeUpTo(transaction);
@@ -231,7 +234,7 @@ public final class ExtentStore implements ObjectStore {
             timer = owner.schedule(TICK, this::tick);
             parts.writeBack().demand();
             capacity.tick();
-            compactions.tick(capacity.isTight(), capacity.poolsWithOmaps());
+            compactions.tick(capacity.isNearlyFull(), capacity.poolsWithOmaps());
         }
     }
 
@@ -250,22 +253,22 @@ public final class ExtentStore implements ObjectStore {
     }
 
     @Override
-    public void stage(List<ObjectChange.Write> writes, Consumer<Staged> ready) {
+    public void stage(List<ObjectChange.Write> writes, Consumer<StagedWrites> ready) {
         List<ObjectChange.Write> plain = writes.stream()
                 .filter(write -> submitter
                                 .compression
-                                .apply(PoolTotals.poolOf(write.object()))
+                                .apply(PoolUsageTotals.poolOf(write.object()))
                                 .mode()
                         == Compression.Mode.NONE)
                 .toList();
         long bytes = plain.stream().mapToLong(write -> write.data().size()).sum();
         if (!isWritable() || bytes == 0 || capacity.delays(bytes)) {
-            ready.accept(Staged.NONE);
+            ready.accept(StagedWrites.NONE);
             return;
         }
         lookUp(() -> Optional.ofNullable(StagedData.allocate(parts.space(), plain)), staged -> {
             if (staged.isEmpty()) {
-                ready.accept(Staged.NONE);
+                ready.accept(StagedWrites.NONE);
             } else {
                 capacity.submitted(bytes, 0, true);
                 write(staged.get(), ready);
@@ -273,7 +276,7 @@ public final class ExtentStore implements ObjectStore {
         });
     }
 
-    private void write(StagedData staged, Consumer<Staged> ready) {
+    private void write(StagedData staged, Consumer<StagedWrites> ready) {
         List<BlockWrite> data = staged.writes();
         workers.write(() -> {
             try {
@@ -294,16 +297,16 @@ public final class ExtentStore implements ObjectStore {
 
     @Override
     public <T> void lookUp(Supplier<T> reading, Consumer<? super T> done) {
-        lookUp(reading, done, Attempt.FIRST);
+        lookUp(reading, done, NonBlockingAttempt.FIRST);
     }
 
-    private <T> void lookUp(Supplier<T> reading, Consumer<? super T> done, Attempt attempt) {
+    private <T> void lookUp(Supplier<T> reading, Consumer<? super T> done, NonBlockingAttempt attempt) {
         T result;
         boolean goesOn = false;
-        Attempt before = reads.enter(attempt);
+        NonBlockingAttempt before = reads.enter(attempt);
         try {
             result = reading.get();
-        } catch (NotInMemory e) {
+        } catch (CacheMissException e) {
             goesOn = true;
             if (e == behindBacklog) {
                 submitter.onProgress(() -> {
@@ -315,7 +318,7 @@ public final class ExtentStore implements ObjectStore {
                 diskReads.read(e, results -> lookUp(reading, done, attempt.with(results)));
             }
             return;
-        } catch (DamagedCounts e) {
+        } catch (DamagedRefcountsException e) {
             fail(e.toFailure());
             return;
         } finally {
@@ -329,7 +332,7 @@ public final class ExtentStore implements ObjectStore {
 
     /** Returns an object's onode as all submitted transactions have left it, or null if the object does not exist. */
     private @Nullable Onode find(CollectionId collection, ObjectId object) {
-        Backlog backlog = submitter.backlog;
+        TransactionBacklog backlog = submitter.backlog;
         if (!backlog.isEmpty() && backlog.changes(collection, object)) {
             awaitBacklog();
         }
@@ -350,13 +353,13 @@ public final class ExtentStore implements ObjectStore {
         }
         submitOwn(
                 writer -> {
-                    RemovedRecords.Found found = removed.find(most);
-                    TransactionWriter.Built built = writer.reclaim(found);
+                    RemovedOnodeScanner.DeletionBatch found = removed.find(most);
+                    TransactionWriter.BuildResult built = writer.reclaim(found);
                     removed.deleted(found);
                     return built;
                 },
                 done,
-                Committer.Visible.FIRST);
+                JournalCommitter.ApplyUrgency.FIRST);
         return true;
     }
 
@@ -365,7 +368,9 @@ public final class ExtentStore implements ObjectStore {
      * is in memory.
      */
     private void submitOwn(
-            Function<TransactionWriter, TransactionWriter.Built> build, Runnable done, Committer.Visible visible) {
+            Function<TransactionWriter, TransactionWriter.BuildResult> build,
+            Runnable done,
+            JournalCommitter.ApplyUrgency visible) {
         lookUp(
                 () -> {
                     submitter.submitOwn(build, done, visible);
@@ -407,7 +412,7 @@ public final class ExtentStore implements ObjectStore {
     }
 
     @Override
-    public void read(CollectionId collection, ObjectId object, long offset, long length, ReadDone done) {
+    public void read(CollectionId collection, ObjectId object, long offset, long length, ReadCallback done) {
         Onode onode;
         try {
             onode = find(collection, object);
@@ -421,8 +426,8 @@ public final class ExtentStore implements ObjectStore {
         diskReads.read(refOf(collection, object), onode, offset, length, done);
     }
 
-    private Ref refOf(CollectionId collection, ObjectId object) {
-        return new Ref(catalog.ranges().range(collection).shard(), object);
+    private OnodeKey refOf(CollectionId collection, ObjectId object) {
+        return new OnodeKey(catalog.ranges().range(collection).shard(), object);
     }
 
     @Override
@@ -474,7 +479,7 @@ public final class ExtentStore implements ObjectStore {
         prepareOmap(object, onode);
         TreeMap<Bytes, Bytes> values = new TreeMap<>();
         long[] bytes = {0};
-        NotInMemory.readAll(keys, key -> {
+        CacheMissException.readAll(keys, key -> {
             Bytes value = bytes[0] > maxBytes ? null : omapValue(OmapWriter.family(object), onode, key);
             if (value != null && values.put(key, value) == null) {
                 bytes[0] += value.size();
@@ -483,7 +488,7 @@ public final class ExtentStore implements ObjectStore {
         return values;
     }
 
-    private @Nullable Bytes omapValue(Family family, Onode onode, Bytes key) {
+    private @Nullable Bytes omapValue(ColumnFamily family, Onode onode, Bytes key) {
         Bytes inPage = reads.lookups.find(onode.pages, key);
         if (inPage != null) {
             return inPage;
@@ -530,7 +535,7 @@ public final class ExtentStore implements ObjectStore {
         byte[] first = ObjectKeys.key(shard, part.first());
         byte[] end = ObjectKeys.key(shard, part.end());
         try {
-            listings.keys(range, Family.OBJECTS, first, end, enough)
+            listings.keys(range, ColumnFamily.OBJECTS, first, end, enough)
                     .forEach(key -> some.add(ObjectKeys.object(key.toArray())));
         } catch (StoreException e) {
             fail(e); // the store no longer knows which objects exist
@@ -572,7 +577,7 @@ public final class ExtentStore implements ObjectStore {
         if (isWritable()) {
             lookUp(
                     () -> {
-                        submitter.submitOwn(shares.element(), () -> {}, Committer.Visible.LATER);
+                        submitter.submitOwn(shares.element(), () -> {}, JournalCommitter.ApplyUrgency.LATER);
                         return true;
                     },
                     _ -> {
@@ -621,12 +626,12 @@ public final class ExtentStore implements ObjectStore {
     }
 
     @Override
-    public CacheUse cacheUse() {
+    public CacheStats cacheStats() {
         return catalog.cacheUse();
     }
 
     @Override
-    public void forgetCached() {
+    public void dropCaches() {
         catalog.forgetCached();
         parts.reader().shards.forget();
         parts.space().forgetCached();

@@ -2,12 +2,12 @@ package io.spirula.osd.store.extent;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.IntervalSet;
+import io.spirula.osd.store.CacheMissException;
 import io.spirula.osd.store.Compression;
-import io.spirula.osd.store.NotInMemory;
 import io.spirula.osd.store.PoolUsage;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.BlockRange;
-import io.spirula.osd.store.space.BlockSpace;
+import io.spirula.osd.store.space.BlockAllocator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * objects do not fragment as they age. Other data goes to free blocks: as a direct write if it is large, and otherwise
  * as a deferred write next to its neighbors.
  */
-record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression compression) {
+record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, Compression compression) {
     /**
      * The number of blocks in an aligned unit of 64 KiB. An overwrite moves only whole units to free blocks, so no
      * object falls into smaller pieces. Units are also compressed one by one.
@@ -36,7 +36,7 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
     private static final int MAX_NEIGHBORS = 3;
 
     private static final int BLOCK = BlockFile.BLOCK;
-    private static final int SHARD = ExtentShard.BLOCKS;
+    private static final int SHARD = ExtentMapShard.BLOCKS;
 
     /** Returns the extent that has a block, or null if the block has none. */
     @Nullable
@@ -44,7 +44,7 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
         return changes.shard(onode, block / SHARD).at(block);
     }
 
-    void put(NewBlocks blocks) {
+    void put(BlocksToWrite blocks) {
         int unplaced = blocks.first();
         for (int block = blocks.first(); block < blocks.end(); block++) {
             if (block % UNIT == 0 && block + UNIT <= blocks.end()) {
@@ -61,9 +61,9 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
      * Overwrites one block in place, as a deferred write. Returns false if the block is unallocated, compressed, lost,
      * or shared with a clone.
      */
-    private boolean overwrite(NewBlocks one) {
+    private boolean overwrite(BlocksToWrite one) {
         int block = one.first();
-        ExtentShard shard = changes.shard(onode, block / SHARD);
+        ExtentMapShard shard = changes.shard(onode, block / SHARD);
         BlockExtent old = shard.at(block);
         if (old == null || !old.isPlain() || onode.isCloned && changes.space.count(old.addressOf(block)) > 1) {
             return false;
@@ -72,14 +72,14 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
         return true;
     }
 
-    private void place(NewBlocks blocks) {
+    private void place(BlocksToWrite blocks) {
         if (blocks.count() == 0) {
             return;
         }
         unmap(blocks.first(), blocks.end());
         int unplaced = blocks.first();
         if (blocks.count() > 1 && compression.appliesTo(onode.allocHintFlags)) {
-            List<NewBlocks> units = new ArrayList<>();
+            List<BlocksToWrite> units = new ArrayList<>();
             for (int at = blocks.first();
                     at < blocks.end();
                     at = units.getLast().end()) {
@@ -100,43 +100,44 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
      * Allocates and writes a compressed extent. Returns false if {@code packed} is empty, or the device has no
      * contiguous free range for it.
      */
-    private boolean placeCompressed(NewBlocks unit, Bytes packed) {
+    private boolean placeCompressed(BlocksToWrite unit, Bytes packed) {
         int count = Math.ceilDiv(packed.size(), BLOCK);
-        BlockRange place = count == 0 ? null : changes.space.allocateWhole(count);
-        if (place == null) {
+        BlockRange range = count == 0 ? null : changes.space.allocateWhole(count);
+        if (range == null) {
             return false;
         }
-        NewBlocks padded = NewBlocks.of(0, List.of(Bytes.wrap(Arrays.copyOf(packed.toReadOnlyArray(), count * BLOCK))));
-        changes.writeDirectly(padded, List.of(place));
+        BlocksToWrite padded =
+                BlocksToWrite.of(0, List.of(Bytes.wrap(Arrays.copyOf(packed.toReadOnlyArray(), count * BLOCK))));
+        changes.writeDirectly(padded, List.of(range));
         BlockExtent extent = new BlockExtent(
-                unit.first(), unit.count(), place.address(), padded.sums(), compression.algorithm(), packed.size());
+                unit.first(), unit.count(), range.address(), padded.sums(), compression.algorithm(), packed.size());
         map(extent);
         changes.account(pool, usageOf(extent, count));
         return true;
     }
 
-    private void placePlain(NewBlocks blocks) {
+    private void placePlain(BlocksToWrite blocks) {
         if (blocks.count() >= DIRECT_BLOCKS) {
-            List<BlockRange> places = changes.space.allocateAll(blocks.count());
-            changes.writeDirectly(blocks, places);
-            mapAll(blocks, places);
+            List<BlockRange> ranges = changes.space.allocateAll(blocks.count());
+            changes.writeDirectly(blocks, ranges);
+            mapAll(blocks, ranges);
             return;
         }
         for (int block = blocks.first(); block < blocks.end(); ) {
-            BlockRange place = allocateNear(block, Math.min(blocks.end() - block, SHARD - block % SHARD));
-            int[] sums = new int[place.blocks()];
+            BlockRange range = allocateNear(block, Math.min(blocks.end() - block, SHARD - block % SHARD));
+            int[] sums = new int[range.blocks()];
             for (int i = 0; i < sums.length; i++) {
-                sums[i] = changes.defer(place.address() + i, blocks.slice(block + i, block + i + 1));
+                sums[i] = changes.defer(range.address() + i, blocks.slice(block + i, block + i + 1));
             }
-            mapNew(BlockExtent.plain(block, place.address(), sums));
-            block += place.blocks();
+            mapNew(BlockExtent.plain(block, range.address(), sums));
+            block += range.blocks();
         }
     }
 
     /**
      * Allocates up to {@code wanted} blocks for a small write. Prefers the device block that continues a neighboring
-     * extent, and then, for a large object, one in a new {@linkplain BlockSpace#takeHome free run} that later neighbors
-     * can fill. So an image that is written in small pieces can still be read with few requests.
+     * extent, and then, for a large object, one in a new {@linkplain BlockAllocator#takeHome free run} that later
+     * neighbors can fill. So an image that is written in small pieces can still be read with few requests.
      */
     private BlockRange allocateNear(int block, int wanted) {
         long[] candidates = changes.shard(onode, block / SHARD).extents().stream()
@@ -147,24 +148,25 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
                 .limit(MAX_NEIGHBORS)
                 .toArray();
         for (long address : candidates) {
-            BlockRange place = changes.space.allocateAt(address);
-            if (place != null) {
-                return place;
+            BlockRange range = changes.space.allocateAt(address);
+            if (range != null) {
+                return range;
             }
         }
-        BlockRange home = onode.size > UNIT * BLOCK ? changes.space.allocateHome(block % BlockSpace.HOME_BLOCKS) : null;
+        BlockRange home =
+                onode.size > UNIT * BLOCK ? changes.space.allocateHome(block % BlockAllocator.HOME_BLOCKS) : null;
         return home != null ? home : changes.space.allocate(wanted);
     }
 
     /** Adds the extents that map unmapped object blocks to the device ranges that hold their data. */
-    void mapAll(NewBlocks blocks, List<BlockRange> places) {
+    void mapAll(BlocksToWrite blocks, List<BlockRange> ranges) {
         int[] sums = blocks.sums();
         int block = blocks.first();
-        for (BlockRange place : places) {
-            for (int done = 0; done < place.blocks(); ) {
-                int count = Math.min(place.blocks() - done, SHARD - block % SHARD);
+        for (BlockRange range : ranges) {
+            for (int done = 0; done < range.blocks(); ) {
+                int count = Math.min(range.blocks() - done, SHARD - block % SHARD);
                 int from = block - blocks.first();
-                mapNew(BlockExtent.plain(block, place.address() + done, Arrays.copyOfRange(sums, from, from + count)));
+                mapNew(BlockExtent.plain(block, range.address() + done, Arrays.copyOfRange(sums, from, from + count)));
                 block += count;
                 done += count;
             }
@@ -238,7 +240,7 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
             return;
         }
         drop(extent.first(), extent.end());
-        NewBlocks all = NewBlocks.of(extent.first(), List.of(data));
+        BlocksToWrite all = BlocksToWrite.of(extent.first(), List.of(data));
         place(all.slice(extent.first(), block));
         place(all.slice(block, extent.end()));
     }
@@ -267,7 +269,7 @@ record ExtentWriter(DataChanges changes, Onode onode, long pool, Compression com
      */
     boolean useBlocksOf(Onode source, IntervalSet equal) {
         List<BlockExtent> intact = new ArrayList<>();
-        NotInMemory.readAll(copiesIn(source, equal), extent -> {
+        CacheMissException.readAll(copiesIn(source, equal), extent -> {
             if (changes.isIntact(extent)) {
                 intact.add(extent);
             }

@@ -7,11 +7,11 @@ import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.OmapPairs;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
-import io.spirula.osd.store.extent.Catalog.Ref;
-import io.spirula.osd.store.kv.Batch;
-import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.extent.OnodeCatalog.OnodeKey;
+import io.spirula.osd.store.kv.ColumnFamily;
+import io.spirula.osd.store.kv.KeyValueBatch;
+import io.spirula.osd.store.kv.OmapPageChanges;
 import io.spirula.osd.store.kv.OmapPages;
-import io.spirula.osd.store.kv.PageChanges;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 public final class OmapWriter {
     private static final Logger LOG = LoggerFactory.getLogger(OmapWriter.class);
 
-    private final StoreParts store;
-    private final Batch batch;
+    private final StoreComponents store;
+    private final KeyValueBatch batch;
     private final TransactionWriter records;
     /**
      * The current omaps of objects whose omap this transaction has changed, by object number, for later clones of these
@@ -43,11 +43,11 @@ public final class OmapWriter {
     private boolean changesClients;
 
     /** The changes of omaps' pages, by the number of the pages. */
-    private final Map<Long, PageChanges> pageChanges = new HashMap<>(0);
+    private final Map<Long, OmapPageChanges> pageChanges = new HashMap<>(0);
     /** For each object, how many clones or renames in this transaction may still copy its omap. */
     private final Map<ObjectId, Integer> cloned;
 
-    OmapWriter(StoreParts store, Batch batch, TransactionWriter records, Transaction transaction) {
+    OmapWriter(StoreComponents store, KeyValueBatch batch, TransactionWriter records, Transaction transaction) {
         this.store = store;
         this.batch = batch;
         this.records = records;
@@ -80,7 +80,7 @@ public final class OmapWriter {
 
     private void changed(ObjectId object, long number) {
         changedOmaps.add(number);
-        changesClients |= family(object) == Family.OMAP;
+        changesClients |= family(object) == ColumnFamily.OMAP;
     }
 
     boolean changesClients() {
@@ -88,24 +88,24 @@ public final class OmapWriter {
     }
 
     /** Returns the column family of an object's omap. */
-    public static Family family(ObjectId object) {
-        return Catalog.isPgMeta(object) ? Family.PGLOG : Family.OMAP;
+    public static ColumnFamily family(ObjectId object) {
+        return OnodeCatalog.isPgMeta(object) ? ColumnFamily.PGLOG : ColumnFamily.OMAP;
     }
 
     static byte[] key(Onode onode, Bytes key) {
         return OmapPages.key(onode.number, key);
     }
 
-    void set(Ref ref, OmapPairs pairs) {
-        Onode known = records.look(ref);
-        Onode onode = known != null && known.hasOmap ? known : records.make(ref);
+    void set(OnodeKey ref, OmapPairs pairs) {
+        Onode known = records.findOnode(ref);
+        Onode onode = known != null && known.hasOmap ? known : records.getOrCreate(ref);
         onode.hasOmap |= !pairs.isEmpty();
         if (cloned.containsKey(ref.object())) {
             pairs.forEach(omapNow(onode, ref.object())::put);
         }
         changed(ref.object(), onode.number);
-        Family family = family(ref.object());
-        boolean mayAppend = PageChanges.suits(pairs) && !Catalog.isOwn(ref.object());
+        ColumnFamily family = family(ref.object());
+        boolean mayAppend = OmapPageChanges.suits(pairs) && !OnodeCatalog.isInternal(ref.object());
         if (mayAppend && changePages(ref, pages -> pages.append(pairs))) {
             return;
         }
@@ -116,8 +116,8 @@ public final class OmapWriter {
         pairs.forEach((k, v) -> batch.put(family, onode.number, k, v));
     }
 
-    void remove(Ref ref, List<Bytes> keys) {
-        Onode onode = records.look(ref);
+    void remove(OnodeKey ref, List<Bytes> keys) {
+        Onode onode = records.findOnode(ref);
         if (onode == null || !onode.hasOmap) {
             return;
         }
@@ -128,12 +128,12 @@ public final class OmapWriter {
         if (onode.pages.count() > 0) {
             changePages(ref, pages -> pages.free(keys));
         }
-        Family family = family(ref.object());
+        ColumnFamily family = family(ref.object());
         keys.forEach(k -> batch.delete(family, key(onode, k)));
     }
 
-    void removeRange(Ref ref, Bytes first, Bytes end) {
-        Onode onode = records.look(ref);
+    void removeRange(OnodeKey ref, Bytes first, Bytes end) {
+        Onode onode = records.findOnode(ref);
         if (onode == null || !onode.hasOmap || first.compareTo(end) >= 0) {
             return;
         }
@@ -147,7 +147,7 @@ public final class OmapWriter {
         batch.deleteRange(family(ref.object()), key(onode, first), key(onode, end));
     }
 
-    void clear(Ref ref) {
+    void clear(OnodeKey ref) {
         Onode onode = records.change(ref);
         if (onode == null) {
             return;
@@ -172,7 +172,7 @@ public final class OmapWriter {
     }
 
     /** Gives a new clone the omap of its source. */
-    void copy(Ref from, Onode source, Ref to, Onode copy) {
+    void copy(OnodeKey from, Onode source, OnodeKey to, Onode copy) {
         cloned.computeIfPresent(from.object(), (_, left) -> left > 1 ? left - 1 : null);
         BiConsumer<Bytes, Bytes> put = (k, v) -> batch.put(family(to.object()), copy.number, k, v);
         if (cloned.containsKey(to.object())) {
@@ -214,7 +214,7 @@ public final class OmapWriter {
      * Changes the pages of an existing object's omap, and returns whether any has changed. If a page cannot be read,
      * the omap counts as damaged.
      */
-    private boolean changePages(Ref ref, Consumer<PageChanges> change) {
+    private boolean changePages(OnodeKey ref, Consumer<OmapPageChanges> change) {
         Onode onode = Objects.requireNonNull(records.change(ref));
         if (onode.isOmapDamaged) {
             return false;
@@ -222,12 +222,12 @@ public final class OmapWriter {
         OmapPages before = onode.pages.number() == 0
                 ? new OmapPages(store.catalog().newNumber(ref.object(), batch), 0, Bytes.EMPTY)
                 : onode.pages;
-        PageChanges pages = pageChanges.computeIfAbsent(before.number(), number -> {
+        OmapPageChanges pages = pageChanges.computeIfAbsent(before.number(), number -> {
             OmapPages.Database settled = (first, end, visitor) -> {
                 store.settleOmap(number);
                 store.reads().pages().each(first, end, visitor);
             };
-            return new PageChanges(settled, batch, Family.OMAP, onode.number, before);
+            return new OmapPageChanges(settled, batch, ColumnFamily.OMAP, onode.number, before);
         });
         int count = batch.count();
         try {

@@ -8,7 +8,7 @@ import io.spirula.common.types.IntervalSet;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockFile;
-import io.spirula.osd.store.kv.CheckedValues;
+import io.spirula.osd.store.kv.ChecksummedValues;
 import io.spirula.osd.store.kv.OmapPages;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The metadata of an object, like BlueStore's onode: its size, its attributes, and its number, which prefixes the keys
  * of its omap and extents. For the data, the onode has one of three things: up to {@link #SMALL_BYTES} of inline data,
- * the extents of the first 256 KiB, or a list of separately stored {@linkplain ExtentShard extent map shards}.
+ * the extents of the first 256 KiB, or a list of separately stored {@linkplain ExtentMapShard extent map shards}.
  */
 public final class Onode {
     /**
@@ -79,10 +79,10 @@ public final class Onode {
     int blocks;
 
     /** The inline data of a small object without extents. The rest of its first block reads as zeros. */
-    Bytes small = Bytes.EMPTY;
+    Bytes inlineData = Bytes.EMPTY;
 
     /** The extent map, while it has only its first shard and is stored inline in the onode. */
-    ExtentShard inline = ExtentShard.EMPTY;
+    ExtentMapShard inline = ExtentMapShard.EMPTY;
 
     /**
      * The indexes of the extent map shards that are stored under their own keys. Copies of the onode share the set, so
@@ -144,11 +144,11 @@ public final class Onode {
      */
     List<Integer> shardsWithin(int from, int to) {
         if (!hasShardKeys()) {
-            return from < Math.min(to, ExtentShard.BLOCKS) && !inline.isEmpty() ? List.of(0) : List.of();
+            return from < Math.min(to, ExtentMapShard.BLOCKS) && !inline.isEmpty() ? List.of(0) : List.of();
         }
         List<Integer> some = new ArrayList<>();
-        for (int index = shards.nextSetBit(from / ExtentShard.BLOCKS);
-                index >= 0 && from < to && index * ExtentShard.BLOCKS < to;
+        for (int index = shards.nextSetBit(from / ExtentMapShard.BLOCKS);
+                index >= 0 && from < to && index * ExtentMapShard.BLOCKS < to;
                 index = shards.nextSetBit(index + 1)) {
             some.add(index);
         }
@@ -171,7 +171,7 @@ public final class Onode {
 
     /** Returns the number of bytes that were written and not zeroed since. */
     long storedBytes() {
-        return (small.isEmpty() ? blocks : 1L) * BlockFile.BLOCK - (holes.isEmpty() ? 0 : holes.size());
+        return (inlineData.isEmpty() ? blocks : 1L) * BlockFile.BLOCK - (holes.isEmpty() ? 0 : holes.size());
     }
 
     /** Returns whether the object has an omap and nothing else. */
@@ -191,7 +191,7 @@ public final class Onode {
         copy.allocHintFlags = allocHintFlags;
         copy.isCloned = isCloned;
         copy.blocks = blocks;
-        copy.small = small;
+        copy.inlineData = inlineData;
         copy.inline = inline;
         copy.shards = shards;
         copy.holes = holes;
@@ -204,7 +204,7 @@ public final class Onode {
                 | (isCloned ? CLONED : 0)
                 | (pages.number() != 0 ? PAGES : 0)
                 | (allocHintFlags != 0 ? HINT : 0)
-                | (!small.isEmpty() ? SMALL : 0)
+                | (!inlineData.isEmpty() ? SMALL : 0)
                 | (!inline.isEmpty() ? INLINE : 0)
                 | (hasShardKeys() ? SHARDS : 0)
                 | (!holes.isEmpty() ? HOLES : 0);
@@ -212,7 +212,7 @@ public final class Onode {
 
     public Bytes encode() {
         int flags = flags();
-        Encoder out = new Encoder(64 + attributeBytes() + small.size() + (inline.isEmpty() ? 0 : 4 * blocks));
+        Encoder out = new Encoder(64 + attributeBytes() + inlineData.size() + (inline.isEmpty() ? 0 : 4 * blocks));
         out.u64(number).u64(size).u32(blocks).u16(flags).bytes(omapHeader).u32(attributes.size());
         for (Map.Entry<Bytes, Bytes> e : attributes.entrySet()) {
             out.bytes(e.getKey()).bytes(e.getValue());
@@ -224,7 +224,7 @@ public final class Onode {
             out.u32(allocHintFlags);
         }
         if ((flags & SMALL) != 0) {
-            out.bytes(small);
+            out.bytes(inlineData);
         }
         if ((flags & INLINE) != 0) {
             inline.encode(out);
@@ -247,7 +247,7 @@ public final class Onode {
     /** Decodes a value of the database, which ends with its checksum. Returns null if it is damaged. */
     public static @Nullable Onode unlessDamaged(byte[] record) {
         try {
-            return decode(CheckedValues.checked(record, "a record"));
+            return decode(ChecksummedValues.checked(record, "a record"));
         } catch (StoreException | MalformedInput e) {
             return null;
         }
@@ -273,8 +273,8 @@ public final class Onode {
         }
         onode.pages = (flags & PAGES) != 0 ? OmapPages.decode(in) : OmapPages.NONE;
         onode.allocHintFlags = (flags & HINT) != 0 ? in.i32() : 0;
-        onode.small = (flags & SMALL) != 0 ? part(in, copies) : Bytes.EMPTY;
-        onode.inline = (flags & INLINE) != 0 ? ExtentShard.decode(in, 0) : ExtentShard.EMPTY;
+        onode.inlineData = (flags & SMALL) != 0 ? part(in, copies) : Bytes.EMPTY;
+        onode.inline = (flags & INLINE) != 0 ? ExtentMapShard.decode(in, 0) : ExtentMapShard.EMPTY;
         onode.shards = (flags & SHARDS) != 0 ? BitSet.valueOf(in.bytes().toArray()) : NO_SHARDS;
         for (int left = (flags & HOLES) != 0 ? in.u8() : 0; left > 0; left--) {
             onode.holes = onode.holes.plus(in.u32(), in.u32());
@@ -286,7 +286,7 @@ public final class Onode {
     long weight() {
         return ObjectStore.weight(attributes)
                 + omapHeader.size()
-                + small.size()
+                + inlineData.size()
                 + 64L * (inline.extents().size() + holes.ranges().size())
                 + shards.length() / Byte.SIZE;
     }

@@ -1,7 +1,7 @@
 package io.spirula.osd.store.extent;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.BlockIo;
@@ -44,10 +44,10 @@ final class ReadPlan {
     private static final int MAX_GAP = 16;
 
     /** The number of bytes that are copied and then verified in one step, so that they stay in the CPU cache. */
-    private static final int CHECKED_AT_ONCE = 256 << 10;
+    private static final int VERIFY_STEP_BYTES = 256 << 10;
 
     /** Looks up the writes to a device range that are still only in memory. */
-    interface Unwritten {
+    interface BufferedWriteLookup {
         List<BlockWrite> within(long address, int blocks);
     }
 
@@ -57,7 +57,7 @@ final class ReadPlan {
      * @param first the object's block for which the first one stands
      * @param compressed the extent if the range is a compressed one
      */
-    private record Piece(
+    private record DeviceRange(
             long address, int blocks, int first, @Nullable BlockExtent compressed) {
         long end() {
             return address + blocks;
@@ -69,7 +69,7 @@ final class ReadPlan {
      *
      * @param offset the position of the data in the object
      */
-    private record InMemory(long offset, Bytes data) {}
+    private record InMemoryRange(long offset, Bytes data) {}
 
     private final long offset;
     private final int length;
@@ -80,8 +80,8 @@ final class ReadPlan {
     private final int[] sums;
 
     private int plainBlocks;
-    private final List<Piece> pieces = new ArrayList<>(1);
-    private final List<InMemory> inMemory = new ArrayList<>(0);
+    private final List<DeviceRange> pieces = new ArrayList<>(1);
+    private final List<InMemoryRange> inMemory = new ArrayList<>(0);
 
     /**
      * Creates an empty plan for a byte range of an object.
@@ -107,12 +107,12 @@ final class ReadPlan {
     /** Adds data that is in memory. The part outside of the range is ignored. */
     void add(long position, Bytes data) {
         if (!data.isEmpty() && position < offset + length && position + data.size() > offset) {
-            inMemory.add(new InMemory(position, data));
+            inMemory.add(new InMemoryRange(position, data));
         }
     }
 
     /** Adds the part of an extent that is in the range. Extents come in ascending order. */
-    void add(BlockExtent extent, Unwritten unwritten) {
+    void add(BlockExtent extent, BufferedWriteLookup unwritten) {
         int from = Math.max(firstBlock, extent.first());
         int to = Math.min(endBlock(), extent.end());
         if (from >= to) {
@@ -132,7 +132,7 @@ final class ReadPlan {
             int block = (int) (recent.address() - extent.address()) + extent.first();
             addPlain(extent.addressOf(next), next, block - next);
             if (recent.blocks() == 1) { // A damaged journal may have left an outdated block.
-                verify(new Piece(recent.address(), 1, block, null), LentBuffer.view(recent.data()));
+                verify(new DeviceRange(recent.address(), 1, block, null), PooledBuffer.view(recent.data()));
             }
             add((long) block * BLOCK, recent.data());
             next = block + recent.blocks();
@@ -142,23 +142,23 @@ final class ReadPlan {
 
     private void addCompressed(BlockExtent extent, List<BlockWrite> unwritten) {
         if (unwritten.isEmpty()) {
-            pieces.add(new Piece(extent.address(), extent.sums().length, extent.first(), extent));
+            pieces.add(new DeviceRange(extent.address(), extent.sums().length, extent.first(), extent));
         } else {
-            ByteBuffer stored = LentBuffer.view(unwritten.getFirst().data());
+            ByteBuffer stored = PooledBuffer.view(unwritten.getFirst().data());
             add((long) extent.first() * BLOCK, Compressor.decompress(extent, stored));
         }
     }
 
     private void addPlain(long address, int first, int blocks) {
-        Piece last = pieces.isEmpty() ? null : pieces.getLast();
+        DeviceRange last = pieces.isEmpty() ? null : pieces.getLast();
         if (last != null
                 && last.compressed == null
                 && last.end() == address
                 && last.first + last.blocks == first
                 && last.blocks + blocks <= BlockIo.LARGE_BUFFER / BLOCK) {
-            pieces.set(pieces.size() - 1, new Piece(last.address, last.blocks + blocks, last.first, null));
+            pieces.set(pieces.size() - 1, new DeviceRange(last.address, last.blocks + blocks, last.first, null));
         } else if (blocks > 0) {
-            pieces.add(new Piece(address, blocks, first, null));
+            pieces.add(new DeviceRange(address, blocks, first, null));
         }
     }
 
@@ -179,7 +179,7 @@ final class ReadPlan {
     /** Returns the data of the planned range. Blocks on the disk for the parts that are not in memory. */
     Bytes execute(BlockIo io) {
         if (isInMemory() && inMemory.size() == 1) {
-            InMemory only = inMemory.getFirst();
+            InMemoryRange only = inMemory.getFirst();
             if (only.offset <= offset && only.offset + only.data.size() >= offset + length) {
                 return only.data.slice((int) (offset - only.offset), length);
             }
@@ -193,7 +193,7 @@ final class ReadPlan {
 
     /** Returns the data of the planned range if it is all in memory or in the page cache, and otherwise null. */
     @Nullable
-    Bytes executeAtOnce(BlockIo io) {
+    Bytes executeIfCached(BlockIo io) {
         if (isInMemory()) {
             return execute(io);
         }
@@ -208,8 +208,8 @@ final class ReadPlan {
 
     /** Adds the data in memory to the result. Returns the result's {@linkplain Bytes#sums checksums}, if known. */
     private int @Nullable [] addFromMemory(ByteBuffer out) {
-        for (InMemory one : inMemory) {
-            copy(one.offset, LentBuffer.view(one.data), out);
+        for (InMemoryRange one : inMemory) {
+            copy(one.offset, PooledBuffer.view(one.data), out);
         }
         if (plainBlocks < sums.length || offset % BLOCK != 0 || length == 0) {
             return null;
@@ -231,13 +231,13 @@ final class ReadPlan {
     }
 
     /**
-     * Executes a large read into a {@linkplain LentBuffer#wrap pooled buffer}, to avoid a copy. Returns null, without
+     * Executes a large read into a {@linkplain PooledBuffer#wrap pooled buffer}, to avoid a copy. Returns null, without
      * any effect, if the read is too short or too long for that, or if no buffer is free.
      */
     @Nullable
     Bytes lend(BlockIo io) {
         boolean suits = length > BlockIo.SMALL_BUFFER && sums.length <= BlockIo.LARGE_BUFFER / BLOCK && !isInMemory();
-        BlockIo.Loan loan = suits ? io.lend() : null;
+        BlockIo.BorrowedBuffer loan = suits ? io.lend() : null;
         if (loan == null) {
             return null;
         }
@@ -248,9 +248,9 @@ final class ReadPlan {
             }
             // Only data that is read again uses the cache, which costs other data a copy and evicts some.
             boolean isRepeated = mayUseCache && io.isRepeated(pieces.getFirst().address);
-            List<Piece> copied = new ArrayList<>(0);
-            List<Piece> inPlace = new ArrayList<>();
-            for (List<Piece> group : groups(pieces)) {
+            List<DeviceRange> copied = new ArrayList<>(0);
+            List<DeviceRange> inPlace = new ArrayList<>();
+            for (List<DeviceRange> group : groups(pieces)) {
                 (group.size() == 1 && group.getFirst().compressed == null ? inPlace : copied).addAll(group);
             }
             if (isRepeated) {
@@ -258,18 +258,18 @@ final class ReadPlan {
             }
             readInPlace(io, inPlace, loan.buffer());
             readDirect(io, copied, out);
-            return LentBuffer.wrap(out, addFromMemory(out), loan.giveBack());
+            return PooledBuffer.wrap(out, addFromMemory(out), loan.giveBack());
         } catch (RuntimeException e) {
             loan.giveBack().run();
             throw e;
         }
     }
 
-    private ByteBuffer placeOf(Piece piece, ByteBuffer blocks) {
+    private ByteBuffer placeOf(DeviceRange piece, ByteBuffer blocks) {
         return blocks.slice((piece.first - firstBlock) * BLOCK, piece.blocks * BLOCK);
     }
 
-    private void readInPlace(BlockIo io, List<Piece> some, ByteBuffer blocks) {
+    private void readInPlace(BlockIo io, List<DeviceRange> some, ByteBuffer blocks) {
         List<BlockFile.Transfer> transfers = new ArrayList<>(some.size());
         some.forEach(piece -> transfers.add(new BlockFile.Transfer(piece.address * BLOCK, placeOf(piece, blocks))));
         boolean isRead = tryToRead(io, transfers);
@@ -277,9 +277,9 @@ final class ReadPlan {
     }
 
     /** Reads a large device range through the page cache. Returns false if that fails or a checksum is wrong. */
-    private boolean readCached(BlockIo io, Piece piece, ByteBuffer target) {
+    private boolean readCached(BlockIo io, DeviceRange piece, ByteBuffer target) {
         for (int done = 0; done < piece.blocks; ) {
-            int count = Math.min(piece.blocks - done, CHECKED_AT_ONCE / BLOCK);
+            int count = Math.min(piece.blocks - done, VERIFY_STEP_BYTES / BLOCK);
             long position = (piece.address + done) * BLOCK;
             if (!io.file.readCached(position, target.slice(done * BLOCK, count * BLOCK), false)) {
                 count = piece.blocks - done; // The disk is faster with one large read.
@@ -287,7 +287,7 @@ final class ReadPlan {
                     return false;
                 }
             }
-            Piece part = new Piece(piece.address + done, count, piece.first + done, null);
+            DeviceRange part = new DeviceRange(piece.address + done, count, piece.first + done, null);
             if (firstWrong(part, target.slice(done * BLOCK, count * BLOCK)) >= 0) {
                 return false;
             }
@@ -303,7 +303,7 @@ final class ReadPlan {
     private boolean readCached(BlockIo io, ByteBuffer out, boolean wait) {
         ByteBuffer buffer = io.take(BlockIo.SMALL_BUFFER);
         try {
-            for (Piece piece : pieces) {
+            for (DeviceRange piece : pieces) {
                 buffer.limit(piece.blocks * BLOCK);
                 if (!io.file.readCached(piece.address * BLOCK, buffer, wait) || firstWrong(piece, buffer) >= 0) {
                     return false;
@@ -317,10 +317,10 @@ final class ReadPlan {
     }
 
     /** Groups device ranges that are close together and fit into one buffer, so that each group takes one read. */
-    private static List<List<Piece>> groups(List<Piece> some) {
-        List<Piece> sorted = new ArrayList<>(some);
-        sorted.sort(Comparator.comparingLong(Piece::address));
-        List<List<Piece>> groups = new ArrayList<>();
+    private static List<List<DeviceRange>> groups(List<DeviceRange> some) {
+        List<DeviceRange> sorted = new ArrayList<>(some);
+        sorted.sort(Comparator.comparingLong(DeviceRange::address));
+        List<List<DeviceRange>> groups = new ArrayList<>();
         for (int from = 0, to = 1; from < sorted.size(); from = to++) {
             while (to < sorted.size()
                     && sorted.get(to).address >= sorted.get(to - 1).end()
@@ -333,7 +333,7 @@ final class ReadPlan {
         return groups;
     }
 
-    private static int bytesOf(List<Piece> group) {
+    private static int bytesOf(List<DeviceRange> group) {
         return (int) (group.getLast().end() - group.getFirst().address) * BLOCK;
     }
 
@@ -341,8 +341,8 @@ final class ReadPlan {
      * Reads device ranges with direct I/O, as many at a time as fit into a buffer, verifies them and copies them to
      * {@code out}.
      */
-    private void readDirect(BlockIo io, List<Piece> some, ByteBuffer out) {
-        List<List<Piece>> groups = groups(some);
+    private void readDirect(BlockIo io, List<DeviceRange> some, ByteBuffer out) {
+        List<List<DeviceRange>> groups = groups(some);
         ByteBuffer buffer = io.take(groups.stream().mapToLong(ReadPlan::bytesOf).sum());
         try {
             for (int from = 0; from < groups.size(); buffer.clear()) {
@@ -354,7 +354,7 @@ final class ReadPlan {
                 }
                 boolean isRead = tryToRead(io, transfers);
                 for (BlockFile.Transfer one : transfers) {
-                    for (Piece piece : groups.get(from)) {
+                    for (DeviceRange piece : groups.get(from)) {
                         ByteBuffer stored = partOf(one, piece);
                         verifyOrRetry(io, piece, stored, isRead);
                         deliver(piece, stored, out);
@@ -367,7 +367,7 @@ final class ReadPlan {
         }
     }
 
-    private static ByteBuffer partOf(BlockFile.Transfer transfer, Piece piece) {
+    private static ByteBuffer partOf(BlockFile.Transfer transfer, DeviceRange piece) {
         return transfer.buffer()
                 .clear()
                 .slice((int) (piece.address * BLOCK - transfer.position()), piece.blocks * BLOCK);
@@ -387,7 +387,7 @@ final class ReadPlan {
      * Verifies a device range, and retries it on its own if the combined read failed or a checksum is wrong. The error
      * may have been transient, or in another part of that read.
      */
-    private void verifyOrRetry(BlockIo io, Piece piece, ByteBuffer stored, boolean isRead) {
+    private void verifyOrRetry(BlockIo io, DeviceRange piece, ByteBuffer stored, boolean isRead) {
         if (isRead && firstWrong(piece, stored) < 0) {
             return;
         }
@@ -406,7 +406,7 @@ final class ReadPlan {
         }
     }
 
-    private void readAlone(BlockIo io, Piece piece, ByteBuffer stored) {
+    private void readAlone(BlockIo io, DeviceRange piece, ByteBuffer stored) {
         long position = piece.address * BLOCK;
         try {
             io.file.read(position, stored.slice());
@@ -416,13 +416,13 @@ final class ReadPlan {
         verify(piece, stored);
     }
 
-    private void deliver(Piece piece, ByteBuffer stored, ByteBuffer out) {
+    private void deliver(DeviceRange piece, ByteBuffer stored, ByteBuffer out) {
         ByteBuffer blocks =
-                piece.compressed == null ? stored : LentBuffer.view(Compressor.decompress(piece.compressed, stored));
+                piece.compressed == null ? stored : PooledBuffer.view(Compressor.decompress(piece.compressed, stored));
         copy((long) piece.first * BLOCK, blocks, out);
     }
 
-    private void verify(Piece piece, ByteBuffer stored) {
+    private void verify(DeviceRange piece, ByteBuffer stored) {
         int wrong = firstWrong(piece, stored);
         if (wrong >= 0) {
             long position = (piece.address + wrong) * BLOCK;
@@ -432,7 +432,7 @@ final class ReadPlan {
     }
 
     /** Returns the index of the first block with a wrong checksum in a device range, or -1 if there is none. */
-    private int firstWrong(Piece piece, ByteBuffer stored) {
+    private int firstWrong(DeviceRange piece, ByteBuffer stored) {
         int[] expected = piece.compressed == null ? sums : piece.compressed.sums();
         int skipped = piece.compressed == null ? piece.first - firstBlock : 0;
         ByteBuffer block = stored.slice();

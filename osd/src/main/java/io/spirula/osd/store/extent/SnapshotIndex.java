@@ -4,9 +4,9 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.ClonedSnaps;
 import io.spirula.osd.store.CollectionRange;
-import io.spirula.osd.store.extent.Catalog.Ref;
-import io.spirula.osd.store.kv.Batch;
-import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.extent.OnodeCatalog.OnodeKey;
+import io.spirula.osd.store.kv.ColumnFamily;
+import io.spirula.osd.store.kv.KeyValueBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,7 +28,7 @@ public final class SnapshotIndex {
     private SnapshotIndex() {}
 
     /** Adds the changes of the index to {@code batch} that follow from a change of an object's snap set. */
-    public static void update(Batch batch, Ref ref, @Nullable Bytes before, @Nullable Bytes after) {
+    public static void update(KeyValueBatch batch, OnodeKey ref, @Nullable Bytes before, @Nullable Bytes after) {
         if (ref.object().snap() != ObjectId.HEAD || ClonedSnaps.areSame(before, after)) {
             return;
         }
@@ -36,12 +36,12 @@ public final class SnapshotIndex {
         Set<Long> now = ClonedSnaps.of(after);
         for (long snapshot : old) {
             if (!now.contains(snapshot)) {
-                batch.delete(Family.COLLECTIONS, key(snapshot, ref.key()));
+                batch.delete(ColumnFamily.COLLECTIONS, key(snapshot, ref.key()));
             }
         }
         for (long snapshot : now) {
             if (!old.contains(snapshot)) {
-                batch.put(Family.COLLECTIONS, key(snapshot, ref.key()), Bytes.EMPTY);
+                batch.put(ColumnFamily.COLLECTIONS, key(snapshot, ref.key()), Bytes.EMPTY);
             }
         }
     }
@@ -63,12 +63,12 @@ public final class SnapshotIndex {
      * Returns up to {@code max} objects of a collection, from {@code from} on, that have a clone for the snapshot. The
      * database must have all submitted changes.
      */
-    static List<ObjectId> find(Listings listings, CollectionRange range, long snapshot, ObjectId from, int max) {
+    static List<ObjectId> find(ObjectKeyLister listings, CollectionRange range, long snapshot, ObjectId from, int max) {
         List<ObjectId> found = new ArrayList<>();
         for (CollectionRange.Span part : range.spans(from, ObjectId.MAX)) {
             byte[] first = key(snapshot, ObjectKeys.key(range.shard(), part.first()));
             byte[] end = key(snapshot, ObjectKeys.key(range.shard(), part.end()));
-            for (Bytes entry : listings.keys(range, Family.COLLECTIONS, first, end, max - found.size())) {
+            for (Bytes entry : listings.keys(range, ColumnFamily.COLLECTIONS, first, end, max - found.size())) {
                 found.add(ObjectKeys.object(objectKey(entry.toArray())));
             }
         }

@@ -1,15 +1,15 @@
 package io.spirula.osd.store.extent;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.BlockRange;
 import io.spirula.osd.store.disk.BlockWrite;
-import io.spirula.osd.store.space.BlockSpace;
-import io.spirula.osd.store.space.SpaceChanges;
+import io.spirula.osd.store.space.AllocatorTransaction;
+import io.spirula.osd.store.space.BlockAllocator;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,34 +18,34 @@ import org.jspecify.annotations.Nullable;
  * Data that was written to the data device ahead of the transaction that will refer to it. A write matches it by the
  * identity of its buffer and by its offset, not by equal contents.
  */
-final class StagedData implements ObjectStore.Staged {
+final class StagedData implements ObjectStore.StagedWrites {
     /**
      * The aligned {@linkplain ExtentWriter#UNIT 64 KiB units} of a staged write, and the device ranges allocated for
      * them.
      */
-    record Part(NewBlocks blocks, List<BlockRange> places) {}
+    record StagedBlocks(BlocksToWrite blocks, List<BlockRange> ranges) {}
 
-    private final BlockSpace space;
-    private final List<Part> parts;
+    private final BlockAllocator space;
+    private final List<StagedBlocks> parts;
 
     /**
      * The reference count of this object. When it drops to 0, the staged blocks that no transaction has used are freed.
      */
     private int holders = 1;
 
-    private StagedData(BlockSpace space, List<Part> parts) {
+    private StagedData(BlockAllocator space, List<StagedBlocks> parts) {
         this.space = space;
         this.parts = parts;
     }
 
     /** Returns the part of a write that consists of aligned 64 KiB units, or null if there is none. */
-    private static @Nullable NewBlocks unitsOf(long offset, Bytes data) {
+    private static @Nullable BlocksToWrite unitsOf(long offset, Bytes data) {
         long unit = (long) ExtentWriter.UNIT * BlockFile.BLOCK;
         long from = Math.ceilDiv(offset, unit) * unit;
         long to = (offset + data.size()) / unit * unit;
         return from >= to
                 ? null
-                : NewBlocks.of(
+                : BlocksToWrite.of(
                         (int) (from / BlockFile.BLOCK), List.of(data.slice((int) (from - offset), (int) (to - from))));
     }
 
@@ -53,14 +53,14 @@ final class StagedData implements ObjectStore.Staged {
      * Allocates device blocks for staging writes. Returns null if no write covers an aligned 64 KiB unit, or if there
      * is no space.
      */
-    static @Nullable StagedData allocate(BlockSpace space, List<ObjectChange.Write> writes) {
-        SpaceChanges changes = space.begin();
-        List<Part> parts = new ArrayList<>();
+    static @Nullable StagedData allocate(BlockAllocator space, List<ObjectChange.Write> writes) {
+        AllocatorTransaction changes = space.begin();
+        List<StagedBlocks> parts = new ArrayList<>();
         try {
             for (ObjectChange.Write write : writes) {
-                NewBlocks blocks = unitsOf(write.offset(), write.data());
+                BlocksToWrite blocks = unitsOf(write.offset(), write.data());
                 if (blocks != null) {
-                    parts.add(new Part(blocks, changes.allocateAll(blocks.count())));
+                    parts.add(new StagedBlocks(blocks, changes.allocateAll(blocks.count())));
                 }
             }
             changes.keepTaken();
@@ -75,18 +75,18 @@ final class StagedData implements ObjectStore.Staged {
     /** Returns the device writes that store the staged data in its allocated blocks. */
     List<BlockWrite> writes() {
         List<BlockWrite> writes = new ArrayList<>();
-        parts.forEach(part -> DataChanges.addWrites(part.blocks, part.places, writes));
+        parts.forEach(part -> TransactionDataChanges.addWrites(part.blocks, part.ranges, writes));
         return writes;
     }
 
     /** Returns the staged part of a write, or null if there is none. */
     @Nullable
-    Part find(long offset, Bytes data) {
-        NewBlocks wanted = unitsOf(offset, data);
-        for (Part part : parts) {
+    StagedBlocks find(long offset, Bytes data) {
+        BlocksToWrite wanted = unitsOf(offset, data);
+        for (StagedBlocks part : parts) {
             if (wanted != null
                     && wanted.first() == part.blocks.first()
-                    && LentBuffer.areSame(
+                    && PooledBuffer.areSame(
                             wanted.parts().getFirst(), part.blocks.parts().getFirst())) {
                 return part;
             }
@@ -95,7 +95,7 @@ final class StagedData implements ObjectStore.Staged {
     }
 
     /** Hands staged blocks over to a submitted transaction, so that {@link #close} does not free them. */
-    void used(Part part) {
+    void used(StagedBlocks part) {
         parts.removeIf(other -> other == part);
     }
 
@@ -107,7 +107,7 @@ final class StagedData implements ObjectStore.Staged {
     @Override
     public void close() {
         if (--holders == 0) {
-            parts.forEach(part -> part.places.forEach(space::release));
+            parts.forEach(part -> part.ranges.forEach(space::release));
             parts.clear();
         }
     }

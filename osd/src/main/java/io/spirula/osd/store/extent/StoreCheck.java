@@ -4,9 +4,9 @@ import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.BlockIo;
 import io.spirula.osd.store.disk.BlockWrite;
-import io.spirula.osd.store.extent.Catalog.Ref;
+import io.spirula.osd.store.extent.OnodeCatalog.OnodeKey;
 import io.spirula.osd.store.journal.JournalReplay;
-import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.ColumnFamily;
 import io.spirula.osd.store.kv.KeyValueDatabase;
 import io.spirula.osd.store.kv.OmapPages;
 import io.spirula.osd.store.kv.OverlayDatabase;
@@ -33,7 +33,7 @@ public final class StoreCheck {
     private final KeyValueDatabase db;
     private final BlockIo io;
     private final Consumer<String> report;
-    private final Catalog catalog;
+    private final OnodeCatalog catalog;
     private final TreeMap<Long, BlockWrite> unwritten = new TreeMap<>();
 
     private long objects;
@@ -41,14 +41,14 @@ public final class StoreCheck {
     private long bytes;
     private long problems;
 
-    private StoreCheck(Devices devices, Consumer<String> report) {
+    private StoreCheck(StoreDevices devices, Consumer<String> report) {
         this.report = report;
         db = new OverlayDatabase(devices.database());
         io = new BlockIo(devices.data(), () -> 0);
         JournalReplay.run(devices.journal(), db, why -> problem(String.valueOf(why.getMessage())))
                 .unwritten()
                 .forEach(block -> unwritten.put(block.address(), block));
-        catalog = new Catalog(db);
+        catalog = new OnodeCatalog(db);
     }
 
     /**
@@ -56,16 +56,16 @@ public final class StoreCheck {
      *
      * @throws StoreException if the store's database cannot be read
      */
-    public static Result run(Devices devices, Consumer<String> report) {
+    public static Result run(StoreDevices devices, Consumer<String> report) {
         return run(devices, MEMORY_BYTES, report);
     }
 
     /** Checks a store, with at most {@code memoryBytes} of memory for its tables. */
-    public static Result run(Devices devices, long memoryBytes, Consumer<String> report) {
+    public static Result run(StoreDevices devices, long memoryBytes, Consumer<String> report) {
         StoreCheck check = new StoreCheck(devices, report);
-        new StoredObjects(check.db).forEach(check::object, check::problem);
+        new OfflineObjectScanner(check.db).forEach(check::object, check::problem);
         check.numbers(memoryBytes);
-        Recount.compare(check.db, devices.regionPages(), memoryBytes, check::problem);
+        RefcountRebuilder.compare(check.db, devices.regionPages(), memoryBytes, check::problem);
         return new Result(check.objects, check.blocks, check.bytes, check.problems);
     }
 
@@ -74,8 +74,8 @@ public final class StoreCheck {
         report.accept(line);
     }
 
-    private void object(StoredObjects.Stored stored) {
-        Ref ref = stored.ref();
+    private void object(OfflineObjectScanner.ObjectWithExtents stored) {
+        OnodeKey ref = stored.ref();
         Onode onode = stored.onode();
         String name = "object " + ref.object();
         objects++;
@@ -89,7 +89,7 @@ public final class StoreCheck {
             problem(name + ": its omap has lost pairs to damage");
         }
         stored.damage().forEach(line -> problem(name + ": " + line));
-        bytes += onode.small.size();
+        bytes += onode.inlineData.size();
         for (BlockExtent extent : stored.extents()) {
             blocks += extent.sums().length;
             bytes += (long) extent.sums().length * BlockFile.BLOCK;
@@ -108,22 +108,22 @@ public final class StoreCheck {
     }
 
     private void numbers(long memoryBytes) {
-        StoredObjects all = new StoredObjects(db);
+        OfflineObjectScanner all = new OfflineObjectScanner(db);
         all.numbers(
                 onode -> LongStream.of(onode.number),
                 memoryBytes,
                 part -> part.eachRepeated(n -> problem("two objects have the number " + Long.toHexString(n))));
         all.numbers(onode -> LongStream.of(onode.omapNumbers()), memoryBytes, part -> {
-            orphans(Family.OMAP, part, "an omap");
-            orphans(Family.PGLOG, part, "an omap");
+            orphans(ColumnFamily.OMAP, part, "an omap");
+            orphans(ColumnFamily.PGLOG, part, "an omap");
         });
         all.numbers(
                 onode -> onode.hasShardKeys() ? LongStream.of(onode.number) : LongStream.empty(),
                 memoryBytes,
-                part -> orphans(Family.EXTENTS, part, "an extent map"));
+                part -> orphans(ColumnFamily.EXTENTS, part, "an extent map"));
     }
 
-    private void orphans(Family family, SortedNumbers used, String what) {
+    private void orphans(ColumnFamily family, SortedObjectNumbers used, String what) {
         long[] reported = {-1};
         byte[] first = used.first() == 0 ? ObjectKeys.FIRST : OmapPages.start(used.first());
         byte[] end = used.last() == Long.MAX_VALUE ? LAST : OmapPages.start(used.last() + 1);

@@ -4,16 +4,16 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
+import io.spirula.osd.store.CacheMissException;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.Compression;
-import io.spirula.osd.store.NotInMemory;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
-import io.spirula.osd.store.extent.Catalog.Ref;
+import io.spirula.osd.store.extent.OnodeCatalog.OnodeKey;
 import io.spirula.osd.store.journal.BlockChanges;
-import io.spirula.osd.store.kv.Batch;
-import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.ColumnFamily;
+import io.spirula.osd.store.kv.KeyValueBatch;
 import io.spirula.osd.store.kv.OmapPages;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,14 +45,14 @@ final class TransactionWriter {
      */
     private static final int MANY_CHANGES = 16;
 
-    private final StoreParts store;
-    private final Catalog catalog;
+    private final StoreComponents store;
+    private final OnodeCatalog catalog;
     private final LongFunction<Compression> compression;
     private final Transaction transaction;
-    private final Batch batch;
-    private final DataChanges data;
+    private final KeyValueBatch batch;
+    private final TransactionDataChanges data;
     private final OmapWriter omaps;
-    private final LinkedHashMap<Ref, @Nullable Onode> dirty = new LinkedHashMap<>(2);
+    private final LinkedHashMap<OnodeKey, @Nullable Onode> dirty = new LinkedHashMap<>(2);
     private boolean skipsDamaged;
 
     /**
@@ -60,21 +60,25 @@ final class TransactionWriter {
      *
      * @param changesClientsOmap whether an omap changes other than that of a placement group's log
      */
-    record Built(Pending.Changes changes, BlockChanges blocks, boolean changesClientsOmap) {}
+    record BuildResult(UnappliedOnodes.Changes changes, BlockChanges blocks, boolean changesClientsOmap) {}
 
     /**
      * Creates the builder for one transaction.
      *
      * @param batch is cleared, and then receives the records of the transaction
      */
-    TransactionWriter(StoreParts store, LongFunction<Compression> compression, Batch batch, Transaction transaction) {
+    TransactionWriter(
+            StoreComponents store,
+            LongFunction<Compression> compression,
+            KeyValueBatch batch,
+            Transaction transaction) {
         this.store = store;
         this.compression = compression;
         this.batch = batch;
         this.transaction = transaction;
         catalog = store.catalog();
         batch.clear();
-        data = new DataChanges(store, transaction.staged());
+        data = new TransactionDataChanges(store, transaction.staged());
         omaps = new OmapWriter(store, batch, this, transaction);
     }
 
@@ -88,11 +92,11 @@ final class TransactionWriter {
     }
 
     /**
-     * Looks up all onodes that the transaction needs, before anything is changed. Throws one {@code NotInMemory} for
-     * all onodes that are not in memory.
+     * Looks up all onodes that the transaction needs, before anything is changed. Throws one {@code CacheMissException}
+     * for all onodes that are not in memory.
      */
     void findRecords() {
-        List<NotInMemory.Missing> missing = new ArrayList<>(0);
+        List<CacheMissException.RequiredRead> missing = new ArrayList<>(0);
         ObjectId last = ObjectId.MAX;
         for (Transaction.Op op : transaction.ops()) {
             if (op instanceof Transaction.Change(CollectionId collection, ObjectChange change)
@@ -100,7 +104,7 @@ final class TransactionWriter {
                 last = change.object();
                 try {
                     catalog.find(collection, last);
-                } catch (NotInMemory e) {
+                } catch (CacheMissException e) {
                     missing.addAll(e.missing);
                 } catch (StoreException e) {
                     // the change of this object throws it again
@@ -108,10 +112,10 @@ final class TransactionWriter {
             }
         }
         if (!missing.isEmpty()) {
-            throw new NotInMemory(missing);
+            throw new CacheMissException(missing);
         }
         if (transaction.ops().size() >= MANY_CHANGES && !store.reads().mayWait()) {
-            NotInMemory.readAll(transaction.ops(), this::readEdges);
+            CacheMissException.readAll(transaction.ops(), this::readEdges);
         }
     }
 
@@ -127,7 +131,7 @@ final class TransactionWriter {
             try {
                 Onode onode = catalog.find(collection, change.object());
                 if (onode != null) {
-                    NotInMemory.readAll(edges, position -> data.readEdge(onode, position));
+                    CacheMissException.readAll(edges, position -> data.readEdge(onode, position));
                 }
             } catch (StoreException e) {
                 // the change of this object meets it again
@@ -139,7 +143,7 @@ final class TransactionWriter {
      * Builds the transaction's batch. From then on, the catalog has the transaction's changes. If this method throws,
      * nothing has changed.
      */
-    Built build() {
+    BuildResult build() {
         return build(() -> {
             for (Transaction.Op op : transaction.ops()) {
                 apply(op);
@@ -148,8 +152,8 @@ final class TransactionWriter {
         });
     }
 
-    private Built build(Runnable changes) {
-        Catalog.Checkpoint checkpoint = transaction.changesCollections() ? catalog.checkpoint() : null;
+    private BuildResult build(Runnable changes) {
+        OnodeCatalog.Checkpoint checkpoint = transaction.changesCollections() ? catalog.checkpoint() : null;
         try {
             changes.run();
         } catch (RuntimeException e) {
@@ -160,25 +164,25 @@ final class TransactionWriter {
             catalog.forgetReservation();
             throw e;
         }
-        for (Map.Entry<Ref, @Nullable Onode> record : dirty.entrySet()) {
-            Ref ref = record.getKey();
+        for (Map.Entry<OnodeKey, @Nullable Onode> record : dirty.entrySet()) {
+            OnodeKey ref = record.getKey();
             Onode onode = record.getValue();
             if (onode == null) {
-                batch.delete(Family.OBJECTS, ref.key());
+                batch.delete(ColumnFamily.OBJECTS, ref.key());
             } else {
-                batch.putChecked(Family.OBJECTS, ref.key(), onode.encode());
+                batch.putChecked(ColumnFamily.OBJECTS, ref.key(), onode.encode());
             }
             catalog.noteOwn(ref, onode, batch);
             catalog.remember(ref, onode);
         }
         BlockChanges blocks = data.commit(batch, store.committer().nextNumber());
-        return new Built(new Pending.Changes(dirty, omaps.changed()), blocks, omaps.changesClients());
+        return new BuildResult(new UnappliedOnodes.Changes(dirty, omaps.changed()), blocks, omaps.changesClients());
     }
 
     /** Builds an internal batch that deletes the leftover onodes of a removed collection. */
-    Built reclaim(RemovedRecords.Found found) {
+    BuildResult reclaim(RemovedOnodeScanner.DeletionBatch found) {
         return build(() -> {
-            NotInMemory.readAll(found.records(), ref -> {
+            CacheMissException.readAll(found.records(), ref -> {
                 try {
                     clearLeftover(ref);
                 } catch (StoreException e) {
@@ -196,10 +200,10 @@ final class TransactionWriter {
      * Builds an internal batch that makes the object {@code to} share the blocks of {@code from} where their data is
      * equal.
      */
-    Built share(Ref from, Ref to, IntervalSet equal) {
+    BuildResult share(OnodeKey from, OnodeKey to, IntervalSet equal) {
         return build(() -> {
-            Onode source = look(from);
-            Onode old = look(to);
+            Onode source = findOnode(from);
+            Onode old = findOnode(to);
             if (source == null || old == null || old.attributeBytes() > SHARING_ATTRIBUTE_BYTES_MAX) {
                 return;
             }
@@ -212,22 +216,22 @@ final class TransactionWriter {
         });
     }
 
-    private DataWriter dataOf(Ref ref, Onode onode) {
-        long pool = PoolTotals.poolOf(ref.object());
-        return DataWriter.of(data, onode, pool, compression.apply(pool));
+    private ObjectDataWriter dataOf(OnodeKey ref, Onode onode) {
+        long pool = PoolUsageTotals.poolOf(ref.object());
+        return ObjectDataWriter.of(data, onode, pool, compression.apply(pool));
     }
 
     private void apply(Transaction.Op op) {
         switch (op) {
             case Transaction.CollectionOp o -> apply(o);
             case Transaction.Change(CollectionId collection, ObjectChange change) ->
-                apply(new Ref(catalog.ranges().range(collection).shard(), change.object()), change);
+                apply(new OnodeKey(catalog.ranges().range(collection).shard(), change.object()), change);
         }
     }
 
-    private boolean isDamaged(Ref ref) {
+    private boolean isDamaged(OnodeKey ref) {
         try {
-            look(ref);
+            findOnode(ref);
             return false;
         } catch (StoreException e) {
             e.requireDamage();
@@ -236,21 +240,21 @@ final class TransactionWriter {
         }
     }
 
-    private void apply(Ref ref, ObjectChange change) {
+    private void apply(OnodeKey ref, ObjectChange change) {
         if (skipsDamaged && !(change instanceof ObjectChange.Remove) && isDamaged(ref)) {
             return;
         }
         switch (change) {
-            case ObjectChange.Touch _ -> make(ref);
-            case ObjectChange.SetAllocHint o -> make(ref).allocHintFlags = o.flags();
-            case ObjectChange.Write o -> dataOf(ref, make(ref)).write(o.offset(), o.data());
+            case ObjectChange.Touch _ -> getOrCreate(ref);
+            case ObjectChange.SetAllocHint o -> getOrCreate(ref).allocHintFlags = o.flags();
+            case ObjectChange.Write o -> dataOf(ref, getOrCreate(ref)).write(o.offset(), o.data());
             case ObjectChange.Xor o ->
                 throw new IllegalArgumentException("the old data of " + o.object() + " is needed");
-            case ObjectChange.Zero o -> dataOf(ref, make(ref)).zero(o.offset(), o.length());
-            case ObjectChange.Truncate o -> dataOf(ref, make(ref)).truncate(o.size());
+            case ObjectChange.Zero o -> dataOf(ref, getOrCreate(ref)).zero(o.offset(), o.length());
+            case ObjectChange.Truncate o -> dataOf(ref, getOrCreate(ref)).truncate(o.size());
             case ObjectChange.Remove _ -> remove(ref);
             case ObjectChange.SetAttributes o -> {
-                Onode onode = make(ref);
+                Onode onode = getOrCreate(ref);
                 Bytes snaps = onode.attributes.get(SnapSet.ATTRIBUTE);
                 for (Map.Entry<Bytes, Bytes> one : o.attributes().entrySet()) {
                     onode.attributes.put(one.getKey().compact(), one.getValue().compact());
@@ -259,18 +263,18 @@ final class TransactionWriter {
             }
             case ObjectChange.RemoveAttribute o -> removeAttributes(ref, all -> all.remove(o.name()));
             case ObjectChange.RemoveAttributes _ -> removeAttributes(ref, Map::clear);
-            case ObjectChange.Clone o -> clone(ref, new Ref(ref.shard(), o.target()));
-            case ObjectChange.Rename o -> rename(ref, new Ref(ref.shard(), o.target()));
+            case ObjectChange.Clone o -> clone(ref, new OnodeKey(ref.shard(), o.target()));
+            case ObjectChange.Rename o -> rename(ref, new OnodeKey(ref.shard(), o.target()));
             case ObjectChange.OmapSet o -> omaps.set(ref, o.pairs());
             case ObjectChange.OmapRemove o -> omaps.remove(ref, o.keys());
             case ObjectChange.OmapRemoveRange o -> omaps.removeRange(ref, o.first(), o.last());
             case ObjectChange.OmapClear _ -> omaps.clear(ref);
             case ObjectChange.OmapSetHeader o ->
-                make(ref).omapHeader = o.header().compact();
+                getOrCreate(ref).omapHeader = o.header().compact();
         }
     }
 
-    private void removeAttributes(Ref ref, Consumer<Map<Bytes, Bytes>> removal) {
+    private void removeAttributes(OnodeKey ref, Consumer<Map<Bytes, Bytes>> removal) {
         Onode onode = change(ref);
         if (onode != null) {
             Bytes snaps = onode.attributes.get(SnapSet.ATTRIBUTE);
@@ -285,7 +289,7 @@ final class TransactionWriter {
      * @param before the object's encoded snap set before the change, or null if it had none
      * @param onode the onode after the change, or null if the object was removed
      */
-    private void index(Ref ref, @Nullable Bytes before, @Nullable Onode onode) {
+    private void index(OnodeKey ref, @Nullable Bytes before, @Nullable Onode onode) {
         Bytes after = onode == null ? null : onode.attributes.get(SnapSet.ATTRIBUTE);
         if (before != after) {
             SnapshotIndex.update(batch, ref, before, after);
@@ -296,7 +300,7 @@ final class TransactionWriter {
 
     /** Returns an object's onode, which must not be changed, or null if the object does not exist. */
     @Nullable
-    Onode look(Ref ref) {
+    Onode findOnode(OnodeKey ref) {
         return dirty.containsKey(ref) ? dirty.get(ref) : catalog.find(ref);
     }
 
@@ -305,7 +309,7 @@ final class TransactionWriter {
      * onode stays as it is until the transaction has been built.
      */
     @Nullable
-    Onode change(Ref ref) {
+    Onode change(OnodeKey ref) {
         if (dirty.containsKey(ref)) {
             return dirty.get(ref);
         }
@@ -319,17 +323,17 @@ final class TransactionWriter {
     }
 
     /** Returns the transaction's mutable copy of an object's onode, and creates the object if it does not exist. */
-    Onode make(Ref ref) {
+    Onode getOrCreate(OnodeKey ref) {
         Onode onode = change(ref);
         return onode == null ? create(ref) : onode;
     }
 
-    private Onode create(Ref ref) {
+    private Onode create(OnodeKey ref) {
         return add(ref, new Onode(catalog.newNumber(ref.object(), batch)));
     }
 
     /** Stores an onode under the key of an object that does not exist. */
-    private Onode add(Ref ref, Onode onode) {
+    private Onode add(OnodeKey ref, Onode onode) {
         if (!dirty.containsKey(ref)) {
             clearLeftover(ref);
         }
@@ -337,7 +341,7 @@ final class TransactionWriter {
         return onode;
     }
 
-    private void clearLeftover(Ref ref) {
+    private void clearLeftover(OnodeKey ref) {
         Onode leftover = catalog.leftover(ref);
         if (leftover != null) {
             clear(
@@ -351,7 +355,7 @@ final class TransactionWriter {
      * Removes an object. If its onode is damaged, its blocks and omap pairs stay until the store is repaired, because
      * nothing tells which they are.
      */
-    private void remove(Ref ref) {
+    private void remove(OnodeKey ref) {
         Onode onode;
         try {
             onode = change(ref);
@@ -366,17 +370,17 @@ final class TransactionWriter {
         }
     }
 
-    private void clear(Ref ref, Onode onode) {
+    private void clear(OnodeKey ref, Onode onode) {
         index(ref, onode.attributes.get(SnapSet.ATTRIBUTE), null);
         dataOf(ref, onode).truncate(0);
         omaps.delete(ref.object(), onode);
     }
 
-    private void clone(Ref from, Ref target) {
+    private void clone(OnodeKey from, OnodeKey target) {
         if (from.equals(target)) {
             return;
         }
-        Onode source = look(from);
+        Onode source = findOnode(from);
         remove(target);
         if (source == null) {
             return;
@@ -391,7 +395,7 @@ final class TransactionWriter {
     }
 
     /** Notes that an object shares its blocks, if it has any. Returns its onode. */
-    private Onode markCloned(Ref ref, Onode onode) {
+    private Onode markCloned(OnodeKey ref, Onode onode) {
         if (onode.isCloned || onode.blocks == 0) {
             return onode;
         }
@@ -404,7 +408,7 @@ final class TransactionWriter {
      * Stores the object's onode under another key. Its blocks and omap pairs stay, because their keys begin with its
      * number.
      */
-    private void rename(Ref source, Ref target) {
+    private void rename(OnodeKey source, OnodeKey target) {
         if (source.equals(target)) {
             return;
         }
@@ -425,7 +429,7 @@ final class TransactionWriter {
 
     private void apply(Transaction.CollectionOp op) {
         catalog.apply(op, batch);
-        for (Ref ref : List.copyOf(dirty.keySet())) {
+        for (OnodeKey ref : List.copyOf(dirty.keySet())) {
             Onode onode = dirty.get(ref);
             if (onode != null && catalog.removed().contain(ref, onode.number)) {
                 remove(ref);

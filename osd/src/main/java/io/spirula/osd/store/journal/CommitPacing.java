@@ -24,7 +24,7 @@ public final class CommitPacing {
     private static final double WEIGHT = 0.25;
 
     private final long maxDelayNanos;
-    private double underWay;
+    private double inFlight;
     private double commitNanos;
     private long lastEndNanos;
 
@@ -38,14 +38,14 @@ public final class CommitPacing {
      * the commit.
      */
     public void committed(int transactions, long startNanos, long endNanos) {
-        underWay += WEIGHT * (Math.min(transactions, ENOUGH / SHARE) - underWay);
+        inFlight += WEIGHT * (Math.min(transactions, ENOUGH / SHARE) - inFlight);
         commitNanos += WEIGHT * (endNanos - startNanos - commitNanos);
         lastEndNanos = endNanos;
     }
 
     /** Returns the number of queued transactions at which a commit starts without further delay. */
     public int awaited() {
-        int count = (int) Math.round(SHARE * underWay);
+        int count = (int) Math.round(SHARE * inFlight);
         return count < FEWEST ? 1 : count;
     }
 

@@ -12,14 +12,14 @@ import java.util.List;
  * @param files the two files
  * @param fileBytes the length from which a file is full
  */
-public record JournalFiles(String name, List<BlockFile> files, long fileBytes, Mark mark) {
+public record JournalFiles(String name, List<BlockFile> files, long fileBytes, SyncedSequenceMark mark) {
     /**
      * The sync mark: the sequence number of the last durable journal record, stored separately so that a damaged
      * journal is not mistaken for a shorter one. After a power failure, the mark may lag.
      *
      * @param sequence the number that the mark had when the store was opened
      */
-    public record Mark(long sequence, Writer writer) {
+    public record SyncedSequenceMark(long sequence, Writer writer) {
         /** Stores a new sequence number in the sync mark, without syncing it. */
         public interface Writer {
             void note(long sequence) throws IOException;

@@ -7,7 +7,7 @@ import io.spirula.common.encoding.MalformedInput;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.BlockRange;
 import io.spirula.osd.store.disk.BlockWrite;
-import io.spirula.osd.store.kv.Batch;
+import io.spirula.osd.store.kv.KeyValueBatch;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,7 +17,7 @@ import java.util.List;
  *
  * <pre>
  * header    u64 the record up to which all deferred writes are durable on the device, u32 length of each next segment
- * metadata  the changes of the database, as one {@link Batch}
+ * metadata  the changes of the database, as one {@link KeyValueBatch}
  * steps     u8 kind, u64 address, u32 blocks: a deferred write, which takes the next data, or blocks that became free
  * data      the blocks of the deferred writes
  * </pre>
@@ -37,13 +37,13 @@ public final class JournalRecord {
         void free(BlockRange range);
     }
 
-    final Batch metadata = new Batch(64 << 10);
+    final KeyValueBatch metadata = new KeyValueBatch(64 << 10);
     private Encoder steps = new Encoder();
     private final List<Bytes> data = new ArrayList<>();
     private int dataBytes;
 
     /** Adds a copy of a transaction's batch, and references to its data. */
-    void add(Batch batch, BlockChanges blocks) {
+    void add(KeyValueBatch batch, BlockChanges blocks) {
         metadata.addAll(batch);
         for (BlockWrite write : blocks.deferred()) {
             steps.u8(WRITE).u64(write.address()).u32(write.blocks());

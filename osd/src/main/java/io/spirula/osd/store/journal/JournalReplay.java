@@ -6,7 +6,7 @@ import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.BlockIo;
 import io.spirula.osd.store.disk.BlockRange;
 import io.spirula.osd.store.disk.BlockWrite;
-import io.spirula.osd.store.kv.Batch;
+import io.spirula.osd.store.kv.KeyValueBatch;
 import io.spirula.osd.store.kv.KeyValueDatabase;
 import java.io.IOException;
 import java.util.List;
@@ -25,17 +25,17 @@ public final class JournalReplay implements JournalRecord.Reader {
      *
      * @param sequence the number of the record with the write
      */
-    private record Written(long sequence, Bytes data) {}
+    private record DeferredBlock(long sequence, Bytes data) {}
 
     private final JournalFiles files;
     private final KeyValueDatabase db;
-    private final Checkpoint checkpoint;
+    private final ReplayCheckpoint checkpoint;
     private final Journal journal;
-    private final Batch batch = new Batch(64 << 10);
-    private final TreeMap<Long, Written> blocks = new TreeMap<>();
+    private final KeyValueBatch batch = new KeyValueBatch(64 << 10);
+    private final TreeMap<Long, DeferredBlock> blocks = new TreeMap<>();
     private long writtenBack;
 
-    private JournalReplay(JournalFiles files, KeyValueDatabase db, Checkpoint checkpoint) {
+    private JournalReplay(JournalFiles files, KeyValueDatabase db, ReplayCheckpoint checkpoint) {
         this.files = files;
         this.db = db;
         this.checkpoint = checkpoint;
@@ -44,8 +44,8 @@ public final class JournalReplay implements JournalRecord.Reader {
 
     /** Writes the checkpoint of an empty journal to a new database. */
     public static void format(KeyValueDatabase db, long identifier) {
-        Batch batch = new Batch(128);
-        new Checkpoint(new Journal.Position(identifier, 0, 0, 0), 0).addTo(batch);
+        KeyValueBatch batch = new KeyValueBatch(128);
+        new ReplayCheckpoint(new Journal.Position(identifier, 0, 0, 0), 0).addTo(batch);
         db.write(batch);
         db.flush(true);
     }
@@ -76,7 +76,7 @@ public final class JournalReplay implements JournalRecord.Reader {
      * @param onLoss is called if the journal lacks records that were durable
      */
     public static JournalReplay run(JournalFiles files, KeyValueDatabase db, Consumer<StoreException> onLoss) {
-        Checkpoint checkpoint = Checkpoint.flushed(db);
+        ReplayCheckpoint checkpoint = ReplayCheckpoint.flushed(db);
         if (checkpoint == null) {
             throw files.damaged("the database does not say where it begins");
         }
@@ -111,7 +111,7 @@ public final class JournalReplay implements JournalRecord.Reader {
     public void metadata(Bytes changes) {
         if (sequence() > checkpoint.applied()) {
             batch.addAll(changes);
-            new Checkpoint(checkpoint.replayFrom(), sequence()).addTo(batch);
+            new ReplayCheckpoint(checkpoint.replayFrom(), sequence()).addTo(batch);
             db.write(batch);
             batch.clear();
         }
@@ -121,7 +121,7 @@ public final class JournalReplay implements JournalRecord.Reader {
     public void write(BlockWrite write) {
         for (int i = 0; i < write.blocks(); i++) {
             Bytes block = write.data().slice(i * BlockFile.BLOCK, BlockFile.BLOCK);
-            blocks.put(write.address() + i, new Written(sequence(), block.compact()));
+            blocks.put(write.address() + i, new DeferredBlock(sequence(), block.compact()));
         }
     }
 
@@ -138,7 +138,7 @@ public final class JournalReplay implements JournalRecord.Reader {
     }
 
     /** Leaves the deferred writes in memory, for a store that is read-only. The result must never be used to write. */
-    public JournalWriter keepIn(WriteBack writeBack) {
+    public JournalWriter keepIn(DeferredWriteBack writeBack) {
         writeBack.keep(unwritten());
         return new JournalWriter(files, journal, db);
     }

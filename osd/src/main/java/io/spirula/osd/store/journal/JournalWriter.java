@@ -2,7 +2,7 @@ package io.spirula.osd.store.journal;
 
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockFile;
-import io.spirula.osd.store.kv.Batch;
+import io.spirula.osd.store.kv.KeyValueBatch;
 import io.spirula.osd.store.kv.KeyValueDatabase;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -12,24 +12,24 @@ import java.util.ArrayDeque;
  * thread at a time may call the methods, which report errors as {@link StoreException}.
  *
  * <p>A file is overwritten only when no replay needs it any more: the deferred writes of its records are durable on the
- * data device, and after that the database has been flushed with a later {@link Checkpoint}. If the write-back is late,
- * the other file grows instead, so a commit never waits for the reactor.
+ * data device, and after that the database has been flushed with a later {@link ReplayCheckpoint}. If the write-back is
+ * late, the other file grows instead, so a commit never waits for the reactor.
  */
 public final class JournalWriter {
     /**
      * A journal record whose deferred writes may not be on the data device yet, with the number of its last
      * transaction.
      */
-    private record Unwritten(Journal.Position start, long transaction) {}
+    private record RecordAwaitingWriteBack(Journal.Position start, long transaction) {}
 
     private final JournalFiles files;
     private final Journal journal;
     private final KeyValueDatabase db;
 
     /** The metadata that the journal has and the database lacks. */
-    private final Batch unapplied = new Batch(1 << 16);
+    private final KeyValueBatch unapplied = new KeyValueBatch(1 << 16);
 
-    private final ArrayDeque<Unwritten> unwritten = new ArrayDeque<>();
+    private final ArrayDeque<RecordAwaitingWriteBack> unwritten = new ArrayDeque<>();
 
     /** The sequence number of the last record in the inactive one of the two journal files. */
     private long lastInOtherFile;
@@ -67,7 +67,7 @@ public final class JournalWriter {
         if (journal.end().offset() < files.fileBytes() || !isOtherFileFlushing) {
             return false;
         }
-        Checkpoint flushed = Checkpoint.flushed(db);
+        ReplayCheckpoint flushed = ReplayCheckpoint.flushed(db);
         if (flushed == null || flushed.replayFrom().sequence() < lastInOtherFile) {
             db.flush(true);
         }
@@ -118,7 +118,7 @@ public final class JournalWriter {
             throw StoreException.failed("write the store's journal", e);
         }
         if (record.hasData()) {
-            unwritten.add(new Unwritten(start, transaction));
+            unwritten.add(new RecordAwaitingWriteBack(start, transaction));
         }
         unapplied.addAll(record.metadata);
     }
@@ -131,7 +131,7 @@ public final class JournalWriter {
     /** Writes the metadata of all records to the database. */
     void apply() {
         unapplied.dropOverwritten();
-        new Checkpoint(replayFrom(), journal.end().sequence()).addTo(unapplied);
+        new ReplayCheckpoint(replayFrom(), journal.end().sequence()).addTo(unapplied);
         db.write(unapplied);
         unapplied.clear();
     }

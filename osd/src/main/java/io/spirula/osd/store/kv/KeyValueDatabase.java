@@ -24,25 +24,25 @@ public interface KeyValueDatabase {
         return Arrays.copyOf(key, key.length + 1);
     }
 
-    byte @Nullable [] find(Family family, byte[] key);
+    byte @Nullable [] find(ColumnFamily family, byte[] key);
 
     /**
      * Looks a key up without disk I/O. Returns its value, null if it does not exist, or {@link #ON_DISK} on a cache
      * miss.
      */
-    byte @Nullable [] findInMemory(Family family, byte[] key);
+    byte @Nullable [] findInMemory(ColumnFamily family, byte[] key);
 
     /** Returns a key's value as of the last completed flush, or null if it had none. */
-    byte @Nullable [] findFlushed(Family family, byte[] key);
+    byte @Nullable [] findFlushed(ColumnFamily family, byte[] key);
 
     /**
      * Passes the pairs with keys from {@code first} (inclusive) to {@code end} (exclusive) to {@code visitor}, in the
      * order of keys, until it returns false.
      */
-    void each(Family family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor);
+    void each(ColumnFamily family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor);
 
     /** Passes all pairs of a range to {@code action}, like {@link #each}. */
-    default void forEach(Family family, byte[] first, byte[] end, BiConsumer<byte[], byte[]> action) {
+    default void forEach(ColumnFamily family, byte[] first, byte[] end, BiConsumer<byte[], byte[]> action) {
         each(family, first, end, (key, value) -> {
             action.accept(key, value);
             return true;
@@ -53,7 +53,7 @@ public interface KeyValueDatabase {
      * Visits pairs like {@link #each}, but stops at the first one that is not in memory. May also stop where many keys
      * were deleted. Returns the key at which to continue, or null if the range has ended.
      */
-    byte @Nullable [] eachInMemory(Family family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor);
+    byte @Nullable [] eachInMemory(ColumnFamily family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor);
 
     /**
      * Visits the onodes in a range where {@link #each} has reported damage, including the damaged ones. Returns false
@@ -62,29 +62,29 @@ public interface KeyValueDatabase {
     boolean eachDamagedRecord(byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor);
 
     /** Applies all changes of a batch atomically. */
-    void write(Batch batch);
+    void write(KeyValueBatch batch);
 
     /** Flushes the memtables, which makes all writes durable. If {@code wait} is false, only starts the flush. */
     void flush(boolean wait);
 
     /** Returns the approximate size of a column family in bytes, including deleted keys that still take space. */
-    long bytes(Family family);
+    long bytes(ColumnFamily family);
 
     /** Returns the approximate size of a range of keys in bytes, including deleted keys that still take space. */
-    long bytes(Family family, byte[] first, byte[] end);
+    long bytes(ColumnFamily family, byte[] first, byte[] end);
 
     /** Rewrites all files, which drops deleted keys. May take minutes, in which other threads can read and write. */
     void compact();
 
     /** Compacts the keys from {@code first} to {@code end}, including those that are only in memory yet. */
-    void compact(Family family, byte[] first, byte[] end);
+    void compact(ColumnFamily family, byte[] first, byte[] end);
 
     /**
      * Compacts the column families in which deleted keys take much space. The store calls this about once a second.
      *
-     * @param isTight whether the store is nearly full, so that a little space is worth a compaction
+     * @param isNearlyFull whether the store is nearly full, so that a little space is worth a compaction
      */
-    void collectGarbage(boolean isTight);
+    void collectGarbage(boolean isNearlyFull);
 
     /** Aborts the running compactions. Only reads may follow. */
     void cancelCompactions();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Describes the packed part of an omap. A page is one database value with many consecutive entries, so that a large
  * batch costs the database few keys. Other entries have one key each. Pages do not overlap. If a page and an individual
- * entry have the same key, the page is newer: {@link PageChanges} unpacks a page before a key in its range changes.
+ * entry have the same key, the page is newer: {@link OmapPageChanges} unpacks a page before a key in its range changes.
  *
  * @param number the number that begins the keys of the pages; the last key in a page follows it. 0 if the omap has
  *     never had a page
@@ -30,7 +30,7 @@ public record OmapPages(long number, int count, Bytes last) {
      * The maximum number of omap pages that a long listing reads with one database seek. A seek costs more than several
      * pages do.
      */
-    private static final int MOST_AT_ONCE = 12;
+    private static final int MAX_PAGES_PER_SEEK = 12;
 
     /** A range scan over the column family that stores omaps. */
     public interface Database {
@@ -93,7 +93,7 @@ public record OmapPages(long number, int count, Bytes last) {
      */
     public void visit(Database db, long singles, Bytes first, BiPredicate<Bytes, Bytes> visitor) {
         Bytes from = first;
-        for (int wanted = 1; reach(from); wanted = Math.min(MOST_AT_ONCE, 4 * wanted)) {
+        for (int wanted = 1; reach(from); wanted = Math.min(MAX_PAGES_PER_SEEK, 4 * wanted)) {
             List<Page> run = read(db, from, wanted, _ -> true);
             if (run.isEmpty()) {
                 break;

@@ -50,18 +50,18 @@ public final class OverlayDatabase implements KeyValueDatabase {
 
     private final KeyValueDatabase below;
     private final List<Changes> families =
-            Stream.of(Family.values()).map(_ -> new Changes()).toList();
+            Stream.of(ColumnFamily.values()).map(_ -> new Changes()).toList();
 
     public OverlayDatabase(KeyValueDatabase below) {
         this.below = below;
     }
 
-    private Changes changes(Family family) {
+    private Changes changes(ColumnFamily family) {
         return families.get(family.number());
     }
 
     @Override
-    public void write(Batch batch) {
+    public void write(KeyValueBatch batch) {
         batch.forEach((kind, family, key, value) -> {
             switch (kind) {
                 case PUT -> changes(family).pairs.put(copy(key), copy(value));
@@ -76,7 +76,7 @@ public final class OverlayDatabase implements KeyValueDatabase {
     }
 
     @Override
-    public byte @Nullable [] find(Family family, byte[] key) {
+    public byte @Nullable [] find(ColumnFamily family, byte[] key) {
         if (!changes(family).replace(Bytes.wrap(key))) {
             return below.find(family, key);
         }
@@ -85,32 +85,32 @@ public final class OverlayDatabase implements KeyValueDatabase {
     }
 
     @Override
-    public byte @Nullable [] findInMemory(Family family, byte[] key) {
+    public byte @Nullable [] findInMemory(ColumnFamily family, byte[] key) {
         return find(family, key);
     }
 
     @Override
-    public byte @Nullable [] findFlushed(Family family, byte[] key) {
+    public byte @Nullable [] findFlushed(ColumnFamily family, byte[] key) {
         return below.find(family, key);
     }
 
     @Override
-    public void each(Family family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
-        Merge merge = new Merge(changes(family), first, visitor);
+    public void each(ColumnFamily family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
+        MergingVisitor merge = new MergingVisitor(changes(family), first, visitor);
         below.each(family, first, end, merge);
         merge.visitBefore(Bytes.wrap(end));
     }
 
     @Override
     public byte @Nullable [] eachInMemory(
-            Family family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
+            ColumnFamily family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
         each(family, first, end, visitor);
         return null;
     }
 
     @Override
     public boolean eachDamagedRecord(byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
-        Merge merge = new Merge(changes(Family.OBJECTS), first, visitor);
+        MergingVisitor merge = new MergingVisitor(changes(ColumnFamily.OBJECTS), first, visitor);
         boolean isCertain = below.eachDamagedRecord(first, end, merge);
         if (isCertain) {
             merge.visitBefore(Bytes.wrap(end));
@@ -119,13 +119,13 @@ public final class OverlayDatabase implements KeyValueDatabase {
     }
 
     /** Merges the overlay's changes into an iteration over the underlying database. */
-    private static final class Merge implements BiPredicate<byte[], byte[]> {
+    private static final class MergingVisitor implements BiPredicate<byte[], byte[]> {
         private final Changes changes;
         private final BiPredicate<byte[], byte[]> visitor;
         private Map.@Nullable Entry<Bytes, @Nullable Bytes> next;
         private boolean goesOn = true;
 
-        Merge(Changes changes, byte[] first, BiPredicate<byte[], byte[]> visitor) {
+        MergingVisitor(Changes changes, byte[] first, BiPredicate<byte[], byte[]> visitor) {
             this.changes = changes;
             this.visitor = visitor;
             next = changes.pairs.ceilingEntry(Bytes.wrap(first));
@@ -154,12 +154,12 @@ public final class OverlayDatabase implements KeyValueDatabase {
     }
 
     @Override
-    public long bytes(Family family) {
+    public long bytes(ColumnFamily family) {
         return below.bytes(family);
     }
 
     @Override
-    public long bytes(Family family, byte[] first, byte[] end) {
+    public long bytes(ColumnFamily family, byte[] first, byte[] end) {
         return below.bytes(family, first, end);
     }
 
@@ -169,12 +169,12 @@ public final class OverlayDatabase implements KeyValueDatabase {
     }
 
     @Override
-    public void compact(Family family, byte[] first, byte[] end) {
+    public void compact(ColumnFamily family, byte[] first, byte[] end) {
         compact();
     }
 
     @Override
-    public void collectGarbage(boolean isTight) {}
+    public void collectGarbage(boolean isNearlyFull) {}
 
     @Override
     public void cancelCompactions() {}

@@ -15,11 +15,11 @@ public final class RecordCache<K, V> {
      *
      * @param number the number of the transaction that has stored the value
      */
-    private record Changed<V>(long number, V value) {}
+    private record DirtyValue<V>(long number, V value) {}
 
     private final long capacity;
     private final ToIntFunction<V> weight;
-    private final Map<K, Changed<V>> changed = new LinkedHashMap<>();
+    private final Map<K, DirtyValue<V>> changed = new LinkedHashMap<>();
     private final LinkedHashMap<K, V> stored = new LinkedHashMap<>(16, 0.75f, true);
     private long bytes;
 
@@ -35,7 +35,7 @@ public final class RecordCache<K, V> {
     }
 
     public @Nullable V get(K key) {
-        Changed<V> latest = changed.get(key);
+        DirtyValue<V> latest = changed.get(key);
         return latest != null ? latest.value : stored.get(key);
     }
 
@@ -50,13 +50,13 @@ public final class RecordCache<K, V> {
 
     /** Adds a value that the transaction with this number stores. */
     public void changed(K key, V value, long number) {
-        changed.put(key, new Changed<>(number, value));
+        changed.put(key, new DirtyValue<>(number, value));
     }
 
     /** Notes that the database has all transactions up to this number. */
     public void applied(long number) {
         for (var all = changed.entrySet().iterator(); all.hasNext(); ) {
-            Map.Entry<K, Changed<V>> one = all.next();
+            Map.Entry<K, DirtyValue<V>> one = all.next();
             if (one.getValue().number <= number) {
                 loaded(one.getKey(), one.getValue().value);
                 all.remove();

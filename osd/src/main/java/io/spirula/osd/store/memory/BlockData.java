@@ -1,7 +1,7 @@
 package io.spirula.osd.store.memory;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
@@ -40,7 +40,7 @@ public final class BlockData {
     }
 
     public void write(long offset, Bytes data) {
-        LentBuffer.keep(data);
+        PooledBuffer.keep(data);
         long end = Math.addExact(offset, data.size());
         for (long at = offset; at < end; ) {
             long number = at / BLOCK;

@@ -80,7 +80,7 @@ public final class MemoryObject {
     }
 
     void setPair(Bytes key, Bytes value) {
-        uncount(key, omap.put(key.compact(), SharedValues.of(value)));
+        uncount(key, omap.put(key.compact(), OmapValueInterner.of(value)));
         omapBytes += key.size() + value.size();
         damagedPairs.remove(key);
     }
@@ -114,7 +114,7 @@ public final class MemoryObject {
     }
 
     /** Damages a part of the object. Returns false if the object has no such part, or if it is damaged already. */
-    public boolean damage(MemoryStore.Part part) {
+    public boolean damage(MemoryStore.DamageTarget part) {
         return switch (part) {
             case BLOCK -> data.damage(0);
             case PAIR -> !omap.isEmpty() && damagedPairs.add(omap.firstKey());

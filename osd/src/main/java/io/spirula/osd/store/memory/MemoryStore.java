@@ -4,16 +4,16 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.ObjectId;
-import io.spirula.osd.store.Attempt;
-import io.spirula.osd.store.Backlog;
+import io.spirula.osd.store.CacheMissException;
 import io.spirula.osd.store.ClonedSnaps;
 import io.spirula.osd.store.CollectionId;
-import io.spirula.osd.store.NotInMemory;
+import io.spirula.osd.store.NonBlockingAttempt;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.PoolUsage;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
+import io.spirula.osd.store.TransactionBacklog;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -73,12 +73,12 @@ public final class MemoryStore implements ObjectStore {
         }
 
         /** Returns a copy of the disk's contents. */
-        public Image image() {
-            return new Image(durable.copy());
+        public DiskImage image() {
+            return new DiskImage(durable.copy());
         }
 
         /** Replaces the disk's contents by an image. No store may be open on the disk. */
-        public void restore(Image image) {
+        public void restore(DiskImage image) {
             durable = image.collections.copy();
         }
 
@@ -118,7 +118,7 @@ public final class MemoryStore implements ObjectStore {
          * without any effect, if either version is absent or damaged, or if neither checksum nor size would reveal the
          * stale data. No store may be open on this disk.
          */
-        public boolean loseWrites(CollectionId collection, ObjectId object, Image earlier, Loss loss) {
+        public boolean loseWrites(CollectionId collection, ObjectId object, DiskImage earlier, LostWriteScope loss) {
             MemoryObject now = durable.find(collection, object);
             MemoryObject then = earlier.collections.find(collection, object);
             if (now == null || then == null || now.isDamaged() || then.isDamaged()) {
@@ -137,7 +137,7 @@ public final class MemoryStore implements ObjectStore {
 
         /** Returns an object's attribute on the disk, or null if there is none. */
         public @Nullable Bytes attribute(CollectionId collection, ObjectId object, Bytes name) {
-            return new Image(durable).attribute(collection, object, name);
+            return new DiskImage(durable).attribute(collection, object, name);
         }
 
         /** Returns the collections on the disk. */
@@ -153,7 +153,7 @@ public final class MemoryStore implements ObjectStore {
     }
 
     /** A copy of a disk's contents. */
-    public record Image(MemoryCollections collections) {
+    public record DiskImage(MemoryCollections collections) {
         /** Returns an object's attribute, or null if there is none. */
         public @Nullable Bytes attribute(CollectionId collection, ObjectId object, Bytes name) {
             MemoryObject found = collections.find(collection, object);
@@ -162,7 +162,7 @@ public final class MemoryStore implements ObjectStore {
     }
 
     /** Selects what {@link Disk#loseWrites} reverts: the whole object, its onode or its data. */
-    public enum Loss {
+    public enum LostWriteScope {
         ALL,
         RECORD,
         DATA
@@ -172,12 +172,12 @@ public final class MemoryStore implements ObjectStore {
      * Decides when submitted transactions become durable. It gets a task for each, which commits the transaction, and
      * runs these tasks on the reactor in the given order.
      */
-    public interface Syncer extends Consumer<Runnable> {}
+    public interface CommitScheduler extends Consumer<Runnable> {}
 
-    private final NotInMemory notInMemory = new NotInMemory(List.of());
-    private final NotInMemory behindBacklog = new NotInMemory(List.of());
+    private final CacheMissException notInMemory = new CacheMissException(List.of());
+    private final CacheMissException behindBacklog = new CacheMissException(List.of());
 
-    private record Pending(Transaction transaction, Runnable committed) {
+    private record UncommittedTransaction(Transaction transaction, Runnable committed) {
         boolean changes(ObjectId object) {
             return transaction.ops().stream()
                     .anyMatch(op -> op instanceof Transaction.Change(var collection, var change)
@@ -187,11 +187,11 @@ public final class MemoryStore implements ObjectStore {
 
     private final Disk disk;
     private final MemoryCollections live;
-    private final Syncer syncer;
+    private final CommitScheduler syncer;
     private final Executor reads;
     private final BooleanSupplier isCold;
-    private final ArrayDeque<Pending> pending = new ArrayDeque<>();
-    private final Backlog backlog = new Backlog(this::apply);
+    private final ArrayDeque<UncommittedTransaction> pending = new ArrayDeque<>();
+    private final TransactionBacklog backlog = new TransactionBacklog(this::apply);
     private boolean finishing;
     private @Nullable LookUp lookUp;
     private boolean closed;
@@ -203,7 +203,7 @@ public final class MemoryStore implements ObjectStore {
         this(new Disk(), reactor::execute);
     }
 
-    public MemoryStore(Disk disk, Syncer syncer) {
+    public MemoryStore(Disk disk, CommitScheduler syncer) {
         this(disk, syncer, Runnable::run);
     }
 
@@ -211,7 +211,7 @@ public final class MemoryStore implements ObjectStore {
      * @param reads runs the completions of reads and of staged writes on the reactor, immediately or after the time
      *     that a disk would take
      */
-    public MemoryStore(Disk disk, Syncer syncer, Executor reads) {
+    public MemoryStore(Disk disk, CommitScheduler syncer, Executor reads) {
         this(disk, syncer, reads, () -> false);
     }
 
@@ -219,7 +219,7 @@ public final class MemoryStore implements ObjectStore {
      * @param isCold called for each read of a look-up and for each transaction. Returns whether it needs data that is
      *     not in memory, and so waits until {@code reads} runs it again
      */
-    public MemoryStore(Disk disk, Syncer syncer, Executor reads, BooleanSupplier isCold) {
+    public MemoryStore(Disk disk, CommitScheduler syncer, Executor reads, BooleanSupplier isCold) {
         this.isCold = isCold;
         this.disk = disk;
         this.syncer = syncer;
@@ -248,13 +248,13 @@ public final class MemoryStore implements ObjectStore {
     }
 
     private void sync(Transaction transaction, Runnable committed) {
-        pending.add(new Pending(transaction, committed));
+        pending.add(new UncommittedTransaction(transaction, committed));
         syncer.accept(this::commitOne);
     }
 
     /** Applies a queued transaction after one simulated cache miss. Returns false while it still waits. */
-    private boolean apply(Backlog.Waiting one) {
-        if (finishing || one.attempt != Attempt.FIRST) {
+    private boolean apply(TransactionBacklog.QueuedTransaction one) {
+        if (finishing || one.attempt != NonBlockingAttempt.FIRST) {
             sync(one.transaction, one.committed);
             return true;
         }
@@ -275,8 +275,8 @@ public final class MemoryStore implements ObjectStore {
     }
 
     @Override
-    public void stage(List<ObjectChange.Write> writes, Consumer<Staged> ready) {
-        reads.execute(whileOpen(() -> ready.accept(Staged.NONE)));
+    public void stage(List<ObjectChange.Write> writes, Consumer<StagedWrites> ready) {
+        reads.execute(whileOpen(() -> ready.accept(StagedWrites.NONE)));
     }
 
     @Override
@@ -295,7 +295,7 @@ public final class MemoryStore implements ObjectStore {
         T found;
         try {
             found = reading.get();
-        } catch (NotInMemory e) {
+        } catch (CacheMissException e) {
             Runnable again = whileOpen(() -> lookUp(reading, done, now.reads));
             if (e == behindBacklog) {
                 backlog.onProgress(again);
@@ -318,7 +318,7 @@ public final class MemoryStore implements ObjectStore {
             this.inMemory = inMemory;
         }
 
-        /** Throws {@code NotInMemory} if the next read has to wait. */
+        /** Throws {@code CacheMissException} if the next read has to wait. */
         void read(boolean isBehindBacklog) {
             if (isBehindBacklog) {
                 throw behindBacklog;
@@ -344,7 +344,7 @@ public final class MemoryStore implements ObjectStore {
         return found;
     }
 
-    /** Throws {@code NotInMemory} if a look-up has to wait before it lists the collection. */
+    /** Throws {@code CacheMissException} if a look-up has to wait before it lists the collection. */
     private void awaitListing(CollectionId collection) {
         if (lookUp != null) {
             lookUp.read(backlog.changes(collection));
@@ -362,7 +362,7 @@ public final class MemoryStore implements ObjectStore {
 
     /** Commits a submitted transaction, in an order that the caller decides. The store's syncer must run no tasks. */
     public void commit(Transaction transaction) {
-        Pending one = pending.stream()
+        UncommittedTransaction one = pending.stream()
                 .filter(p -> p.transaction == transaction)
                 .findFirst()
                 .orElseThrow();
@@ -374,7 +374,7 @@ public final class MemoryStore implements ObjectStore {
         commit(failed ? null : pending.poll());
     }
 
-    private void commit(@Nullable Pending next) {
+    private void commit(@Nullable UncommittedTransaction next) {
         if (next != null && !closed) {
             disk.durable.apply(next.transaction);
             disk.afterWrite.run();
@@ -401,7 +401,7 @@ public final class MemoryStore implements ObjectStore {
     }
 
     @Override
-    public void read(CollectionId collection, ObjectId object, long offset, long length, ReadDone done) {
+    public void read(CollectionId collection, ObjectId object, long offset, long length, ReadCallback done) {
         Bytes data;
         try {
             MemoryObject found = find(collection, object);
@@ -425,7 +425,7 @@ public final class MemoryStore implements ObjectStore {
     }
 
     /** The parts of an object that can be damaged. */
-    public enum Part {
+    public enum DamageTarget {
         /** The first block of the object's data. */
         BLOCK,
         /** The first pair of the object's omap. */
@@ -442,7 +442,7 @@ public final class MemoryStore implements ObjectStore {
      * Damages a part of an object, on the disk and for reads of this store. Returns false if there is no such part, if
      * it is damaged already, or if a change of the object is not durable yet, because that would replace the onode.
      */
-    public boolean damage(CollectionId collection, ObjectId object, Part part) {
+    public boolean damage(CollectionId collection, ObjectId object, DamageTarget part) {
         MemoryObject durable = disk.durable.find(collection, object);
         MemoryObject seen = live.find(collection, object);
         return durable != null
@@ -573,12 +573,12 @@ public final class MemoryStore implements ObjectStore {
     }
 
     @Override
-    public CacheUse cacheUse() {
-        return new CacheUse(0, 0, 0);
+    public CacheStats cacheStats() {
+        return new CacheStats(0, 0, 0);
     }
 
     @Override
-    public void forgetCached() {}
+    public void dropCaches() {}
 
     /** Does nothing, because removed objects take no space. */
     @Override

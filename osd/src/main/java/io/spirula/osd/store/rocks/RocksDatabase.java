@@ -1,11 +1,11 @@
 package io.spirula.osd.store.rocks;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.store.ManifestCheck;
+import io.spirula.common.store.RocksManifestCheck;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.extent.StoreOptions;
-import io.spirula.osd.store.kv.Batch;
-import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.ColumnFamily;
+import io.spirula.osd.store.kv.KeyValueBatch;
 import io.spirula.osd.store.kv.KeyValueDatabase;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -61,7 +61,7 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     private static final String TOO_LITTLE_SPACE = "the disk has too little space for it";
 
     /** The way in which a database is opened. */
-    enum Mode {
+    enum OpenMode {
         CREATE,
         WRITE,
         /** Opens the database even if RocksDB cannot open some SST files. These are not compacted. */
@@ -72,23 +72,23 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
 
     private final RocksDB db;
     private final List<ColumnFamilyHandle> families = new ArrayList<>();
-    private final BackgroundErrors backgroundErrors;
+    private final CompactionErrorListener backgroundErrors;
     private final SstFileManager space;
-    private final RocksGarbage garbage = new RocksGarbage(this);
+    private final RocksGarbageEstimator garbage = new RocksGarbageEstimator(this);
     private final ReadOptions point;
     private final ReadOptions cached;
     private final ReadOptions flushed;
     private final WriteOptions unlogged;
 
     /** Whether compactions may be blocked by a lack of disk space. RocksDB's write stalls are disabled then. */
-    private volatile boolean lacksRoom;
+    private volatile boolean lacksSpace;
 
     /** RocksDB's native objects, in the order of their creation. */
     private final List<AbstractNativeReference> owned;
 
     /** Opens a database with the tuning for a large disk. */
-    static RocksDatabase open(Path folder, StoreOptions options, Mode mode) {
-        return open(folder, options, Long.MAX_VALUE, mode);
+    static RocksDatabase open(Path directory, StoreOptions options, OpenMode mode) {
+        return open(directory, options, Long.MAX_VALUE, mode);
     }
 
     /**
@@ -96,16 +96,16 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
      *
      * @param diskBytes the size of the database's disk
      */
-    static RocksDatabase open(Path folder, StoreOptions options, long diskBytes, Mode mode) {
-        String failing = "the store in " + folder.getParent() + " cannot be opened: ";
+    static RocksDatabase open(Path directory, StoreOptions options, long diskBytes, OpenMode mode) {
+        String failing = "the store in " + directory.getParent() + " cannot be opened: ";
         List<AbstractNativeReference> owned = new ArrayList<>();
         try {
-            String damage = ManifestCheck.damage(folder);
+            String damage = RocksManifestCheck.damage(directory);
             if (damage != null) {
                 throw StoreException.damaged(failing + damage);
             }
             RocksDB.loadLibrary();
-            return new RocksDatabase(folder, options, diskBytes, mode, owned);
+            return new RocksDatabase(directory, options, diskBytes, mode, owned);
         } catch (RocksDBException e) {
             owned.reversed().forEach(AbstractNativeReference::close);
             StoreException why = translate(e);
@@ -114,29 +114,29 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     }
 
     private RocksDatabase(
-            Path folder, StoreOptions options, long diskBytes, Mode mode, List<AbstractNativeReference> owned)
+            Path directory, StoreOptions options, long diskBytes, OpenMode mode, List<AbstractNativeReference> owned)
             throws RocksDBException {
         this.owned = owned;
         Cache cache = own(RocksTuning.cache(options));
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-        for (Family family : Family.values()) {
+        for (ColumnFamily family : ColumnFamily.values()) {
             descriptors.add(new ColumnFamilyDescriptor(
                     name(family), own(RocksTuning.family(family, cache, options, diskBytes))));
         }
-        backgroundErrors = own(new BackgroundErrors());
+        backgroundErrors = own(new CompactionErrorListener());
         space = own(new SstFileManager(Env.getDefault()));
-        DBOptions all = own(RocksTuning.database(options, mode == Mode.CREATE))
-                .setParanoidChecks(mode == Mode.CREATE || mode == Mode.WRITE)
+        DBOptions all = own(RocksTuning.database(options, mode == OpenMode.CREATE))
+                .setParanoidChecks(mode == OpenMode.CREATE || mode == OpenMode.WRITE)
                 .setSstFileManager(space)
                 .setListeners(List.of(backgroundErrors));
         point = own(new ReadOptions());
         cached = own(new ReadOptions()).setReadTier(ReadTier.BLOCK_CACHE_TIER);
-        flushed = mode == Mode.READ ? point : own(new ReadOptions()).setReadTier(ReadTier.PERSISTED_TIER);
+        flushed = mode == OpenMode.READ ? point : own(new ReadOptions()).setReadTier(ReadTier.PERSISTED_TIER);
         unlogged = own(new WriteOptions()).setDisableWAL(true);
         db = own(
-                mode == Mode.READ
-                        ? RocksDB.openReadOnly(all, folder.toString(), descriptors, families)
-                        : RocksDB.open(all, folder.toString(), descriptors, families));
+                mode == OpenMode.READ
+                        ? RocksDB.openReadOnly(all, directory.toString(), descriptors, families)
+                        : RocksDB.open(all, directory.toString(), descriptors, families));
         owned.addAll(families);
     }
 
@@ -145,26 +145,26 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
         return reference;
     }
 
-    private static byte[] name(Family family) {
+    private static byte[] name(ColumnFamily family) {
         return family.name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.US_ASCII);
     }
 
-    private ColumnFamilyHandle handle(Family family) {
+    private ColumnFamilyHandle handle(ColumnFamily family) {
         return families.get(family.number());
     }
 
     @Override
-    public byte @Nullable [] findFlushed(Family family, byte[] key) {
+    public byte @Nullable [] findFlushed(ColumnFamily family, byte[] key) {
         return findQuietly(family, key, flushed);
     }
 
     @Override
     public boolean eachDamagedRecord(byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
-        return DamagedRecords.each(this, first, end, visitor);
+        return OnodeSalvager.each(this, first, end, visitor);
     }
 
     @Override
-    public byte @Nullable [] find(Family family, byte[] key) {
+    public byte @Nullable [] find(ColumnFamily family, byte[] key) {
         try {
             return db.get(handle(family), point, key);
         } catch (RocksDBException e) {
@@ -173,7 +173,7 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     }
 
     /** Returns a value like {@link #find}, but does not log errors. */
-    byte @Nullable [] findQuietly(Family family, byte[] key, ReadOptions options) {
+    byte @Nullable [] findQuietly(ColumnFamily family, byte[] key, ReadOptions options) {
         try {
             return db.get(handle(family), options, key);
         } catch (RocksDBException e) {
@@ -182,7 +182,7 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     }
 
     @Override
-    public byte @Nullable [] findInMemory(Family family, byte[] key) {
+    public byte @Nullable [] findInMemory(ColumnFamily family, byte[] key) {
         try {
             return db.get(handle(family), cached, key);
         } catch (RocksDBException e) {
@@ -199,20 +199,20 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     }
 
     @Override
-    public void each(Family family, byte[] first, byte[] last, BiPredicate<byte[], byte[]> visitor) {
+    public void each(ColumnFamily family, byte[] first, byte[] last, BiPredicate<byte[], byte[]> visitor) {
         each(family, first, last, ReadTier.READ_ALL_TIER, visitor);
     }
 
     @Override
     public byte @Nullable [] eachInMemory(
-            Family family, byte[] first, byte[] last, BiPredicate<byte[], byte[]> visitor) {
+            ColumnFamily family, byte[] first, byte[] last, BiPredicate<byte[], byte[]> visitor) {
         return each(family, first, last, ReadTier.BLOCK_CACHE_TIER, visitor);
     }
 
     private byte @Nullable [] each(
-            Family family, byte[] first, byte[] last, ReadTier tier, BiPredicate<byte[], byte[]> visitor) {
+            ColumnFamily family, byte[] first, byte[] last, ReadTier tier, BiPredicate<byte[], byte[]> visitor) {
         byte[] shown = null;
-        boolean isListing = family == Family.OBJECTS || family == Family.COLLECTIONS;
+        boolean isListing = family == ColumnFamily.OBJECTS || family == ColumnFamily.COLLECTIONS;
         long maxSkipped = isListing && tier == ReadTier.BLOCK_CACHE_TIER ? MAX_SKIPPED_KEYS : 0;
         try (Slice end = new Slice(last);
                 ReadOptions range = new ReadOptions()
@@ -237,12 +237,12 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     }
 
     /** Returns an iterator over a column family. The caller closes it. */
-    RocksIterator iterator(Family family, ReadOptions options) {
+    RocksIterator iterator(ColumnFamily family, ReadOptions options) {
         return db.newIterator(handle(family), options);
     }
 
     /** Returns the table files of a column family. */
-    List<LiveFileMetaData> files(Family family) {
+    List<LiveFileMetaData> files(ColumnFamily family) {
         byte[] name = name(family);
         return db.getLiveFilesMetaData().stream()
                 .filter(file -> Arrays.equals(file.columnFamilyName(), name))
@@ -250,7 +250,7 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     }
 
     @Override
-    public void write(Batch batch) {
+    public void write(KeyValueBatch batch) {
         try (WriteBatch all = new WriteBatch(batch.toArray())) {
             db.write(unlogged, all);
         } catch (RocksDBException e) {
@@ -296,21 +296,21 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     void limitCompactions(long bytes, long largestBytes) {
         space.setCompactionBufferSize(ENDLESS - space.getTotalSize() - Math.max(0, bytes));
         space.setMaxAllowedSpaceUsage(ENDLESS);
-        boolean lacks =
-                bytes < largestBytes || lacksRoom && Stream.of(Family.values()).anyMatch(this::isFarBehind);
-        if (lacks != lacksRoom) {
-            for (Family family : Family.values()) {
+        boolean lacks = bytes < largestBytes
+                || lacksSpace && Stream.of(ColumnFamily.values()).anyMatch(this::isFarBehind);
+        if (lacks != lacksSpace) {
+            for (ColumnFamily family : ColumnFamily.values()) {
                 setOptions(family, RocksTuning.stalls(family, !lacks));
             }
-            lacksRoom = lacks;
+            lacksSpace = lacks;
         }
     }
 
-    private boolean isFarBehind(Family family) {
+    private boolean isFarBehind(ColumnFamily family) {
         return files(family).stream().filter(file -> file.level() == 0).count() >= RocksTuning.slowdownFiles(family);
     }
 
-    private void setOptions(Family family, MutableColumnFamilyOptions options) {
+    private void setOptions(ColumnFamily family, MutableColumnFamilyOptions options) {
         try {
             db.setOptions(handle(family), options);
         } catch (RocksDBException e) {
@@ -340,13 +340,13 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
 
     @Override
     public void compact() {
-        List.of(Family.values()).forEach(family -> compact(family, null, null));
+        List.of(ColumnFamily.values()).forEach(family -> compact(family, null, null));
     }
 
     /** Compacts a key range, or the whole column family if the keys are null. */
     @Override
-    public void compact(Family family, byte @Nullable [] first, byte @Nullable [] end) {
-        if (lacksRoom && isFarBehind(family)) { // RocksDB is already trying, and each try here would flush more files.
+    public void compact(ColumnFamily family, byte @Nullable [] first, byte @Nullable [] end) {
+        if (lacksSpace && isFarBehind(family)) { // RocksDB is already trying, and each try here would flush more files.
             throw new StoreException(StoreException.Kind.NO_SPACE, TOO_LITTLE_SPACE);
         }
         try (CompactRangeOptions options = new CompactRangeOptions()) {
@@ -363,8 +363,8 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     }
 
     @Override
-    public void collectGarbage(boolean isTight) {
-        for (Family family : garbage.look(isTight)) {
+    public void collectGarbage(boolean isNearlyFull) {
+        for (ColumnFamily family : garbage.familiesToCompact(isNearlyFull)) {
             try {
                 compact(family, null, null);
             } catch (StoreException e) {
@@ -379,7 +379,7 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
         db.cancelAllBackgroundWork(true);
     }
 
-    private long property(Family family, String name) {
+    private long property(ColumnFamily family, String name) {
         try {
             return db.getLongProperty(handle(family), name);
         } catch (RocksDBException e) {
@@ -387,7 +387,7 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
         }
     }
 
-    long deletionsInMemory(Family family) {
+    long deletionsInMemory(ColumnFamily family) {
         return property(family, "rocksdb.num-deletes-active-mem-table");
     }
 
@@ -419,12 +419,12 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     }
 
     @Override
-    public long bytes(Family family) {
+    public long bytes(ColumnFamily family) {
         return property(family, "rocksdb.live-sst-files-size");
     }
 
     @Override
-    public long bytes(Family family, byte[] first, byte[] end) {
+    public long bytes(ColumnFamily family, byte[] first, byte[] end) {
         try (Slice from = new Slice(first);
                 Slice to = new Slice(end)) {
             return db.getApproximateSizes(

@@ -1,11 +1,11 @@
 package io.spirula.osd.store.rocks;
 
-import io.spirula.common.store.SyncMark;
+import io.spirula.common.store.WalSyncMarker;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockFile;
 import io.spirula.osd.store.disk.DataFiles;
 import io.spirula.osd.store.disk.DirectFile;
-import io.spirula.osd.store.extent.Devices;
+import io.spirula.osd.store.extent.StoreDevices;
 import io.spirula.osd.store.extent.StoreOptions;
 import io.spirula.osd.store.journal.JournalFiles;
 import java.io.IOException;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * the journal, a flush, the largest compaction, and the {@link ReserveFile}. So a store that its clients have filled
  * can always delete, compact and start.
  */
-final class RocksDevices implements Devices {
+final class RocksDevices implements StoreDevices {
     /** The number of reference count pages in an allocator region, which makes a region 256 MiB. */
     static final int REGION_PAGES = 64;
 
@@ -61,7 +61,7 @@ final class RocksDevices implements Devices {
     /** The open resources, in the order in which they must be closed: the last opened first. */
     private final ArrayDeque<AutoCloseable> opened;
 
-    static RocksDevices open(Path path, StoreOptions options, RocksDatabase.Mode mode) {
+    static RocksDevices open(Path path, StoreOptions options, RocksDatabase.OpenMode mode) {
         ArrayDeque<AutoCloseable> opened = new ArrayDeque<>();
         try {
             return new RocksDevices(path, options, mode, opened);
@@ -74,10 +74,10 @@ final class RocksDevices implements Devices {
         }
     }
 
-    private RocksDevices(Path path, StoreOptions wanted, RocksDatabase.Mode mode, ArrayDeque<AutoCloseable> opened)
+    private RocksDevices(Path path, StoreOptions wanted, RocksDatabase.OpenMode mode, ArrayDeque<AutoCloseable> opened)
             throws IOException {
         this.opened = opened;
-        isWritable = mode != RocksDatabase.Mode.READ;
+        isWritable = mode != RocksDatabase.OpenMode.READ;
         directory = keep(StoreDirectory.open(path, isWritable));
         metadataDisk = Files.getFileStore(directory.metadata);
         Path device = directory.device();
@@ -135,16 +135,16 @@ final class RocksDevices implements Devices {
         return files;
     }
 
-    private JournalFiles.Mark openMark() throws IOException {
-        long sequence = SyncMark.read(directory.metadata);
+    private JournalFiles.SyncedSequenceMark openMark() throws IOException {
+        long sequence = WalSyncMarker.read(directory.metadata);
         if (!isWritable) {
-            return new JournalFiles.Mark(sequence, _ -> {});
+            return new JournalFiles.SyncedSequenceMark(sequence, _ -> {});
         }
         Arena mapping = keep(Arena.ofShared());
-        SyncMark mark = keep(SyncMark.open(directory.metadata));
+        WalSyncMarker mark = keep(WalSyncMarker.open(directory.metadata));
         mark.map((file, length) ->
                 file.map(FileChannel.MapMode.READ_WRITE, 0, length, mapping).asByteBuffer());
-        return new JournalFiles.Mark(sequence, mark::note);
+        return new JournalFiles.SyncedSequenceMark(sequence, mark::note);
     }
 
     /** Returns the store's options, scaled to the size of the database's disk. */
@@ -220,7 +220,7 @@ final class RocksDevices implements Devices {
     }
 
     @Override
-    public Space measure() {
+    public SpaceUsage measure() {
         try {
             adjustReserves(startBytes() / 2); // A running store flushes after each of the journal's two files.
             long journalBytes = journalBytes();
@@ -233,16 +233,16 @@ final class RocksDevices implements Devices {
                 db.limitCompactions(usable - options.memtableBytes() / 2, forCompaction);
             }
             long forStart = Math.max(0, START_BYTES + options.journalBytes() - reserve.bytes());
-            long room = usable - forWrites - forCompaction - forStart;
+            long available = usable - forWrites - forCompaction - forStart;
             long metadata = tables + journalBytes;
             if (!(data instanceof DataFiles files) || dataDisk == null) {
-                return new Space(dataBytes, null, metadata, Math.max(0, room));
+                return new SpaceUsage(dataBytes, null, metadata, Math.max(0, available));
             }
             long forReplay = dataReserve == null ? 0 : Math.max(0, replayBytes() - dataReserve.bytes());
-            long free = sharesDisk ? room : dataDisk.getUsableSpace() - dataBytes / 256 - forReplay;
+            long free = sharesDisk ? available : dataDisk.getUsableSpace() - dataBytes / 256 - forReplay;
             long harmless = Math.max(0, sharesDisk ? usable - forWrites - startBytes() / 2 : free);
             DataFileSpace state = new DataFileSpace(files.length(), files.allocatedBytes(), harmless);
-            return new Space(free + state.allocated(), state, metadata, sharesDisk ? -1 : Math.max(0, room));
+            return new SpaceUsage(free + state.allocated(), state, metadata, sharesDisk ? -1 : Math.max(0, available));
         } catch (IOException e) {
             throw StoreException.failed("determine the free space in " + directory.path, e);
         }

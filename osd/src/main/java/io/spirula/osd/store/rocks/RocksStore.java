@@ -43,7 +43,7 @@ public final class RocksStore {
     /** Opens a store. Refuses one with another format, and one that another process uses. */
     public static ExtentStore open(
             Path directory, StoreOptions options, Reactor reactor, ObjectStore.FailureHandler onFailure) {
-        RocksDevices devices = RocksDevices.open(directory, options, RocksDatabase.Mode.WRITE);
+        RocksDevices devices = RocksDevices.open(directory, options, RocksDatabase.OpenMode.WRITE);
         return ExtentStore.open(devices, new StoreThreads(), devices.options(), reactor, onFailure);
     }
 
@@ -54,13 +54,13 @@ public final class RocksStore {
      */
     public static ExtentStore openReadOnly(
             Path directory, StoreOptions options, Reactor reactor, Consumer<String> warnings) {
-        RocksDevices devices = RocksDevices.open(directory, options, RocksDatabase.Mode.READ);
+        RocksDevices devices = RocksDevices.open(directory, options, RocksDatabase.OpenMode.READ);
         return ExtentStore.openReadOnly(devices, new StoreThreads(), devices.options(), reactor, warnings);
     }
 
     /** Runs a {@link StoreCheck}, which writes nothing. */
     public static StoreCheck.Result check(Path directory, Consumer<String> report) {
-        try (RocksDevices devices = RocksDevices.open(directory, StoreOptions.DEFAULT, RocksDatabase.Mode.READ)) {
+        try (RocksDevices devices = RocksDevices.open(directory, StoreOptions.DEFAULT, RocksDatabase.OpenMode.READ)) {
             return StoreCheck.run(devices, report);
         }
     }

@@ -1,7 +1,7 @@
 package io.spirula.osd.store.rocks;
 
 import io.spirula.osd.store.extent.StoreOptions;
-import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.ColumnFamily;
 import java.util.Objects;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
@@ -74,21 +74,23 @@ final class RocksTuning {
      * whose new files overlap all old ones, so that each compaction rewrites a whole level. More files cost little
      * there: bloom filters skip them, and PG logs are seldom read.
      */
-    private static int compactionFiles(Family family) {
-        return family == Family.OBJECTS || family == Family.EXTENTS || family == Family.PGLOG ? 16 : 4;
+    private static int compactionFiles(ColumnFamily family) {
+        return family == ColumnFamily.OBJECTS || family == ColumnFamily.EXTENTS || family == ColumnFamily.PGLOG
+                ? 16
+                : 4;
     }
 
     /** Returns the number of files at level 0 from which writes are delayed. */
-    static int slowdownFiles(Family family) {
+    static int slowdownFiles(ColumnFamily family) {
         return compactionFiles(family) + 16;
     }
 
-    private static int stopFiles(Family family) {
+    private static int stopFiles(ColumnFamily family) {
         return compactionFiles(family) + 32;
     }
 
     /** Returns the column family options that enable or disable RocksDB's write stalls. */
-    static MutableColumnFamilyOptions stalls(Family family, boolean writesWait) {
+    static MutableColumnFamilyOptions stalls(ColumnFamily family, boolean writesWait) {
         return MutableColumnFamilyOptions.builder()
                 .setLevel0SlowdownWritesTrigger(writesWait ? slowdownFiles(family) : ENDLESS_FILES)
                 .setLevel0StopWritesTrigger(writesWait ? stopFiles(family) : ENDLESS_FILES)
@@ -97,7 +99,7 @@ final class RocksTuning {
                 .build();
     }
 
-    static ColumnFamilyOptions family(Family family, Cache cache, StoreOptions options, long diskBytes) {
+    static ColumnFamilyOptions family(ColumnFamily family, Cache cache, StoreOptions options, long diskBytes) {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setBlockCache(cache)
                 .setCacheIndexAndFilterBlocks(true)
@@ -108,16 +110,16 @@ final class RocksTuning {
                 // Fixed, so that an older release of RocksDB can open the store after an update has been undone.
                 .setFormatVersion(5)
                 .setChecksumType(ChecksumType.kXXH3);
-        boolean hasPointReads = family != Family.PGLOG && family != Family.COLLECTIONS;
+        boolean hasPointReads = family != ColumnFamily.PGLOG && family != ColumnFamily.COLLECTIONS;
         if (hasPointReads) {
-            table.setFilterPolicy(new BloomFilter(family == Family.OBJECTS ? 16 : 10))
+            table.setFilterPolicy(new BloomFilter(family == ColumnFamily.OBJECTS ? 16 : 10))
                     .setPartitionFilters(true);
         }
         ColumnFamilyOptions o = withInsertHints(family)
                 .setTableFormatConfig(table)
                 // Logs are most of what small writes add to the files, and shrink to a fifth.
                 .setCompressionType(
-                        family == Family.PGLOG ? CompressionType.LZ4_COMPRESSION : CompressionType.NO_COMPRESSION)
+                        family == ColumnFamily.PGLOG ? CompressionType.LZ4_COMPRESSION : CompressionType.NO_COMPRESSION)
                 .setDisableAutoCompactions(true) // until startCompactions
                 .setMaxWriteBufferNumber(4)
                 .setWriteBufferSize(Math.max(1 << 20, options.memtableBytes() / 3))
@@ -131,7 +133,7 @@ final class RocksTuning {
                 .setLevel0StopWritesTrigger(stopFiles(family))
                 .setSoftPendingCompactionBytesLimit(SLOWDOWN_BYTES)
                 .setHardPendingCompactionBytesLimit(STOP_BYTES);
-        if (family == Family.OMAP) {
+        if (family == ColumnFamily.OMAP) {
             // After each removal of a range, the next read cuts all of the memtable's ranges where they overlap.
             o.setMemtableMaxRangeDeletions(1000);
         }
@@ -147,8 +149,8 @@ final class RocksTuning {
      * inserted. Placement groups append to their logs and to their records for rollback, so the next key needs no
      * search. RocksDB's Java API has no method for this option.
      */
-    private static ColumnFamilyOptions withInsertHints(Family family) {
-        if (family != Family.PGLOG) {
+    private static ColumnFamilyOptions withInsertHints(ColumnFamily family) {
+        if (family != ColumnFamily.PGLOG) {
             return new ColumnFamilyOptions();
         }
         Properties hints = new Properties();

@@ -1,6 +1,6 @@
 package io.spirula.osd.store.rocks;
 
-import io.spirula.common.store.DurableFolder;
+import io.spirula.common.store.DirectoryFsync;
 import io.spirula.common.types.Uuid;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.DataFiles;
@@ -107,7 +107,7 @@ final class StoreDirectory implements AutoCloseable {
                 DeviceLabel.write(device, id);
             }
             createMetadata(metadata);
-            DurableFolder.sync(metadata); // Its parent directories may be new, too.
+            DirectoryFsync.sync(metadata); // Its parent directories may be new, too.
             write(path.resolve(FORMAT_FILE), PREFIX + FORMAT);
         } catch (IOException e) {
             throw StoreException.failed("create an object store in " + path, e);
@@ -136,10 +136,10 @@ final class StoreDirectory implements AutoCloseable {
      * be readable by others.
      */
     private static void createMetadata(Path metadata) throws IOException {
-        Path folder = metadata.resolve("db");
-        deleteFolder(folder); // An interrupted creation has left it.
+        Path directory = metadata.resolve("db");
+        deleteDirectory(directory); // An interrupted creation has left it.
         try (RocksDatabase db =
-                RocksDatabase.open(createPrivate(folder), StoreOptions.DEFAULT, RocksDatabase.Mode.CREATE)) {
+                RocksDatabase.open(createPrivate(directory), StoreOptions.DEFAULT, RocksDatabase.OpenMode.CREATE)) {
             ExtentStore.format(db, new SecureRandom().nextLong());
         }
         for (String name : JOURNAL) {
@@ -184,14 +184,14 @@ final class StoreDirectory implements AutoCloseable {
     }
 
     /** Deletes a directory that has only files, if it exists. */
-    static void deleteFolder(Path folder) throws IOException {
-        if (Files.exists(folder)) {
-            try (Stream<Path> files = Files.list(folder)) {
+    static void deleteDirectory(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            try (Stream<Path> files = Files.list(directory)) {
                 for (Path file : files.toList()) {
                     Files.delete(file);
                 }
             }
-            Files.delete(folder);
+            Files.delete(directory);
         }
     }
 

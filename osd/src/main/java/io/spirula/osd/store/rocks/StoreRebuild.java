@@ -6,24 +6,24 @@ import io.spirula.osd.store.CollectionRange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.disk.BlockIo;
-import io.spirula.osd.store.extent.Catalog;
-import io.spirula.osd.store.extent.Catalog.Ref;
 import io.spirula.osd.store.extent.ObjectKeys;
+import io.spirula.osd.store.extent.OfflineObjectScanner;
 import io.spirula.osd.store.extent.OmapWriter;
 import io.spirula.osd.store.extent.Onode;
-import io.spirula.osd.store.extent.Recount;
-import io.spirula.osd.store.extent.RemovedRanges;
+import io.spirula.osd.store.extent.OnodeCatalog;
+import io.spirula.osd.store.extent.OnodeCatalog.OnodeKey;
+import io.spirula.osd.store.extent.RefcountRebuilder;
+import io.spirula.osd.store.extent.RemovedCollectionRanges;
 import io.spirula.osd.store.extent.SnapshotIndex;
-import io.spirula.osd.store.extent.SortedNumbers;
+import io.spirula.osd.store.extent.SortedObjectNumbers;
 import io.spirula.osd.store.extent.StoreCheck;
 import io.spirula.osd.store.extent.StoreOptions;
-import io.spirula.osd.store.extent.StoredObjects;
 import io.spirula.osd.store.journal.JournalReplay;
-import io.spirula.osd.store.kv.Batch;
-import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.ColumnFamily;
+import io.spirula.osd.store.kv.KeyValueBatch;
 import io.spirula.osd.store.kv.OmapPages;
-import io.spirula.osd.store.rocks.ReadablePairs.Gap;
-import io.spirula.osd.store.space.DamagedCounts;
+import io.spirula.osd.store.rocks.KeyValueSalvager.LostKeyRange;
+import io.spirula.osd.store.space.DamagedRefcountsException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -51,20 +51,20 @@ public final class StoreRebuild {
     private static final int BATCH_BYTES = 512 << 10;
 
     private final RocksDatabase old;
-    private final Catalog catalog;
+    private final OnodeCatalog catalog;
     private final RocksDatabase copy;
-    private final Batch batch = new Batch(2 * BATCH_BYTES);
+    private final KeyValueBatch batch = new KeyValueBatch(2 * BATCH_BYTES);
 
     private StoreRebuild(RocksDatabase old, RocksDatabase copy) {
         this.old = old;
         this.copy = copy;
-        catalog = new Catalog(old);
+        catalog = new OnodeCatalog(old);
     }
 
     /** Returns whether a failure was caused by damage to the database, which a rebuild may remove. */
     public static boolean isRemedyFor(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof DamagedCounts) {
+            if (cause instanceof DamagedRefcountsException) {
                 return true;
             }
             if (cause instanceof RocksDBException e) {
@@ -85,16 +85,16 @@ public final class StoreRebuild {
     }
 
     static void run(Path directory, StoreOptions options, long memoryBytes) {
-        try (RocksDevices devices = RocksDevices.open(directory, options, RocksDatabase.Mode.DAMAGED)) {
+        try (RocksDevices devices = RocksDevices.open(directory, options, RocksDatabase.OpenMode.DAMAGED)) {
             JournalReplay.run(devices.journal(), devices.database())
                     .finish(new BlockIo(devices.data(), () -> 0), devices.newIdentifier());
             Path current = devices.directory().database();
             Path fresh = StoreDirectory.createPrivate(current.resolveSibling(NEW));
-            try (RocksDatabase copy = RocksDatabase.open(fresh, devices.options(), RocksDatabase.Mode.CREATE)) {
+            try (RocksDatabase copy = RocksDatabase.open(fresh, devices.options(), RocksDatabase.OpenMode.CREATE)) {
                 copy.startCompactions(_ -> {}); // The next write reports the error.
                 new StoreRebuild(devices.database(), copy).copyAll(memoryBytes);
             } catch (RuntimeException e) {
-                StoreDirectory.deleteFolder(fresh);
+                StoreDirectory.deleteDirectory(fresh);
                 throw e;
             }
             devices.database().close();
@@ -118,38 +118,38 @@ public final class StoreRebuild {
             StoreDirectory.move(current.resolveSibling(NEW), current);
         }
         if (isWritable) {
-            StoreDirectory.deleteFolder(current.resolveSibling(NEW));
-            StoreDirectory.deleteFolder(current.resolveSibling(OLD));
+            StoreDirectory.deleteDirectory(current.resolveSibling(NEW));
+            StoreDirectory.deleteDirectory(current.resolveSibling(OLD));
         }
         return current;
     }
 
     private void copyAll(long memoryBytes) {
         // The catalog was readable, so only the index of snapshots can have gaps.
-        boolean needsIndex = !ReadablePairs.each(
-                        old, Family.COLLECTIONS, (key, value) -> put(Family.COLLECTIONS, key, value))
+        boolean needsIndex = !KeyValueSalvager.each(
+                        old, ColumnFamily.COLLECTIONS, (key, value) -> put(ColumnFamily.COLLECTIONS, key, value))
                 .isEmpty();
-        List<Gap> lostObjects = ReadablePairs.each(old, Family.OBJECTS, (key, record) -> {
-            put(Family.OBJECTS, key, record);
+        List<LostKeyRange> lostObjects = KeyValueSalvager.each(old, ColumnFamily.OBJECTS, (key, record) -> {
+            put(ColumnFamily.OBJECTS, key, record);
             Onode onode = needsIndex ? Onode.unlessDamaged(record) : null;
             if (onode != null) {
-                SnapshotIndex.update(batch, Ref.of(key), null, onode.attributes.get(SnapSet.ATTRIBUTE));
+                SnapshotIndex.update(batch, OnodeKey.of(key), null, onode.attributes.get(SnapSet.ATTRIBUTE));
             }
         });
         rewriteOwnRecords();
         write();
-        List<Gap> lostPairs = new ArrayList<>();
-        List<Gap> lostLogs = new ArrayList<>();
-        new StoredObjects(copy).numbers(Onode::numbers, memoryBytes, used -> {
-            copyUsed(Family.EXTENTS, used, new ArrayList<>());
-            copyUsed(Family.OMAP, used, lostPairs);
-            copyUsed(Family.PGLOG, used, lostLogs);
+        List<LostKeyRange> lostPairs = new ArrayList<>();
+        List<LostKeyRange> lostLogs = new ArrayList<>();
+        new OfflineObjectScanner(copy).numbers(Onode::numbers, memoryBytes, used -> {
+            copyUsed(ColumnFamily.EXTENTS, used, new ArrayList<>());
+            copyUsed(ColumnFamily.OMAP, used, lostPairs);
+            copyUsed(ColumnFamily.PGLOG, used, lostLogs);
         });
         write();
         long omaps = lostPairs.isEmpty() ? 0 : markOmaps(lostPairs);
         List<String> incomplete = markOwnObjects(lostObjects, lostPairs, lostLogs);
         write();
-        Recount.correct(copy, RocksDevices.REGION_PAGES, memoryBytes, _ -> {});
+        RefcountRebuilder.correct(copy, RocksDevices.REGION_PAGES, memoryBytes, _ -> {});
         copy.flush(true);
         LOG.warn("rebuilt the store's database: {} omaps are damaged, and these are incomplete: {}", omaps, incomplete);
     }
@@ -162,7 +162,7 @@ public final class StoreRebuild {
         catalog.own().forEach((ref, number) -> {
             Onode onode = new Onode(number);
             onode.hasOmap = true;
-            batch.putChecked(Family.OBJECTS, ref.key(), onode.encode());
+            batch.putChecked(ColumnFamily.OBJECTS, ref.key(), onode.encode());
         });
     }
 
@@ -170,8 +170,8 @@ public final class StoreRebuild {
      * Copies the entries of a column family whose key prefix belongs to an existing object, and adds the unreadable key
      * ranges to {@code gaps}.
      */
-    private void copyUsed(Family family, SortedNumbers used, List<Gap> gaps) {
-        gaps.addAll(ReadablePairs.each(old, family, (key, value) -> {
+    private void copyUsed(ColumnFamily family, SortedObjectNumbers used, List<LostKeyRange> gaps) {
+        gaps.addAll(KeyValueSalvager.each(old, family, (key, value) -> {
             if (used.contains(ByteBuffer.wrap(key).getLong())) {
                 put(family, key, value);
             }
@@ -179,13 +179,15 @@ public final class StoreRebuild {
     }
 
     /** Marks the omaps of clients' objects that have lost pairs as damaged, and returns their number. */
-    private long markOmaps(List<Gap> gaps) {
+    private long markOmaps(List<LostKeyRange> gaps) {
         long[] count = {0};
-        copy.forEach(Family.OBJECTS, ObjectKeys.FIRST, ObjectKeys.END, (key, record) -> {
+        copy.forEach(ColumnFamily.OBJECTS, ObjectKeys.FIRST, ObjectKeys.END, (key, record) -> {
             Onode onode = Onode.unlessDamaged(record);
-            if (onode != null && !catalog.own().containsKey(Ref.of(key)) && lacksPairs(Family.OMAP, onode, gaps)) {
+            if (onode != null
+                    && !catalog.own().containsKey(OnodeKey.of(key))
+                    && lacksPairs(ColumnFamily.OMAP, onode, gaps)) {
                 onode.isOmapDamaged = true;
-                batch.putChecked(Family.OBJECTS, key, onode.encode());
+                batch.putChecked(ColumnFamily.OBJECTS, key, onode.encode());
                 writeIfFull();
                 count[0]++;
             }
@@ -197,17 +199,18 @@ public final class StoreRebuild {
      * Sets {@link ObjectStore#INCOMPLETE} in the meta and pgmeta objects that may have lost omap entries, or objects of
      * their PG. Returns their names.
      */
-    private List<String> markOwnObjects(List<Gap> lostObjects, List<Gap> lostPairs, List<Gap> lostLogs) {
+    private List<String> markOwnObjects(
+            List<LostKeyRange> lostObjects, List<LostKeyRange> lostPairs, List<LostKeyRange> lostLogs) {
         List<String> incomplete = new ArrayList<>();
         catalog.own().forEach((ref, number) -> {
-            Family family = OmapWriter.family(ref.object());
-            CollectionRange group = family == Family.PGLOG ? collectionOf(ref) : null;
-            if (lacksPairs(family, number, family == Family.PGLOG ? lostLogs : lostPairs)
-                    || group != null && lacksObjects(group, lostObjects)) {
+            ColumnFamily family = OmapWriter.family(ref.object());
+            CollectionRange pgRange = family == ColumnFamily.PGLOG ? collectionOf(ref) : null;
+            if (lacksPairs(family, number, family == ColumnFamily.PGLOG ? lostLogs : lostPairs)
+                    || pgRange != null && lacksObjects(pgRange, lostObjects)) {
                 batch.put(family, OmapPages.key(number, ObjectStore.INCOMPLETE), Bytes.EMPTY);
                 incomplete.add(
-                        group != null
-                                ? group.collection().toString()
+                        pgRange != null
+                                ? pgRange.collection().toString()
                                 : ref.object().name().utf8());
             }
         });
@@ -215,15 +218,15 @@ public final class StoreRebuild {
         return incomplete;
     }
 
-    private @Nullable CollectionRange collectionOf(Ref ref) {
+    private @Nullable CollectionRange collectionOf(OnodeKey ref) {
         return catalog.ranges().ids().stream()
                 .map(catalog.ranges()::range)
-                .filter(range -> RemovedRanges.has(range, ref))
+                .filter(range -> RemovedCollectionRanges.has(range, ref))
                 .findFirst()
                 .orElse(null);
     }
 
-    private static boolean lacksObjects(CollectionRange range, List<Gap> gaps) {
+    private static boolean lacksObjects(CollectionRange range, List<LostKeyRange> gaps) {
         for (CollectionRange.Span span : range.spans()) {
             byte[] first = ObjectKeys.key(range.shard(), span.first());
             byte[] end = ObjectKeys.key(range.shard(), span.end());
@@ -238,11 +241,11 @@ public final class StoreRebuild {
      * Returns whether an object's omap overlaps a damaged key range and cannot be read completely. Copies the omap if
      * it can be read after all.
      */
-    private boolean lacksPairs(Family family, Onode onode, List<Gap> gaps) {
+    private boolean lacksPairs(ColumnFamily family, Onode onode, List<LostKeyRange> gaps) {
         return LongStream.of(onode.omapNumbers()).anyMatch(number -> lacksPairs(family, number, gaps));
     }
 
-    private boolean lacksPairs(Family family, long number, List<Gap> gaps) {
+    private boolean lacksPairs(ColumnFamily family, long number, List<LostKeyRange> gaps) {
         byte[] first = OmapPages.start(number);
         byte[] end = OmapPages.start(number + 1);
         if (gaps.stream().noneMatch(gap -> gap.overlaps(first, end))) {
@@ -257,7 +260,7 @@ public final class StoreRebuild {
         }
     }
 
-    private void put(Family family, byte[] key, byte[] value) {
+    private void put(ColumnFamily family, byte[] key, byte[] value) {
         batch.put(family, key, Bytes.wrap(value));
         writeIfFull();
     }

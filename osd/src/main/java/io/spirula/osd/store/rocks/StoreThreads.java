@@ -2,9 +2,9 @@ package io.spirula.osd.store.rocks;
 
 import io.spirula.common.env.Reactor;
 import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.disk.IoWorkers;
 import io.spirula.osd.store.disk.LinuxFile;
-import io.spirula.osd.store.disk.PageWaits;
-import io.spirula.osd.store.disk.Workers;
+import io.spirula.osd.store.disk.PageCacheNotifier;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The threads of a store on real disks. */
-final class StoreThreads implements Workers {
+final class StoreThreads implements IoWorkers {
     /** The number of writer threads: two for direct writes, and one for the write-back of deferred writes. */
     private static final int WRITERS = 3;
 
@@ -38,7 +38,7 @@ final class StoreThreads implements Workers {
     private volatile boolean isClosed;
 
     StoreThreads() {
-        Tasks tasks = new Tasks();
+        HandOffQueue tasks = new HandOffQueue();
         readers = new ThreadPoolExecutor(0, READERS, 10, TimeUnit.SECONDS, tasks, named("store-read"), tasks::keep);
     }
 
@@ -50,7 +50,7 @@ final class StoreThreads implements Workers {
      * A task queue whose executor starts another thread if no thread is idle. At the largest number of threads, the
      * executor passes the task to {@link #keep}, which queues it.
      */
-    private static final class Tasks extends LinkedTransferQueue<Runnable> {
+    private static final class HandOffQueue extends LinkedTransferQueue<Runnable> {
         private static final long serialVersionUID = 1;
 
         @Override
@@ -77,7 +77,7 @@ final class StoreThreads implements Workers {
     }
 
     @Override
-    public Loop loop(LongSupplier step) {
+    public CommitLoop loop(LongSupplier step) {
         committer.execute(() -> {
             looping = Thread.currentThread();
             while (!isClosed) {
@@ -128,8 +128,8 @@ final class StoreThreads implements Workers {
     }
 
     @Override
-    public @Nullable PageWaits openWaits(Reactor reactor) {
-        return PageWaits.open(reactor);
+    public @Nullable PageCacheNotifier openWaits(Reactor reactor) {
+        return PageCacheNotifier.open(reactor);
     }
 
     /**

@@ -2,8 +2,8 @@ package io.spirula.osd.store.simulated;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.StoreException;
-import io.spirula.osd.store.kv.Batch;
-import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.ColumnFamily;
+import io.spirula.osd.store.kv.KeyValueBatch;
 import io.spirula.osd.store.kv.KeyValueDatabase;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,10 +27,11 @@ public final class SimulatedDatabase implements KeyValueDatabase {
 
     /** The key-value pairs of all column families. */
     private static final class Contents {
-        final List<TreeMap<Bytes, Bytes>> families =
-                Stream.of(Family.values()).map(_ -> new TreeMap<Bytes, Bytes>()).toList();
+        final List<TreeMap<Bytes, Bytes>> families = Stream.of(ColumnFamily.values())
+                .map(_ -> new TreeMap<Bytes, Bytes>())
+                .toList();
 
-        TreeMap<Bytes, Bytes> of(Family family) {
+        TreeMap<Bytes, Bytes> of(ColumnFamily family) {
             return families.get(family.number());
         }
 
@@ -46,7 +47,7 @@ public final class SimulatedDatabase implements KeyValueDatabase {
         }
     }
 
-    private record Change(Batch.Kind kind, Family family, Bytes key, Bytes value) {}
+    private record Change(KeyValueBatch.Kind kind, ColumnFamily family, Bytes key, Bytes value) {}
 
     private final RandomGenerator random;
     private final BooleanSupplier isCold;
@@ -76,14 +77,14 @@ public final class SimulatedDatabase implements KeyValueDatabase {
         finishFlush(random.nextBoolean() ? 0 : random.nextBoolean() ? flushing : random.nextInt(unflushed.size() + 1));
         unflushed.clear();
         flushing = 0;
-        for (Family family : Family.values()) {
+        for (ColumnFamily family : ColumnFamily.values()) {
             current.of(family).clear();
             current.of(family).putAll(flushed.of(family));
         }
     }
 
     /** Flushes all writes, and then changes one bit of a value. Returns false if there is no such value. */
-    public boolean rot(Family family, byte[] key) {
+    public boolean rot(ColumnFamily family, byte[] key) {
         Bytes value = current.of(family).get(Bytes.wrap(key));
         if (value == null || value.isEmpty()) {
             return false;
@@ -104,7 +105,7 @@ public final class SimulatedDatabase implements KeyValueDatabase {
     }
 
     @Override
-    public void write(Batch batch) {
+    public void write(KeyValueBatch batch) {
         List<Change> changes = new ArrayList<>(batch.count());
         batch.forEach((kind, family, key, value) ->
                 changes.add(new Change(kind, family, Bytes.wrap(key.toArray()), Bytes.wrap(value.toArray()))));
@@ -136,22 +137,22 @@ public final class SimulatedDatabase implements KeyValueDatabase {
     }
 
     @Override
-    public byte @Nullable [] find(Family family, byte[] key) {
+    public byte @Nullable [] find(ColumnFamily family, byte[] key) {
         return copy(current.of(family).get(Bytes.wrap(key)));
     }
 
     @Override
-    public byte @Nullable [] findInMemory(Family family, byte[] key) {
+    public byte @Nullable [] findInMemory(ColumnFamily family, byte[] key) {
         return isCold.getAsBoolean() ? ON_DISK : find(family, key);
     }
 
     @Override
-    public byte @Nullable [] findFlushed(Family family, byte[] key) {
+    public byte @Nullable [] findFlushed(ColumnFamily family, byte[] key) {
         return copy(flushed.of(family).get(Bytes.wrap(key)));
     }
 
     @Override
-    public void each(Family family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
+    public void each(ColumnFamily family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
         TreeMap<Bytes, Bytes> pairs = current.of(family);
         Map.Entry<Bytes, Bytes> pair = pairs.ceilingEntry(Bytes.wrap(first));
         while (pair != null
@@ -163,7 +164,7 @@ public final class SimulatedDatabase implements KeyValueDatabase {
 
     @Override
     public byte @Nullable [] eachInMemory(
-            Family family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
+            ColumnFamily family, byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
         int[] inMemory = {isCold.getAsBoolean() ? random.nextInt(4) : Integer.MAX_VALUE};
         byte[][] rest = {null};
         each(family, first, end, (key, value) -> {
@@ -175,17 +176,17 @@ public final class SimulatedDatabase implements KeyValueDatabase {
 
     @Override
     public boolean eachDamagedRecord(byte[] first, byte[] end, BiPredicate<byte[], byte[]> visitor) {
-        each(Family.OBJECTS, first, end, visitor);
+        each(ColumnFamily.OBJECTS, first, end, visitor);
         return true;
     }
 
     @Override
-    public long bytes(Family family) {
+    public long bytes(ColumnFamily family) {
         return bytes(current.of(family));
     }
 
     @Override
-    public long bytes(Family family, byte[] first, byte[] end) {
+    public long bytes(ColumnFamily family, byte[] first, byte[] end) {
         return bytes(current.of(family).subMap(Bytes.wrap(first), Bytes.wrap(end)));
     }
 
@@ -198,10 +199,10 @@ public final class SimulatedDatabase implements KeyValueDatabase {
     public void compact() {}
 
     @Override
-    public void compact(Family family, byte[] first, byte[] end) {}
+    public void compact(ColumnFamily family, byte[] first, byte[] end) {}
 
     @Override
-    public void collectGarbage(boolean isTight) {}
+    public void collectGarbage(boolean isNearlyFull) {}
 
     @Override
     public void cancelCompactions() {}

@@ -1,11 +1,11 @@
 package io.spirula.osd.store.simulated;
 
 import io.spirula.osd.store.disk.BlockFile;
-import io.spirula.osd.store.extent.Devices;
 import io.spirula.osd.store.extent.ExtentStore;
+import io.spirula.osd.store.extent.StoreDevices;
 import io.spirula.osd.store.extent.StoreOptions;
 import io.spirula.osd.store.journal.JournalFiles;
-import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.ColumnFamily;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * The devices of a store in the simulator. They outlive the stores that are opened on them, one at a time. Data and
  * journal are files on one {@link SimulatedDisk}. Regions are small, so that a few megabytes have several.
  */
-public final class SimulatedDevices implements Devices {
+public final class SimulatedDevices implements StoreDevices {
     private static final int REGION_PAGES = 1;
 
     private final RandomGenerator random;
@@ -120,7 +120,7 @@ public final class SimulatedDevices implements Devices {
 
     @Override
     public JournalFiles journal() {
-        JournalFiles.Mark noted = new JournalFiles.Mark(mark, sequence -> mark = sequence);
+        JournalFiles.SyncedSequenceMark noted = new JournalFiles.SyncedSequenceMark(mark, sequence -> mark = sequence);
         return new JournalFiles("the simulated store", List.copyOf(journal), journalFileBytes, noted);
     }
 
@@ -130,16 +130,16 @@ public final class SimulatedDevices implements Devices {
     }
 
     @Override
-    public Space measure() {
+    public SpaceUsage measure() {
         long inJournal =
                 journal.stream().mapToLong(SimulatedDisk.File::allocatedBytes).sum();
-        long metadata = Stream.of(Family.values()).mapToLong(db::bytes).sum();
+        long metadata = Stream.of(ColumnFamily.values()).mapToLong(db::bytes).sum();
         if (isRaw) {
-            return new Space(capacityBytes, null, metadata, 1L << 40);
+            return new SpaceUsage(capacityBytes, null, metadata, 1L << 40);
         }
         long usable = disk.freeBytes() - Math.max(0, reserveBytes() - inJournal);
         DataFileSpace files = new DataFileSpace(data.length(), data.allocatedBytes(), Math.max(0, usable));
-        return new Space(usable + files.allocated() - metadata, files, metadata, -1);
+        return new SpaceUsage(usable + files.allocated() - metadata, files, metadata, -1);
     }
 
     /** Closes the devices. The database loses its unflushed writes, as RocksDB does without its WAL. */

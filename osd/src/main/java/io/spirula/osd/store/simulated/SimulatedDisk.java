@@ -107,7 +107,7 @@ public final class SimulatedDisk {
     }
 
     /** The counts of a file's operations. */
-    public record Counts(long reads, long readBytes, long writes, long writtenBytes, long syncs) {}
+    public record IoCounters(long reads, long readBytes, long writes, long writtenBytes, long syncs) {}
 
     /** A file on the disk. */
     public final class File implements BlockFile {
@@ -128,9 +128,9 @@ public final class SimulatedDisk {
 
         private File() {}
 
-        public Counts counts() {
+        public IoCounters counts() {
             synchronized (SimulatedDisk.this) {
-                return new Counts(reads, readBytes, writes, writtenBytes, syncs);
+                return new IoCounters(reads, readBytes, writes, writtenBytes, syncs);
             }
         }
 

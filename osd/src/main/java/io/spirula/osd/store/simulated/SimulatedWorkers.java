@@ -1,8 +1,8 @@
 package io.spirula.osd.store.simulated;
 
 import io.spirula.common.env.Reactor;
-import io.spirula.osd.store.disk.PageWaits;
-import io.spirula.osd.store.disk.Workers;
+import io.spirula.osd.store.disk.IoWorkers;
+import io.spirula.osd.store.disk.PageCacheNotifier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the tasks of a store's threads on its reactor, each after a delay, so that a seed decides their order. Where the
  * reactor waits for a thread, the thread's work is done synchronously.
  */
-public final class SimulatedWorkers implements Workers {
+public final class SimulatedWorkers implements IoWorkers {
     /** A task that has not run yet. */
     private static final class Task {
         final Runnable work;
@@ -68,7 +68,7 @@ public final class SimulatedWorkers implements Workers {
     }
 
     @Override
-    public Loop loop(LongSupplier each) {
+    public CommitLoop loop(LongSupplier each) {
         step = each;
         return this::wake;
     }
@@ -138,7 +138,7 @@ public final class SimulatedWorkers implements Workers {
     }
 
     @Override
-    public @Nullable PageWaits openWaits(Reactor unused) {
+    public @Nullable PageCacheNotifier openWaits(Reactor unused) {
         return null;
     }
 

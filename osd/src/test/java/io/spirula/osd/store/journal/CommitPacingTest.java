@@ -25,7 +25,7 @@ class CommitPacingTest {
     }
 
     @Test
-    void aCommitWaitsForMostButNotAllWritesUnderWay() {
+    void aCommitWaitsForMostButNotAllWritesInFlight() {
         commit(100, 16, 300_000);
         assertThat(pacing.awaited()).isEqualTo(14);
         assertThat(pacing.remainingNanos(now)).isPositive();

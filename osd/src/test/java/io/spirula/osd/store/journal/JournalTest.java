@@ -174,15 +174,15 @@ class JournalTest {
     }
 
     @Test
-    void aFileThatEndsWithinARecordEndsTheJournal(@TempDir Path folder) throws IOException {
-        try (BlockFile one = DirectFile.open(Files.createFile(folder.resolve("one")), true);
-                BlockFile other = DirectFile.open(Files.createFile(folder.resolve("other")), true)) {
+    void aFileThatEndsWithinARecordEndsTheJournal(@TempDir Path directory) throws IOException {
+        try (BlockFile one = DirectFile.open(Files.createFile(directory.resolve("one")), true);
+                BlockFile other = DirectFile.open(Files.createFile(directory.resolve("other")), true)) {
             Journal journal = new Journal(List.of(one, other), START);
             journal.append(List.of(pattern(1, 100)));
             journal.append(List.of(pattern(2, 2_000_000)));
             for (long length : new long[] {1_500_001, 8192, 4100}) {
                 try (RandomAccessFile file =
-                        new RandomAccessFile(folder.resolve("one").toFile(), "rw")) {
+                        new RandomAccessFile(directory.resolve("one").toFile(), "rw")) {
                     file.setLength(length);
                 }
                 assertThat(replay(new Journal(List.of(one, other), START))).containsExactly(pattern(1, 100));

@@ -17,11 +17,11 @@ class OverlayDatabaseTest {
         return new SimulatedDatabase(random, () -> false, () -> false);
     }
 
-    private Batch anyBatch() {
-        Batch batch = new Batch(64);
+    private KeyValueBatch anyBatch() {
+        KeyValueBatch batch = new KeyValueBatch(64);
         for (int i = random.nextInt(12); i >= 0; i--) {
             byte[] key = {(byte) random.nextInt(30)};
-            Family family = random.nextBoolean() ? Family.OBJECTS : Family.OMAP;
+            ColumnFamily family = random.nextBoolean() ? ColumnFamily.OBJECTS : ColumnFamily.OMAP;
             switch (random.nextInt(8)) {
                 case 0 -> batch.delete(family, key);
                 case 1 -> batch.deleteRange(family, key, new byte[] {(byte) (key[0] + 1 + random.nextInt(6))});
@@ -33,7 +33,7 @@ class OverlayDatabaseTest {
 
     private static List<String> contents(KeyValueDatabase db, byte first, int most) {
         List<String> all = new ArrayList<>();
-        for (Family family : List.of(Family.OBJECTS, Family.OMAP)) {
+        for (ColumnFamily family : List.of(ColumnFamily.OBJECTS, ColumnFamily.OMAP)) {
             all.add(Arrays.toString(db.find(family, new byte[] {first})));
             db.each(
                     family,
@@ -51,7 +51,7 @@ class OverlayDatabaseTest {
             SimulatedDatabase below = database();
             OverlayDatabase overlay = new OverlayDatabase(below);
             for (int i = 0; i < 10; i++) {
-                Batch batch = anyBatch();
+                KeyValueBatch batch = anyBatch();
                 model.write(batch);
                 batch.dropOverwritten();
                 (i < 6 ? below : overlay).write(batch);
@@ -64,9 +64,9 @@ class OverlayDatabaseTest {
 
     @Test
     void aRecordThatIsStoredAgainAndAgainIsLeftOnce() {
-        Batch batch = new Batch(64);
+        KeyValueBatch batch = new KeyValueBatch(64);
         for (int i = 0; i < 50; i++) {
-            batch.put(Family.OBJECTS, new byte[] {1}, Bytes.zeros(i));
+            batch.put(ColumnFamily.OBJECTS, new byte[] {1}, Bytes.zeros(i));
         }
 
         batch.dropOverwritten();

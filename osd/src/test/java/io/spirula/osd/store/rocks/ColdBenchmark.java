@@ -66,8 +66,8 @@ final class ColdBenchmark {
         }
     }
 
-    private static void dropFromPageCache(Path folder) throws IOException, InterruptedException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.{sst,blob}")) {
+    private static void dropFromPageCache(Path directory) throws IOException, InterruptedException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.{sst,blob}")) {
             for (Path file : files) {
                 new ProcessBuilder("dd", "if=" + file, "iflag=nocache", "count=0", "status=none")
                         .inheritIO()
@@ -196,7 +196,7 @@ final class ColdBenchmark {
     }
 
     private void read(int number) {
-        store.read(PG, object(number), 0, 0, new ObjectStore.ReadDone() {
+        store.read(PG, object(number), 0, 0, new ObjectStore.ReadCallback() {
             @Override
             public void done(Bytes data) {
                 inFlight--;

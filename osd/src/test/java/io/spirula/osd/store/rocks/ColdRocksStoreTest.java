@@ -86,7 +86,7 @@ class ColdRocksStoreTest extends ObjectStoreContract {
         }
 
         @Override
-        public void stage(List<ObjectChange.Write> writes, Consumer<Staged> ready) {
+        public void stage(List<ObjectChange.Write> writes, Consumer<StagedWrites> ready) {
             store.stage(writes, ready);
         }
 
@@ -111,7 +111,7 @@ class ColdRocksStoreTest extends ObjectStoreContract {
         }
 
         @Override
-        public void read(CollectionId collection, ObjectId object, long offset, long length, ReadDone done) {
+        public void read(CollectionId collection, ObjectId object, long offset, long length, ReadCallback done) {
             ask(() -> {
                 store.read(collection, object, offset, length, done);
                 return true;
@@ -186,13 +186,13 @@ class ColdRocksStoreTest extends ObjectStoreContract {
         }
 
         @Override
-        public CacheUse cacheUse() {
-            return store.cacheUse();
+        public CacheStats cacheStats() {
+            return store.cacheStats();
         }
 
         @Override
-        public void forgetCached() {
-            store.forgetCached();
+        public void dropCaches() {
+            store.dropCaches();
         }
 
         @Override

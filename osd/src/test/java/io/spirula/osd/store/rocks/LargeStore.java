@@ -4,13 +4,13 @@ import static io.spirula.osd.store.rocks.ObjectStoreContract.PG;
 import static io.spirula.osd.store.rocks.ObjectStoreContract.object;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.disk.BlockFile;
-import io.spirula.osd.store.extent.Devices;
 import io.spirula.osd.store.extent.ExtentStore;
+import io.spirula.osd.store.extent.StoreDevices;
 import io.spirula.osd.store.extent.StoreOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -70,14 +70,14 @@ final class LargeStore {
     }
 
     private ExtentStore open(StoreOptions options) {
-        RocksDevices real = RocksDevices.open(directory, options, RocksDatabase.Mode.WRITE);
-        Devices devices = (Devices) Proxy.newProxyInstance(
-                Devices.class.getClassLoader(),
-                new Class<?>[] {Devices.class},
+        RocksDevices real = RocksDevices.open(directory, options, RocksDatabase.OpenMode.WRITE);
+        StoreDevices devices = (StoreDevices) Proxy.newProxyInstance(
+                StoreDevices.class.getClassLoader(),
+                new Class<?>[] {StoreDevices.class},
                 (_, method, _) -> switch (method.getName()) {
                     case "data" -> new NoData();
                     case "blocks" -> (64L << 40) / BlockFile.BLOCK;
-                    case "measure" -> new Devices.Space(64L << 40, null, 0, Long.MAX_VALUE / 2);
+                    case "measure" -> new StoreDevices.SpaceUsage(64L << 40, null, 0, Long.MAX_VALUE / 2);
                     default -> method.invoke(real);
                 });
         return ExtentStore.open(devices, new StoreThreads(), options, reactor, e -> {
@@ -88,8 +88,8 @@ final class LargeStore {
     void generate(int objects) {
         RocksStore.create(directory);
         Bytes data =
-                LentBuffer.wrap(BlockFile.buffer(OBJECT), Bytes.zeros(OBJECT).sums(), () -> {});
-        LentBuffer.retain(data);
+                PooledBuffer.wrap(BlockFile.buffer(OBJECT), Bytes.zeros(OBJECT).sums(), () -> {});
+        PooledBuffer.retain(data);
         try (ExtentStore store = open(StoreOptions.DEFAULT)) {
             store.submit(new Transaction().add(new Transaction.CreateCollection(PG)), () -> {});
             for (int i = 0; i < objects; i++) {

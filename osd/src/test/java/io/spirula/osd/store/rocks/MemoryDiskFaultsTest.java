@@ -36,7 +36,7 @@ class MemoryDiskFaultsTest {
 
     private String read() {
         List<String> seen = new ArrayList<>();
-        store.read(COLLECTION, OBJECT, 0, 0, new ObjectStore.ReadDone() {
+        store.read(COLLECTION, OBJECT, 0, 0, new ObjectStore.ReadCallback() {
             @Override
             public void done(Bytes data) {
                 seen.add(data.utf8());
@@ -59,7 +59,8 @@ class MemoryDiskFaultsTest {
     @Test
     void aDamagedBlockIsAnErrorToReadersAcrossRestartsUntilNothingOfItIsLeft() {
         begin();
-        assertThat(store.damage(COLLECTION, OBJECT, MemoryStore.Part.BLOCK)).isTrue();
+        assertThat(store.damage(COLLECTION, OBJECT, MemoryStore.DamageTarget.BLOCK))
+                .isTrue();
         assertThat(read()).isEqualTo("DAMAGED");
         store.close();
         store = open();
@@ -74,7 +75,8 @@ class MemoryDiskFaultsTest {
     @Test
     void aDamagedRecordIsAnErrorToReadersAndWritersUntilTheObjectIsReplaced() {
         begin();
-        assertThat(store.damage(COLLECTION, OBJECT, MemoryStore.Part.RECORD)).isTrue();
+        assertThat(store.damage(COLLECTION, OBJECT, MemoryStore.DamageTarget.RECORD))
+                .isTrue();
         store.close();
         store = open();
         assertThat(read()).isEqualTo("DAMAGED");
@@ -106,7 +108,8 @@ class MemoryDiskFaultsTest {
                         .add(COLLECTION, new ObjectChange.OmapSet(OBJECT, pairs(key, key)))
                         .add(COLLECTION, new ObjectChange.OmapSet(OBJECT, pairs(later, later))),
                 () -> {});
-        assertThat(store.damage(COLLECTION, OBJECT, MemoryStore.Part.PAIR)).isTrue();
+        assertThat(store.damage(COLLECTION, OBJECT, MemoryStore.DamageTarget.PAIR))
+                .isTrue();
         assertThatThrownBy(() -> store.omap(COLLECTION, OBJECT, null, 1)).isInstanceOf(StoreException.class);
         assertThatThrownBy(() -> store.omapValues(COLLECTION, OBJECT, List.of(key)))
                 .isInstanceOf(StoreException.class);
@@ -119,7 +122,7 @@ class MemoryDiskFaultsTest {
     @Test
     void aDiskComesBackFromAnEarlierMoment() {
         begin();
-        MemoryStore.Image image = disk.image();
+        MemoryStore.DiskImage image = disk.image();
         write(0, Bytes.of("later"));
         store.close();
         disk.restore(image);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.pg.SnapSet;
 import io.spirula.common.types.IntervalSet;
 import io.spirula.common.types.ObjectId;
@@ -148,7 +148,7 @@ public abstract class ObjectStoreContract {
             long length,
             boolean isForClient) {
         List<Object> got = new ArrayList<>();
-        from.read(collection, object, offset, length, new ObjectStore.ReadDone() {
+        from.read(collection, object, offset, length, new ObjectStore.ReadCallback() {
             @Override
             public boolean isForClient() {
                 return isForClient;
@@ -186,7 +186,7 @@ public abstract class ObjectStoreContract {
         List<ObjectChange.Write> writes = List.of(
                 new ObjectChange.Write(FOO, 0, data.slice(0, 200_000)),
                 new ObjectChange.Write(FOO, 250_000, data.slice(200_000, 100_000)));
-        List<ObjectStore.Staged> ready = new ArrayList<>();
+        List<ObjectStore.StagedWrites> ready = new ArrayList<>();
         store.stage(writes, ready::add);
         reactor.runUntil(() -> !ready.isEmpty());
         assertThat(store.exists(PG, FOO)).isFalse();
@@ -223,7 +223,7 @@ public abstract class ObjectStoreContract {
             ByteBuffer buffer = BlockFile.buffer(BlockFile.aligned(length))
                     .put(data.toArray())
                     .flip();
-            Bytes lent = LentBuffer.wrap(buffer, null, () -> buffer.put(new byte[length]));
+            Bytes lent = PooledBuffer.wrap(buffer, null, () -> buffer.put(new byte[length]));
             submit(new Transaction().add(PG, new ObjectChange.Write(object, offset, lent)));
             int from = Math.min(70_000, length - 20_000);
             Bytes early = object == FOO ? read(object, offset + from, 20_000) : data.slice(from, 20_000);
@@ -304,8 +304,8 @@ public abstract class ObjectStoreContract {
         });
         assertThat(begun).isTrue();
         commit(new Transaction().add(PG, new ObjectChange.Write(FOO, 100, pattern(2, 50))));
-        store.forgetCached();
-        assertThat(store.cacheUse().objects()).isZero();
+        store.dropCaches();
+        assertThat(store.cacheStats().objects()).isZero();
         assertThat(read(FOO, 0, 0)).isEqualTo(Bytes.concat(List.of(pattern(1, 100), pattern(2, 50))));
         reactor.runUntil(() -> done[0]);
     }
@@ -580,7 +580,7 @@ public abstract class ObjectStoreContract {
         assertThat(store.list(OTHER, ObjectId.MIN, ObjectId.MAX, 10)).isEmpty();
     }
 
-    private static CollectionId group(int seed) {
+    private static CollectionId pgCollection(int seed) {
         return CollectionId.of(ShardPgId.replica(new PgId(1, seed)));
     }
 
@@ -596,15 +596,15 @@ public abstract class ObjectStoreContract {
         submit(fill.add(PG, new ObjectChange.Write(temporary, 0, A)));
     }
 
-    private void assertObjectsAreIn(int groups, int objects) {
+    private void assertObjectsAreIn(int pgCount, int objects) {
         for (int hash = 0; hash < objects; hash++) {
             ObjectId o = object("o" + hash, hash | 0xab00);
-            for (int seed = 0; seed < groups; seed++) {
-                assertThat(store.exists(group(seed), o)).isEqualTo(hash % groups == seed);
+            for (int seed = 0; seed < pgCount; seed++) {
+                assertThat(store.exists(pgCollection(seed), o)).isEqualTo(hash % pgCount == seed);
             }
-            assertThat(read(store, group(hash % groups), o, 0, 0)).isEqualTo(pattern(hash, 100_000));
-            assertThat(store.omap(group(hash % groups), o, null, 9)).isEqualTo(pairs(A, A));
-            assertThat(store.list(group(hash % groups), ObjectId.MIN, ObjectId.MAX, 100))
+            assertThat(read(store, pgCollection(hash % pgCount), o, 0, 0)).isEqualTo(pattern(hash, 100_000));
+            assertThat(store.omap(pgCollection(hash % pgCount), o, null, 9)).isEqualTo(pairs(A, A));
+            assertThat(store.list(pgCollection(hash % pgCount), ObjectId.MIN, ObjectId.MAX, 100))
                     .contains(o)
                     .isSorted();
         }
@@ -614,16 +614,16 @@ public abstract class ObjectStoreContract {
     void aSplitGivesEachCollectionTheObjectsOfItsHashesAndAMergeGivesThemBack() {
         fill(16);
         submit(
-                new Transaction.SplitCollection(PG, group(1)),
-                new Transaction.SplitCollection(PG, group(2)),
-                new Transaction.SplitCollection(group(1), group(3)));
+                new Transaction.SplitCollection(PG, pgCollection(1)),
+                new Transaction.SplitCollection(PG, pgCollection(2)),
+                new Transaction.SplitCollection(pgCollection(1), pgCollection(3)));
         assertObjectsAreIn(4, 16);
-        assertThat(store.list(group(3), ObjectId.MIN, ObjectId.MAX, 1))
+        assertThat(store.list(pgCollection(3), ObjectId.MIN, ObjectId.MAX, 1))
                 .allMatch(o -> o.pool() == -3)
                 .hasSize(1);
         restart();
         assertObjectsAreIn(4, 16);
-        submit(new Transaction.ResizeCollection(PG, 0, List.of(group(3), group(1), group(2))));
+        submit(new Transaction.ResizeCollection(PG, 0, List.of(pgCollection(3), pgCollection(1), pgCollection(2))));
         assertThat(store.collections()).containsExactlyInAnyOrder(PG, OTHER);
         assertObjectsAreIn(1, 16);
         restart();
@@ -633,27 +633,29 @@ public abstract class ObjectStoreContract {
     @Test
     void aCollectionThatGetsFewerHashesLosesTheObjectsOfTheOthers() {
         fill(8);
-        submit(new Transaction.ResizeCollection(PG, 2, List.of()), new Transaction.CreateCollection(group(2), 2));
-        assertThat(store.list(group(2), ObjectId.MIN, ObjectId.MAX, 100)).isEmpty();
+        submit(
+                new Transaction.ResizeCollection(PG, 2, List.of()),
+                new Transaction.CreateCollection(pgCollection(2), 2));
+        assertThat(store.list(pgCollection(2), ObjectId.MIN, ObjectId.MAX, 100)).isEmpty();
         assertThat(store.list(PG, ObjectId.MIN, ObjectId.MAX, 100)).hasSize(2);
-        submit(new Transaction.ResizeCollection(PG, 0, List.of(group(2))));
+        submit(new Transaction.ResizeCollection(PG, 0, List.of(pgCollection(2))));
         restart();
         assertThat(store.list(PG, ObjectId.MIN, ObjectId.MAX, 100)).hasSize(2);
     }
 
     @Test
     void noTwoCollectionsCanHaveTheSameObject() {
-        assertRefused(new Transaction.CreateCollection(group(1), 1));
-        assertRefused(new Transaction.SplitCollection(PG, group(2)));
+        assertRefused(new Transaction.CreateCollection(pgCollection(1), 1));
+        assertRefused(new Transaction.SplitCollection(PG, pgCollection(2)));
         assertRefused(new Transaction.SplitCollection(PG, OTHER));
-        submit(new Transaction.SplitCollection(PG, group(1)));
+        submit(new Transaction.SplitCollection(PG, pgCollection(1)));
         assertRefused(new Transaction.Change(PG, new ObjectChange.Touch(object("o", 1))));
-        assertRefused(new Transaction.Change(group(1), new ObjectChange.Touch(object("o", 2))));
+        assertRefused(new Transaction.Change(pgCollection(1), new ObjectChange.Touch(object("o", 2))));
         assertRefused(
                 new Transaction.Change(PG, new ObjectChange.Touch(ObjectId.head(2, Bytes.EMPTY, Bytes.EMPTY, A, 0))));
         assertRefused(new Transaction.Change(PG, new ObjectChange.Clone(FOO, BAR)));
         assertRefused(new Transaction.ResizeCollection(PG, 0, List.of()));
-        assertRefused(new Transaction.ResizeCollection(PG, 1, List.of(group(1))));
+        assertRefused(new Transaction.ResizeCollection(PG, 1, List.of(pgCollection(1))));
         assertThat(store.exists(PG, object("o", 1))).isFalse();
     }
 

@@ -243,7 +243,7 @@ class RocksDamageTest {
         };
         check.run();
         commit(new Transaction().add(new Transaction.CreateCollection(CollectionId.META))); // fills the memtables
-        store.forgetCached();
+        store.dropCaches();
         check.run();
         restart();
         check.run();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
@@ -14,7 +14,7 @@ import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.extent.StoreOptions;
-import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.ColumnFamily;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -165,7 +165,7 @@ class RocksStoreTest extends ObjectStoreContract {
         assertThat(RocksStore.check(directory, _ -> {}).problems()).isZero();
         int[] count = {0};
         try (RocksDatabase db = StoreFiles.database(directory, SMALL)) {
-            db.each(Family.OMAP, new byte[0], new byte[] {-1}, (_, _) -> ++count[0] > 0);
+            db.each(ColumnFamily.OMAP, new byte[0], new byte[] {-1}, (_, _) -> ++count[0] > 0);
         }
         store = open();
         return count[0];
@@ -206,7 +206,7 @@ class RocksStoreTest extends ObjectStoreContract {
     }
 
     private static boolean isLent(Bytes bytes) {
-        return LentBuffer.view(bytes).isDirect();
+        return PooledBuffer.view(bytes).isDirect();
     }
 
     @Test

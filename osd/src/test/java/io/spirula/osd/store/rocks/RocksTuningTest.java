@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.osd.store.extent.StoreOptions;
-import io.spirula.osd.store.kv.Batch;
-import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.ColumnFamily;
+import io.spirula.osd.store.kv.KeyValueBatch;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,17 +19,17 @@ class RocksTuningTest {
         StoreOptions options = new StoreOptions(64L << 20, 1L << 20, 64L << 20, 16, Long.MAX_VALUE);
         RocksStore.create(directory);
         try (RocksDatabase db = StoreFiles.database(directory, options)) {
-            Batch batch = new Batch(32 << 20);
+            KeyValueBatch batch = new KeyValueBatch(32 << 20);
             for (int i = 0; i < 6000; i++) {
-                batch.put(Family.OMAP, key(i), Bytes.zeros(4096));
+                batch.put(ColumnFamily.OMAP, key(i), Bytes.zeros(4096));
             }
             db.write(batch);
             db.compact();
         }
         // A file that was once at level 0 keeps its whole index in the cache until the database is closed.
         try (RocksDatabase db = StoreFiles.database(directory, options)) {
-            assertThat(db.find(Family.OMAP, key(700))).hasSize(4096);
-            assertThat(db.findInMemory(Family.OMAP, key(700))).hasSize(4096);
+            assertThat(db.find(ColumnFamily.OMAP, key(700))).hasSize(4096);
+            assertThat(db.findInMemory(ColumnFamily.OMAP, key(700))).hasSize(4096);
         }
     }
 
@@ -39,14 +39,14 @@ class RocksTuningTest {
         try (RocksDatabase db = StoreFiles.database(directory, StoreOptions.DEFAULT)) {
             // Writes wait when all memtables are full, so the first flush has ended after these.
             for (int i = 0; i < 8; i++) {
-                Batch batch = new Batch(1 << 16);
-                batch.put(Family.OMAP, key(i), Bytes.EMPTY);
+                KeyValueBatch batch = new KeyValueBatch(1 << 16);
+                batch.put(ColumnFamily.OMAP, key(i), Bytes.EMPTY);
                 for (int object = 0; object < 2000; object++) {
-                    batch.deleteAll(Family.OMAP, object);
+                    batch.deleteAll(ColumnFamily.OMAP, object);
                 }
                 db.write(batch);
             }
-            assertThat(db.files(Family.OMAP)).isNotEmpty();
+            assertThat(db.files(ColumnFamily.OMAP)).isNotEmpty();
         }
     }
 
@@ -54,13 +54,13 @@ class RocksTuningTest {
     void theLogsOfPlacementGroupsAreCompressed(@TempDir Path directory) {
         RocksStore.create(directory);
         try (RocksDatabase db = StoreFiles.database(directory, StoreOptions.DEFAULT)) {
-            Batch batch = new Batch(1 << 20);
+            KeyValueBatch batch = new KeyValueBatch(1 << 20);
             for (int i = 0; i < 1000; i++) {
-                batch.put(Family.PGLOG, key(i), Bytes.zeros(400));
+                batch.put(ColumnFamily.PGLOG, key(i), Bytes.zeros(400));
             }
             db.write(batch);
             db.flush(true);
-            assertThat(db.files(Family.PGLOG).getFirst().size()).isLessThan(100_000);
+            assertThat(db.files(ColumnFamily.PGLOG).getFirst().size()).isLessThan(100_000);
         }
     }
 
@@ -72,18 +72,19 @@ class RocksTuningTest {
             db.limitCompactions(0, 1 << 20);
             db.startCompactions(_ -> {});
             for (int i = 0; i < 60; i++) {
-                Batch batch = new Batch(1 << 10);
-                batch.put(Family.OMAP, key(0), Bytes.of("v" + i));
-                batch.put(Family.OMAP, key(1), Bytes.of("v" + i));
+                KeyValueBatch batch = new KeyValueBatch(1 << 10);
+                batch.put(ColumnFamily.OMAP, key(0), Bytes.of("v" + i));
+                batch.put(ColumnFamily.OMAP, key(1), Bytes.of("v" + i));
                 db.write(batch);
                 db.flush(true);
             }
-            assertThatThrownBy(() -> db.compact(Family.OMAP, key(0), key(1))).hasMessageContaining("too little space");
-            assertThat(db.files(Family.OMAP)).hasSize(60);
+            assertThatThrownBy(() -> db.compact(ColumnFamily.OMAP, key(0), key(1)))
+                    .hasMessageContaining("too little space");
+            assertThat(db.files(ColumnFamily.OMAP)).hasSize(60);
 
             db.limitCompactions(1 << 30, 1 << 20);
 
-            new TestReactor().tickUntil(() -> db.files(Family.OMAP).size() == 1);
+            new TestReactor().tickUntil(() -> db.files(ColumnFamily.OMAP).size() == 1);
         }
     }
 

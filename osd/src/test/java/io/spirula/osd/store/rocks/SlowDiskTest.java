@@ -9,15 +9,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.types.ObjectId;
 import io.spirula.osd.queue.MeteredStore;
-import io.spirula.osd.queue.StoreLoad;
+import io.spirula.osd.queue.StoreInFlightBytes;
 import io.spirula.osd.store.CollectionId;
 import io.spirula.osd.store.ObjectChange;
 import io.spirula.osd.store.ObjectStore;
 import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.disk.BlockFile;
-import io.spirula.osd.store.extent.Devices;
 import io.spirula.osd.store.extent.ExtentStore;
+import io.spirula.osd.store.extent.StoreDevices;
 import io.spirula.osd.store.extent.StoreOptions;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -81,11 +81,11 @@ class SlowDiskTest {
     }
 
     private ExtentStore open() {
-        RocksDevices real = RocksDevices.open(temporary, OPTIONS, RocksDatabase.Mode.WRITE);
+        RocksDevices real = RocksDevices.open(temporary, OPTIONS, RocksDatabase.OpenMode.WRITE);
         BlockFile slow = new SlowFile(real.data());
-        Devices devices = (Devices) Proxy.newProxyInstance(
-                Devices.class.getClassLoader(),
-                new Class<?>[] {Devices.class},
+        StoreDevices devices = (StoreDevices) Proxy.newProxyInstance(
+                StoreDevices.class.getClassLoader(),
+                new Class<?>[] {StoreDevices.class},
                 (_, method, _) -> method.getName().equals("data") ? slow : method.invoke(real));
         return ExtentStore.open(devices, new StoreThreads(), OPTIONS, reactor, e -> {
             throw e;
@@ -251,8 +251,8 @@ class SlowDiskTest {
     }
 
     /** Returns a callback that adds the bytes of a successful read to {@code all}. */
-    private static ObjectStore.ReadDone addTo(List<Bytes> all) {
-        return new ObjectStore.ReadDone() {
+    private static ObjectStore.ReadCallback addTo(List<Bytes> all) {
+        return new ObjectStore.ReadCallback() {
             @Override
             public void done(Bytes data) {
                 all.add(data);
@@ -307,7 +307,7 @@ class SlowDiskTest {
         submit("small", new Transaction().add(PG, new ObjectChange.Write(SMALL, 0, pattern(1, 4096))));
         awaitCommitted("small");
         restart();
-        StoreLoad load = new StoreLoad();
+        StoreInFlightBytes load = new StoreInFlightBytes();
         ObjectStore metered = new MeteredStore(store, load, () -> 0);
         List<Bytes> data = new ArrayList<>();
         for (int i = 1; i <= 500; i++) {

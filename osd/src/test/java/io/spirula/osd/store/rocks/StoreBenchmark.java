@@ -130,7 +130,7 @@ final class StoreBenchmark {
 
     private void read(ObjectId object, long offset, long length) {
         inFlight++;
-        store.read(PG, object, offset, length, new ObjectStore.ReadDone() {
+        store.read(PG, object, offset, length, new ObjectStore.ReadCallback() {
             @Override
             public void done(Bytes data) {
                 inFlight--;

@@ -17,8 +17,8 @@ import io.spirula.osd.store.extent.ObjectKeys;
 import io.spirula.osd.store.extent.Onode;
 import io.spirula.osd.store.extent.StoreCheck;
 import io.spirula.osd.store.extent.StoreOptions;
-import io.spirula.osd.store.kv.Batch;
-import io.spirula.osd.store.kv.Family;
+import io.spirula.osd.store.kv.ColumnFamily;
+import io.spirula.osd.store.kv.KeyValueBatch;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,8 +60,8 @@ class StoreCheckTest {
         return problems;
     }
 
-    private void damage(Consumer<Batch> how) {
-        Batch batch = new Batch(1000);
+    private void damage(Consumer<KeyValueBatch> how) {
+        KeyValueBatch batch = new KeyValueBatch(1000);
         how.accept(batch);
         try (RocksDatabase db = StoreFiles.database(directory, OPTIONS)) {
             db.write(batch);
@@ -79,8 +79,8 @@ class StoreCheckTest {
     void pairsWithoutAnObjectAreFoundAndDeleted() {
         byte[] key = ByteBuffer.allocate(10).putLong(999).array();
         damage(batch -> {
-            batch.putChecked(Family.EXTENTS, key, Bytes.of("lost"));
-            batch.put(Family.OMAP, key, Bytes.of("lost"));
+            batch.putChecked(ColumnFamily.EXTENTS, key, Bytes.of("lost"));
+            batch.put(ColumnFamily.OMAP, key, Bytes.of("lost"));
         });
 
         assertThat(problems(RocksStore::check)).hasSize(2).allMatch(line -> line.contains("belongs to no object"));
@@ -94,13 +94,16 @@ class StoreCheckTest {
                 Onode onode = new Onode(1000 + 2 * (i * 37 % 90));
                 onode.hasOmap = true;
                 byte[] key = ObjectKeys.key(ShardPgId.NO_SHARD, ObjectStoreContract.object("o" + i, i));
-                batch.putChecked(Family.OBJECTS, key, onode.encode());
-                batch.put(Family.OMAP, ByteBuffer.allocate(10).putLong(1000 + i).array(), Bytes.EMPTY);
+                batch.putChecked(ColumnFamily.OBJECTS, key, onode.encode());
+                batch.put(
+                        ColumnFamily.OMAP,
+                        ByteBuffer.allocate(10).putLong(1000 + i).array(),
+                        Bytes.EMPTY);
             }
         });
 
         List<String> found = problems((path, report) -> {
-            try (RocksDevices devices = RocksDevices.open(path, OPTIONS, RocksDatabase.Mode.READ)) {
+            try (RocksDevices devices = RocksDevices.open(path, OPTIONS, RocksDatabase.OpenMode.READ)) {
                 return StoreCheck.run(devices, 1, report);
             }
         });
@@ -112,7 +115,7 @@ class StoreCheckTest {
 
     @Test
     void missingExtentsAreFoundAndTheirBlocksBecomeFree() {
-        damage(batch -> batch.deleteRange(Family.EXTENTS, new byte[0], ALL));
+        damage(batch -> batch.deleteRange(ColumnFamily.EXTENTS, new byte[0], ALL));
 
         assertThat(problems(RocksStore::check)).anyMatch(line -> line.contains("reference counts of region 0"));
         assertThat(problems(RocksStore::repair)).hasSize(4).allMatch(line -> line.contains("is missing"));
@@ -120,7 +123,7 @@ class StoreCheckTest {
 
     @Test
     void theBlocksOfADamagedRecordBecomeFree() {
-        damage(batch -> batch.put(Family.OBJECTS, ObjectKeys.key(ShardPgId.NO_SHARD, FOO), Bytes.of("nonsense")));
+        damage(batch -> batch.put(ColumnFamily.OBJECTS, ObjectKeys.key(ShardPgId.NO_SHARD, FOO), Bytes.of("nonsense")));
 
         assertThat(problems(RocksStore::check)).anyMatch(line -> line.contains("reference counts"));
         assertThat(problems(RocksStore::repair)).singleElement().asString().contains("checksum", "foo");
@@ -128,7 +131,7 @@ class StoreCheckTest {
 
     @Test
     void lostCountsEndTheStoreUntilTheyAreCountedAnew() {
-        damage(batch -> batch.deleteRange(Family.SPACE, new byte[] {'p'}, new byte[] {'q'}));
+        damage(batch -> batch.deleteRange(ColumnFamily.SPACE, new byte[] {'p'}, new byte[] {'q'}));
         List<StoreException> failures = new ArrayList<>();
         TestReactor reactor = new TestReactor();
         ExtentStore store = RocksStore.open(directory, OPTIONS, reactor, failures::add);

@@ -105,7 +105,7 @@ class StoreLayoutsTest {
         assertThat(directory.resolve("db")).doesNotExist();
         try (ExtentStore store = open(directory)) {
             assertThat(store.usage().totalBytes()).isEqualTo(32 << 20);
-            assertThat(store.usage().databaseRoomBytes())
+            assertThat(store.usage().databaseAvailableBytes())
                     .isBetween(1L, Files.getFileStore(temporary).getTotalSpace() / 2);
             assertThat(ObjectStoreContract.read(store, reactor, PG, FOO, 4096, 0))
                     .isEqualTo(DATA.slice(4096, 295_904));

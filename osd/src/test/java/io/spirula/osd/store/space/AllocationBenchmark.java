@@ -1,9 +1,9 @@
 package io.spirula.osd.store.space;
 
 import io.spirula.osd.store.disk.BlockFile;
-import io.spirula.osd.store.kv.Batch;
+import io.spirula.osd.store.kv.KeyValueBatch;
 import io.spirula.osd.store.kv.KeyValueDatabase;
-import io.spirula.osd.store.kv.ReactorReads;
+import io.spirula.osd.store.kv.NonBlockingDatabaseReader;
 import io.spirula.osd.store.simulated.SimulatedDatabase;
 import java.util.Collections;
 import java.util.Random;
@@ -31,16 +31,17 @@ final class AllocationBenchmark {
 
     /** Stores the summaries of all regions, and the pages of those that the allocations reach. */
     private static KeyValueDatabase aged(long deviceBytes) {
-        CountPage page = CountPage.FREE.plus(32, CountPage.BLOCKS, 1);
-        for (int block = 40; block < CountPage.BLOCKS; block += 20) {
+        RefcountPage page = RefcountPage.FREE.plus(32, RefcountPage.BLOCKS, 1);
+        for (int block = 40; block < RefcountPage.BLOCKS; block += 20) {
             page = page.plus(block, block + 1, -1);
         }
-        SpaceRecords.Region summary = SpaceRecords.summarize(Collections.nCopies(REGION_PAGES, page), false);
-        Batch batch = new Batch(1 << 20);
-        for (int region = 0; region < deviceBytes / BlockFile.BLOCK / CountPage.BLOCKS / REGION_PAGES; region++) {
-            SpaceRecords.put(region, summary, batch);
+        AllocatorRecords.RegionSummary summary =
+                AllocatorRecords.summarize(Collections.nCopies(REGION_PAGES, page), false);
+        KeyValueBatch batch = new KeyValueBatch(1 << 20);
+        for (int region = 0; region < deviceBytes / BlockFile.BLOCK / RefcountPage.BLOCKS / REGION_PAGES; region++) {
+            AllocatorRecords.put(region, summary, batch);
             for (int i = 0; region < 40 && i < REGION_PAGES; i++) {
-                SpaceRecords.put((long) region * REGION_PAGES + i, page, batch);
+                AllocatorRecords.put((long) region * REGION_PAGES + i, page, batch);
             }
         }
         SimulatedDatabase db = new SimulatedDatabase(new Random(1), () -> false, () -> false);
@@ -49,13 +50,13 @@ final class AllocationBenchmark {
     }
 
     private static long nanosPerAllocation(long deviceBytes, int blocks) {
-        BlockSpace space = BlockSpace.open(
-                new ReactorReads(aged(deviceBytes)), deviceBytes / BlockFile.BLOCK, REGION_PAGES, 4 << 20);
-        Batch batch = new Batch(1 << 20);
+        BlockAllocator space = BlockAllocator.open(
+                new NonBlockingDatabaseReader(aged(deviceBytes)), deviceBytes / BlockFile.BLOCK, REGION_PAGES, 4 << 20);
+        KeyValueBatch batch = new KeyValueBatch(1 << 20);
         int count = 60_000 / blocks;
         long began = System.nanoTime();
         for (int i = 1; i <= count; i++) {
-            SpaceChanges changes = space.begin();
+            AllocatorTransaction changes = space.begin();
             changes.allocateAll(blocks);
             changes.commit(batch, i);
             batch.clear();

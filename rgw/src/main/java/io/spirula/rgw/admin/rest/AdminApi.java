@@ -17,11 +17,11 @@ import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.usage.UsageFilter;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.SyncStatus;
-import io.spirula.rgw.zone.ZoneStore;
+import io.spirula.rgw.zone.ZoneConfigStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -53,21 +53,21 @@ public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
         List<String> parts = new ArrayList<>(Arrays.asList(path.split("/")));
         parts.removeIf(String::isEmpty);
         CompletableFuture<Response> answer =
-                Failures.attempt(() -> run(AdminCall.of(gateway, users, user, request), parts));
+                FutureFailures.attempt(() -> run(AdminApiRequest.of(gateway, users, user, request), parts));
         return answer.exceptionally(error -> {
-            Throwable cause = Failures.cause(error);
+            Throwable cause = FutureFailures.cause(error);
             throw cause instanceof AdminException refused
                     ? new S3Exception(refused.error().s3(), String.valueOf(refused.getMessage()))
                     : new CompletionException(cause);
         });
     }
 
-    private static CompletableFuture<Response> run(AdminCall call, List<String> path) {
+    private static CompletableFuture<Response> run(AdminApiRequest call, List<String> path) {
         return switch (path.isEmpty() ? "" : path.getFirst()) {
             case "user" -> new UserApi(call.needing("users")).run();
             case "account" -> account(call.needing("accounts"));
             case "bucket" -> new BucketApi(call.needing("buckets")).run();
-            case "ratelimit" -> new LimitApi(call.needing("ratelimit")).rateLimit();
+            case "ratelimit" -> new QuotaAndRateLimitApi(call.needing("ratelimit")).rateLimit();
             case "usage" -> usage(call.needing("usage"));
             case "metadata" -> metadata(call.needing("metadata"), path);
             case "info" -> info(call.needing("info"));
@@ -77,7 +77,7 @@ public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
     }
 
     /** Handles {@code GET /admin/info}: returns the cluster's fsid, which Rook checks. Ceph: rgw_rest_info.cc. */
-    private static CompletableFuture<Response> info(AdminCall call) {
+    private static CompletableFuture<Response> info(AdminApiRequest call) {
         requireGet(call);
         Optional<Uuid> cluster = call.gateway().store().cluster();
         Formatter out = call.formatter().openObject("dummy").openObject("info").openArray("storage_backends");
@@ -88,17 +88,17 @@ public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
                 call.respond(out.close().close().close().close()));
     }
 
-    private static CompletableFuture<Response> zone(AdminCall call, boolean wantsStatus) {
+    private static CompletableFuture<Response> zone(AdminApiRequest call, boolean wantsStatus) {
         requireGet(call);
-        ZoneStore store = new ZoneStore(call.gateway().store().table(ObjectGateway.ROOT));
+        ZoneConfigStore store = new ZoneConfigStore(call.gateway().store().table(ObjectGateway.ROOT));
         Formatter out = call.formatter();
         return store.membership().thenCompose(membership -> {
             if (wantsStatus) {
-                return store.find(ZoneStore.STATUS, SyncStatus.class)
+                return store.find(ZoneConfigStore.STATUS, SyncStatus.class)
                         .thenApply(status -> call.respond(SyncStatusDocument.write(out, membership, status)));
             }
             // The capability to read the zone must not give away the key of a system user.
-            RealmMembership.Self self = new RealmMembership.Self(
+            RealmMembership.ZoneIdentity self = new RealmMembership.ZoneIdentity(
                     membership.self().id(), membership.self().accessKey(), "");
             ZoneDocument.zone(out, call.gateway().placement(), membership.period(), self);
             return CompletableFuture.completedFuture(call.respond(out));
@@ -109,23 +109,23 @@ public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
         return S3Error.METHOD_NOT_ALLOWED.exception();
     }
 
-    private static CompletableFuture<Response> account(AdminCall call) {
+    private static CompletableFuture<Response> account(AdminApiRequest call) {
         AccountAdmin accounts = new AccountAdmin(call.gateway());
         AdminParameters parameters = call.parameters();
         Function<User, Response> show = account -> call.respond(AccountAdmin.write(account, call.formatter()));
         return switch (call.request().method()) {
             case "POST" -> accounts.create(parameters).thenApply(show);
             case "GET" -> accounts.find(parameters).thenApply(show);
-            case "DELETE" -> accounts.remove(parameters).thenApply(AdminCall::done);
+            case "DELETE" -> accounts.remove(parameters).thenApply(AdminApiRequest::done);
             default -> throw notAllowed();
         };
     }
 
-    private static void requireGet(AdminCall call) {
+    private static void requireGet(AdminApiRequest call) {
         S3Error.METHOD_NOT_ALLOWED.throwUnless(call.request().method().equals("GET"));
     }
 
-    private static CompletableFuture<Response> usage(AdminCall call) {
+    private static CompletableFuture<Response> usage(AdminApiRequest call) {
         AdminParameters parameters = call.parameters();
         UsageFilter filter;
         try {
@@ -137,7 +137,7 @@ public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
             if (filter.equals(UsageFilter.ALL) && !parameters.isOn("remove-all")) {
                 throw S3Error.INVALID_ARGUMENT.exception("Removing all usage needs remove-all=true.");
             }
-            return call.gateway().usageLog().trim(filter).thenApply(AdminCall::done);
+            return call.gateway().usageLog().trim(filter).thenApply(AdminApiRequest::done);
         }
         requireGet(call);
         UsageDocument document = new UsageDocument(
@@ -149,7 +149,7 @@ public record AdminApi(ObjectGateway gateway, UserAdmin users, String entry) {
         return document.write(call.gateway().usageLog(), out).thenApply(x -> call.respond(out));
     }
 
-    private static CompletableFuture<Response> metadata(AdminCall call, List<String> path) {
+    private static CompletableFuture<Response> metadata(AdminApiRequest call, List<String> path) {
         requireGet(call);
         MetadataAdmin metadata = new MetadataAdmin(call.gateway());
         Formatter out = call.formatter();

@@ -9,20 +9,20 @@ import io.spirula.rgw.message.S3Error;
 import java.util.concurrent.CompletableFuture;
 
 /** Handles {@code /admin/bucket}: bucket statistics, linking, quotas and removal. */
-record BucketApi(AdminCall call) {
+record BucketApi(AdminApiRequest call) {
     CompletableFuture<Response> run() {
         S3Error.NOT_IMPLEMENTED.throwIf(call.has("policy"));
         return switch (call.request().method()) {
             case "GET" -> call.parameters().text("bucket").isEmpty() ? list() : show();
             case "PUT" ->
                 call.has("quota")
-                        ? new LimitApi(call).changeBucketQuota()
-                        : call.buckets().link(call.parameters()).thenApply(AdminCall::done);
-            case "POST" -> call.buckets().unlink(call.parameters()).thenApply(AdminCall::done);
+                        ? new QuotaAndRateLimitApi(call).changeBucketQuota()
+                        : call.buckets().link(call.parameters()).thenApply(AdminApiRequest::done);
+            case "POST" -> call.buckets().unlink(call.parameters()).thenApply(AdminApiRequest::done);
             case "DELETE" ->
                 call.has("object")
-                        ? call.buckets().removeObject(call.parameters()).thenApply(AdminCall::done)
-                        : call.buckets().remove(call.parameters()).thenApply(AdminCall::done);
+                        ? call.buckets().removeObject(call.parameters()).thenApply(AdminApiRequest::done)
+                        : call.buckets().remove(call.parameters()).thenApply(AdminApiRequest::done);
             default -> throw AdminApi.notAllowed();
         };
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Handles {@code /admin/user}: users and their keys, subusers, capabilities and quotas. */
-record UserApi(AdminCall call) {
+record UserApi(AdminApiRequest call) {
     CompletableFuture<Response> run() {
         UserAdmin users = call.users();
         AdminParameters parameters = call.parameters();
@@ -27,17 +27,17 @@ record UserApi(AdminCall call) {
             checkFlags();
         }
         return switch (call.request().method() + " " + part) {
-            case "GET quota" -> new LimitApi(call).userQuota();
-            case "PUT quota" -> new LimitApi(call).changeUserQuota();
+            case "GET quota" -> new QuotaAndRateLimitApi(call).userQuota();
+            case "PUT quota" -> new QuotaAndRateLimitApi(call).changeUserQuota();
             case "GET " -> call.has("list") ? list() : info();
             case "PUT " -> users.create(call.withGeneratedKey().parameters()).thenApply(user -> document(user, null));
             case "POST " -> users.modify(parameters).thenApply(user -> document(user, null));
-            case "DELETE " -> users.remove(parameters).thenApply(AdminCall::done);
+            case "DELETE " -> users.remove(parameters).thenApply(AdminApiRequest::done);
             case "PUT key" -> users.addKey(call.withGeneratedKey().parameters()).thenApply(user -> part(user, part));
-            case "DELETE key" -> users.removeKey(parameters).thenApply(AdminCall::done);
+            case "DELETE key" -> users.removeKey(parameters).thenApply(AdminApiRequest::done);
             case "PUT subuser" -> users.subusers().create(parameters).thenApply(user -> part(user, part));
             case "POST subuser" -> users.subusers().modify(parameters).thenApply(user -> part(user, part));
-            case "DELETE subuser" -> users.subusers().remove(parameters).thenApply(AdminCall::done);
+            case "DELETE subuser" -> users.subusers().remove(parameters).thenApply(AdminApiRequest::done);
             case "PUT caps" -> users.changeCapabilities(parameters, true).thenApply(user -> part(user, part));
             case "DELETE caps" -> users.changeCapabilities(parameters, false).thenApply(user -> part(user, part));
             default -> throw AdminApi.notAllowed();

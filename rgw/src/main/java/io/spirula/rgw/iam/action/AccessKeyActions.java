@@ -19,7 +19,7 @@ final class AccessKeyActions {
 
     private AccessKeyActions() {}
 
-    static void addTo(Map<String, AwsQueryProtocol.Action> actions) {
+    static void addTo(Map<String, AwsQueryProtocol.ActionHandler> actions) {
         actions.put("CreateAccessKey", AccessKeyActions::create);
         actions.put("UpdateAccessKey", AccessKeyActions::update);
         actions.put("DeleteAccessKey", AccessKeyActions::delete);
@@ -41,7 +41,7 @@ final class AccessKeyActions {
         return UserActions.find(request, Action.CREATE_ACCESS_KEY)
                 .thenCompose(user -> request.users().update(user.id(), before -> {
                     requireNoGain(request, before);
-                    AccountRegistry.Limit.ACCESS_KEYS_PER_USER.requireMore(
+                    AccountRegistry.EntityLimit.ACCESS_KEYS_PER_USER.requireMore(
                             account, before.keys().size());
                     return before.withKey(key).withSetting(CREATED + key.accessKey(), now);
                 }))

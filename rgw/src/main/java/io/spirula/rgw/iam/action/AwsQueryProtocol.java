@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 public final class AwsQueryProtocol implements S3Operation {
     /** An operation of IAM or STS. */
     @FunctionalInterface
-    interface Action {
+    interface ActionHandler {
         CompletableFuture<Response> run(IamRequest request);
     }
 
     private static final int MAX_PARAMETERS = 2000;
 
-    private final Map<String, Action> actions = new HashMap<>();
+    private final Map<String, ActionHandler> actions = new HashMap<>();
 
     private final BiFunction<RequestContext, QueryParameters, CompletableFuture<Response>> others;
 
@@ -58,7 +58,7 @@ public final class AwsQueryProtocol implements S3Operation {
                     request.caller().isUserSession(), "Credentials from GetSessionToken cannot use IAM.");
             return action.run(request);
         });
-        Map<String, Action> sts = new TreeMap<>();
+        Map<String, ActionHandler> sts = new TreeMap<>();
         StsActions.addTo(sts);
         sts.forEach((name, action) -> actions.put(name, request -> {
             GatewayApi.STS.require(apis);
@@ -81,7 +81,7 @@ public final class AwsQueryProtocol implements S3Operation {
                 throw S3Error.INVALID_ARGUMENT.exception("A form has up to " + MAX_PARAMETERS + " parameters.");
             }
             QueryParameters form = new QueryParameters(text);
-            Action action = actions.get(form.get("Action", ""));
+            ActionHandler action = actions.get(form.get("Action", ""));
             AuthType type = call.sender().type();
             S3Error.ACCESS_DENIED.throwIf(
                     action != null && (type == AuthType.HEADER_V2 || type == AuthType.QUERY_V2),

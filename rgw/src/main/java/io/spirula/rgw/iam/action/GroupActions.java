@@ -23,7 +23,7 @@ final class GroupActions {
 
     private GroupActions() {}
 
-    static void addTo(Map<String, AwsQueryProtocol.Action> actions) {
+    static void addTo(Map<String, AwsQueryProtocol.ActionHandler> actions) {
         actions.put("CreateGroup", GroupActions::create);
         actions.put("GetGroup", GroupActions::get);
         actions.put("UpdateGroup", GroupActions::update);
@@ -64,7 +64,7 @@ final class GroupActions {
         return request.groups()
                 .list(account.id(), IamGroup::id)
                 .thenCompose(groups -> {
-                    AccountRegistry.Limit.GROUPS.requireMore(account, groups.size());
+                    AccountRegistry.EntityLimit.GROUPS.requireMore(account, groups.size());
                     return request.groups().create(group);
                 })
                 .thenApply(created -> request.answer("Group", created, GroupActions::write));

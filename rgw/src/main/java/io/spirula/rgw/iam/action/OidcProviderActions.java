@@ -19,7 +19,7 @@ final class OidcProviderActions {
 
     private OidcProviderActions() {}
 
-    static void addTo(Map<String, AwsQueryProtocol.Action> actions) {
+    static void addTo(Map<String, AwsQueryProtocol.ActionHandler> actions) {
         actions.put("CreateOpenIDConnectProvider", OidcProviderActions::create);
         actions.put("GetOpenIDConnectProvider", OidcProviderActions::get);
         actions.put("ListOpenIDConnectProviders", OidcProviderActions::list);

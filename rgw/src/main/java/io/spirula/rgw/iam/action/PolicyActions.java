@@ -18,24 +18,24 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The operations on the policies of users, groups and roles. They are the same for all three. */
-record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFuture<Holder>> finder) {
+record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFuture<PolicyOwner>> finder) {
     private static final int MAX_NAME = 128;
 
     /** The policies of one user, group or role, and a function that updates them. */
-    private record Holder(
-            IdentityPolicies policies, @Nullable String tenant, Update update) {}
+    private record PolicyOwner(
+            IdentityPolicies policies, @Nullable String tenant, PolicyUpdater update) {}
 
-    private interface Update {
+    private interface PolicyUpdater {
         CompletableFuture<?> apply(UnaryOperator<IdentityPolicies> edit);
     }
 
-    static void addTo(Map<String, AwsQueryProtocol.Action> actions) {
+    static void addTo(Map<String, AwsQueryProtocol.ActionHandler> actions) {
         new PolicyActions("User", PolicyActions::user).add(actions);
         new PolicyActions("Group", PolicyActions::group).add(actions);
         new PolicyActions("Role", PolicyActions::role).add(actions);
     }
 
-    private void add(Map<String, AwsQueryProtocol.Action> actions) {
+    private void add(Map<String, AwsQueryProtocol.ActionHandler> actions) {
         actions.put("Put" + kind + "Policy", this::put);
         actions.put("Get" + kind + "Policy", this::get);
         actions.put("List" + kind + "Policies", this::list);
@@ -45,17 +45,17 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
         actions.put("ListAttached" + kind + "Policies", this::listAttached);
     }
 
-    private CompletableFuture<Holder> find(IamRequest request) {
+    private CompletableFuture<PolicyOwner> find(IamRequest request) {
         return finder.apply(request, Action.named("iam:" + request.required("Action")));
     }
 
     /** Finds a user by its name in the sender's account, or by its ID if the sender belongs to none. */
-    private static CompletableFuture<Holder> user(IamRequest request, Action action) {
+    private static CompletableFuture<PolicyOwner> user(IamRequest request, Action action) {
         String name = request.required("UserName");
         CompletableFuture<User> found = request.caller().identity().account() == null
                 ? request.users().find(name).thenApply(user -> UserActions.authorized(request, user, action))
                 : UserActions.find(request, action);
-        return found.thenApply(user -> new Holder(
+        return found.thenApply(user -> new PolicyOwner(
                 IdentityPolicies.of(user),
                 user.account() == null ? user.tenant() : null,
                 edit -> request.users()
@@ -65,18 +65,18 @@ record PolicyActions(String kind, BiFunction<IamRequest, Action, CompletableFutu
                                         edit.apply(IdentityPolicies.of(before)).storedIn(before))));
     }
 
-    private static CompletableFuture<Holder> group(IamRequest request, Action action) {
+    private static CompletableFuture<PolicyOwner> group(IamRequest request, Action action) {
         return GroupActions.find(request, action)
-                .thenApply(group -> new Holder(
+                .thenApply(group -> new PolicyOwner(
                         group.policies(),
                         null,
                         edit -> request.groups()
                                 .update(group.id(), before -> before.withPolicies(edit.apply(before.policies())))));
     }
 
-    private static CompletableFuture<Holder> role(IamRequest request, Action action) {
+    private static CompletableFuture<PolicyOwner> role(IamRequest request, Action action) {
         return RoleActions.find(request, action)
-                .thenApply(role -> new Holder(
+                .thenApply(role -> new PolicyOwner(
                         role.policies(),
                         role.account() == null ? role.tenant() : null,
                         edit -> request.roles()

@@ -35,7 +35,7 @@ final class RoleActions {
 
     private RoleActions() {}
 
-    static void addTo(Map<String, AwsQueryProtocol.Action> actions) {
+    static void addTo(Map<String, AwsQueryProtocol.ActionHandler> actions) {
         actions.put("CreateRole", RoleActions::create);
         actions.put(
                 "GetRole",
@@ -125,7 +125,7 @@ final class RoleActions {
                 .thenCompose(roles -> {
                     User owner = request.caller().owner();
                     if (owner != null && owner.isAccount()) {
-                        AccountRegistry.Limit.ROLES.requireMore(owner, roles.size());
+                        AccountRegistry.EntityLimit.ROLES.requireMore(owner, roles.size());
                     } else {
                         S3Error.LIMIT_EXCEEDED.throwIf(roles.size() >= MAX_OF_TENANT);
                     }

@@ -37,7 +37,7 @@ final class StsActions {
 
     private StsActions() {}
 
-    static void addTo(Map<String, AwsQueryProtocol.Action> actions) {
+    static void addTo(Map<String, AwsQueryProtocol.ActionHandler> actions) {
         actions.put("AssumeRole", StsActions::assumeRole);
         actions.put("GetSessionToken", StsActions::sessionToken);
         actions.put("GetCallerIdentity", StsActions::callerIdentity);
@@ -82,18 +82,18 @@ final class StsActions {
 
     /** Returns whether the sender may assume a role, with these tags. */
     private static boolean isTrusted(IamRequest request, Role role, SortedMap<String, String> tags) {
-        ConditionContext facts = ConditionContextBuilder.of(request.call());
-        facts.add("sts:RoleSessionName", request.get("RoleSessionName", ""));
-        facts.add("sts:ExternalId", request.find("ExternalId"));
-        tags.forEach((key, value) -> facts.add("aws:RequestTag/" + key, value).add("aws:TagKeys", key));
+        ConditionContext context = ConditionContextBuilder.of(request.call());
+        context.add("sts:RoleSessionName", request.get("RoleSessionName", ""));
+        context.add("sts:ExternalId", request.find("ExternalId"));
+        tags.forEach((key, value) -> context.add("aws:RequestTag/" + key, value).add("aws:TagKeys", key));
         role.tags()
                 .forEach((key, value) ->
-                        facts.add("aws:ResourceTag/" + key, value).add("iam:ResourceTag/" + key, value));
+                        context.add("aws:ResourceTag/" + key, value).add("iam:ResourceTag/" + key, value));
         PolicyDocument trust = PolicyDocument.ofRole(role.trustPolicy());
         List<Action> needed =
                 tags.isEmpty() ? List.of(Action.ASSUME_ROLE) : List.of(Action.ASSUME_ROLE, Action.TAG_SESSION);
         return needed.stream()
-                .allMatch(action -> request.caller().requester().isTrusted(trust, action, role.arn(), facts));
+                .allMatch(action -> request.caller().requester().isTrusted(trust, action, role.arn(), context));
     }
 
     /** Returns the policies that limit the session, which the parameters Policy and PolicyArns contain. */
@@ -120,8 +120,8 @@ final class StsActions {
             throw S3Error.ACCESS_DENIED.exception("Cannot call GetSessionToken with session credentials");
         }
         // As on Amazon's STS, no policy needs to allow it: the session has no more rights than its user.
-        ConditionContext facts = ConditionContextBuilder.of(request.call());
-        if (request.caller().requester().decide(Action.GET_SESSION_TOKEN, UserActions.arn(user), facts)
+        ConditionContext context = ConditionContextBuilder.of(request.call());
+        if (request.caller().requester().decide(Action.GET_SESSION_TOKEN, UserActions.arn(user), context)
                 == PolicyDecision.DENY) {
             throw S3Error.ACCESS_DENIED.exception();
         }

@@ -22,7 +22,7 @@ final class UserActions {
 
     private UserActions() {}
 
-    static void addTo(Map<String, AwsQueryProtocol.Action> actions) {
+    static void addTo(Map<String, AwsQueryProtocol.ActionHandler> actions) {
         actions.put("CreateUser", UserActions::create);
         actions.put(
                 "GetUser",
@@ -100,7 +100,7 @@ final class UserActions {
                 draft, account.id(), path, request.gateway().clock().now());
         return visible(request)
                 .thenCompose(users -> {
-                    AccountRegistry.Limit.USERS.requireMore(account, users.size());
+                    AccountRegistry.EntityLimit.USERS.requireMore(account, users.size());
                     return request.users().replace(null, user);
                 })
                 .thenApply(created -> {
@@ -157,13 +157,13 @@ final class UserActions {
                             xml.start("SummaryMap");
                             entry(xml, "Users", users.size());
                             entry(xml, "Groups", groups.size());
-                            entry(xml, "UsersQuota", AccountRegistry.Limit.USERS.of(account));
-                            entry(xml, "GroupsQuota", AccountRegistry.Limit.GROUPS.of(account));
-                            entry(xml, "RolesQuota", AccountRegistry.Limit.ROLES.of(account));
+                            entry(xml, "UsersQuota", AccountRegistry.EntityLimit.USERS.of(account));
+                            entry(xml, "GroupsQuota", AccountRegistry.EntityLimit.GROUPS.of(account));
+                            entry(xml, "RolesQuota", AccountRegistry.EntityLimit.ROLES.of(account));
                             entry(
                                     xml,
                                     "AccessKeysPerUserQuota",
-                                    AccountRegistry.Limit.ACCESS_KEYS_PER_USER.of(account));
+                                    AccountRegistry.EntityLimit.ACCESS_KEYS_PER_USER.of(account));
                             xml.end("SummaryMap");
                         }));
     }

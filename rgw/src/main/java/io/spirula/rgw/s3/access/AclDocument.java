@@ -2,7 +2,7 @@ package io.spirula.rgw.s3.access;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.UserRegistry;
-import io.spirula.rgw.message.Enums;
+import io.spirula.rgw.message.EnumLookup;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
@@ -79,7 +79,7 @@ final class AclDocument {
         if (grantee == null || permission == null) {
             throw S3Error.MALFORMED_ACL.exception("A grant needs the elements Grantee and Permission.");
         }
-        Permission known = Enums.find(Permission.values(), Permission::name, permission);
+        Permission known = EnumLookup.find(Permission.values(), Permission::name, permission);
         return new Grant(
                 grantee(grantee), S3Error.MALFORMED_ACL.throwIfNull(known, "There is no permission %s.", permission));
     }

@@ -12,7 +12,7 @@ import io.spirula.rgw.policy.Arn;
 import io.spirula.rgw.policy.BucketAccessSettings;
 import io.spirula.rgw.policy.Grant;
 import io.spirula.rgw.policy.Grantee;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -72,7 +72,7 @@ public final class RequestedAcl {
 
     /** Replaces e-mail addresses by users. Fails if a user does not exist. */
     private static CompletableFuture<List<Grant>> resolve(UserRegistry users, List<Grant> grants) {
-        return Loop.map(
+        return AsyncLoop.map(
                 grants,
                 grant -> resolve(users, grant.grantee()).thenApply(found -> new Grant(found, grant.permission())));
     }

@@ -43,9 +43,12 @@ public final class CreateBucket implements S3Operation {
         S3Error.NOT_IMPLEMENTED.throwUnless(
                 call.headers().get("x-amz-bucket-namespace", "global").equals("global"), "Buckets have one namespace.");
         return call.document().thenCompose(body -> {
-            XmlElement wishes = body.isEmpty() ? null : RequestXmlSchema.parse(body, "CreateBucketConfiguration");
-            String tags = wishes == null ? null : BucketTagging.ofNewBucket(wishes);
-            String region = wishes == null ? "" : Objects.requireNonNullElse(wishes.value("LocationConstraint"), "");
+            XmlElement configuration =
+                    body.isEmpty() ? null : RequestXmlSchema.parse(body, "CreateBucketConfiguration");
+            String tags = configuration == null ? null : BucketTagging.ofNewBucket(configuration);
+            String region = configuration == null
+                    ? ""
+                    : Objects.requireNonNullElse(configuration.value("LocationConstraint"), "");
             return RequestedAcl.ofNewBucket(call, user).thenCompose(acl -> {
                 Bucket draft = draft(call, acl).withDocument(BucketTagging.DOCUMENT.name(), tags);
                 checkSettings(call, draft);

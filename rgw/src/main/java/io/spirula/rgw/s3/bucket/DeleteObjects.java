@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3.bucket;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.gateway.BucketObjects.Deleted;
+import io.spirula.rgw.gateway.BucketObjects.DeleteResult;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
@@ -14,8 +14,8 @@ import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.s3.logging.AccessLog;
 import io.spirula.rgw.s3.logging.LogObjectWriter;
 import io.spirula.rgw.s3.object.DeleteObject;
-import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.ErrorDocument;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
@@ -32,16 +32,16 @@ public final class DeleteObjects implements S3Operation {
     public static final int PARALLEL_KEYS = 16;
 
     /** An object that the request names, and its deletion. */
-    private static final class Item {
+    private static final class ObjectDeletion {
         final XmlElement object;
         final String key;
 
         @Nullable
-        Deleted deleted;
+        DeleteResult deleted;
 
         S3Error error = S3Error.INTERNAL_ERROR;
 
-        Item(XmlElement object) {
+        ObjectDeletion(XmlElement object) {
             this.object = object;
             key = object.path("Key").text();
         }
@@ -56,16 +56,17 @@ public final class DeleteObjects implements S3Operation {
                 throw XmlElement.malformed("A request must name 1 to " + MAX + " objects.");
             }
             boolean quiet = "true".equalsIgnoreCase(request.value("Quiet"));
-            List<Item> items = objects.stream().map(Item::new).toList();
+            List<ObjectDeletion> items =
+                    objects.stream().map(ObjectDeletion::new).toList();
             // The deletions of one key depend on each other, so they keep their order.
-            Map<String, List<Item>> byKey = new LinkedHashMap<>();
+            Map<String, List<ObjectDeletion>> byKey = new LinkedHashMap<>();
             items.forEach(item ->
                     byKey.computeIfAbsent(item.key, key -> new ArrayList<>()).add(item));
             // Each object is a step of its own, because even a refusal costs the evaluation of policies.
-            return Loop.each(
+            return AsyncLoop.each(
                             byKey.values(),
                             PARALLEL_KEYS,
-                            ofKey -> Loop.each(
+                            ofKey -> AsyncLoop.each(
                                     ofKey,
                                     item -> call.pace()
                                             .call(0, CompletableFuture::allOf)
@@ -75,10 +76,10 @@ public final class DeleteObjects implements S3Operation {
         });
     }
 
-    private static CompletableFuture<Item> attempt(RequestContext call, Item item) {
+    private static CompletableFuture<ObjectDeletion> attempt(RequestContext call, ObjectDeletion item) {
         return delete(call, item).handle((deleted, error) -> {
             item.deleted = deleted;
-            if (error != null && Failures.cause(error) instanceof S3Exception refusal) {
+            if (error != null && FutureFailures.cause(error) instanceof S3Exception refusal) {
                 item.error = refusal.error();
                 if (item.error == S3Error.ACCESS_DENIED) {
                     call.gateway().denials().add(call.sender().user(), call.request(), "delete " + item.key);
@@ -88,7 +89,7 @@ public final class DeleteObjects implements S3Operation {
         });
     }
 
-    private static CompletableFuture<Deleted> delete(RequestContext call, Item item) {
+    private static CompletableFuture<DeleteResult> delete(RequestContext call, ObjectDeletion item) {
         XmlElement object = item.object;
         try {
             S3Error.USER_KEY_MUST_BE_SPECIFIED.throwIf(item.key.isEmpty());
@@ -107,15 +108,15 @@ public final class DeleteObjects implements S3Operation {
         }
     }
 
-    private static Headers headers(Deleted deleted) {
+    private static Headers headers(DeleteResult deleted) {
         ObjectVersion marker = deleted.marker();
         return marker == null ? new Headers() : new Headers().set("x-amz-version-id", marker.id());
     }
 
-    private static void write(XmlWriter xml, Item item, boolean quiet) {
+    private static void write(XmlWriter xml, ObjectDeletion item, boolean quiet) {
         String given = item.object.value("VersionId");
         String version = given == null ? null : ErrorDocument.brief(given);
-        Deleted deleted = item.deleted;
+        DeleteResult deleted = item.deleted;
         if (deleted == null) {
             xml.start("Error").text("Key", ErrorDocument.brief(item.key));
             if (version != null) {

@@ -7,7 +7,7 @@ import io.spirula.rgw.operation.NumberParser;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,14 +41,15 @@ public final class ListBuckets implements S3Operation {
             xml.start("Buckets");
             List<List<String>> batches =
                     page.stream().gather(Gatherers.windowFixed(BATCH)).toList();
-            return Loop.each(batches, batch -> write(xml, call, user, batch)).thenApply(x -> {
-                xml.end("Buckets");
-                xml.optional("Prefix", prefix);
-                if (more) {
-                    xml.text("ContinuationToken", page.getLast());
-                }
-                return XmlResponses.xml(xml.end("ListAllMyBucketsResult"));
-            });
+            return AsyncLoop.each(batches, batch -> write(xml, call, user, batch))
+                    .thenApply(x -> {
+                        xml.end("Buckets");
+                        xml.optional("Prefix", prefix);
+                        if (more) {
+                            xml.text("ContinuationToken", page.getLast());
+                        }
+                        return XmlResponses.xml(xml.end("ListAllMyBucketsResult"));
+                    });
         });
     }
 

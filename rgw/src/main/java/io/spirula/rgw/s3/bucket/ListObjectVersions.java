@@ -28,7 +28,7 @@ public final class ListObjectVersions implements S3Operation {
         if (!versionMarker.isEmpty() && keyMarker.isEmpty()) {
             throw S3Exception.ofArgument("version-id-marker", "A version id marker needs a key marker.");
         }
-        ObjectListing.Range range = new ObjectListing.Range(
+        ObjectListing.Query range = new ObjectListing.Query(
                 Bytes.of(prefix),
                 Bytes.of(delimiter),
                 Bytes.of(keyMarker),
@@ -59,7 +59,7 @@ public final class ListObjectVersions implements S3Operation {
 
     private static void write(
             XmlWriter xml, ListingKeyEncoding text, OwnerDisplayNames owners, ObjectListing.Entry entry) {
-        ObjectVersion.Summary version = entry.summary();
+        ObjectVersion.ListingSummary version = entry.summary();
         String element = version.deleteMarker() ? "DeleteMarker" : "Version";
         xml.start(element);
         text.key(xml, entry.key());

@@ -10,7 +10,7 @@ import io.spirula.rgw.operation.NumberParser;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
-import io.spirula.rgw.s3.bucket.ListingPage.Selection;
+import io.spirula.rgw.s3.bucket.ListingPage.PageKey;
 import io.spirula.rgw.xml.XmlWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -56,10 +56,10 @@ public final class ListObjects implements S3Operation {
         String after = second
                 ? token == null || token.isEmpty() ? query.get("start-after", "") : decode(token)
                 : query.get("marker", "");
-        ObjectListing.Range range =
-                new ObjectListing.Range(Bytes.of(prefix), Bytes.of(delimiter), Bytes.of(after), null, max);
+        ObjectListing.Query range =
+                new ObjectListing.Query(Bytes.of(prefix), Bytes.of(delimiter), Bytes.of(after), null, max);
         boolean withOwner = !second || "true".equalsIgnoreCase(query.get("fetch-owner"));
-        Selection selection = new Selection(call.bucket().id(), range, text, withOwner);
+        PageKey selection = new PageKey(call.bucket().id(), range, text, withOwner);
         return cache.find(selection, call.objects(), call.users()).thenApply(page -> {
             XmlWriter xml =
                     XmlWriter.s3("ListBucketResult").text("Name", call.bucket().name());
@@ -97,7 +97,7 @@ public final class ListObjects implements S3Operation {
     }
 
     /** Writes the ETag, size, storage class and checksum elements of a listing entry. */
-    static void describe(XmlWriter xml, ObjectVersion.Summary version) {
+    static void describe(XmlWriter xml, ObjectVersion.ListingSummary version) {
         xml.raw(BEFORE_ETAG).value(version.etag()).raw(BEFORE_SIZE).value(version.size());
         xml.raw(BEFORE_CLASS).value(version.storageClass()).raw(AFTER_CLASS);
         for (Bytes algorithm : version.checksumAlgorithms()) {

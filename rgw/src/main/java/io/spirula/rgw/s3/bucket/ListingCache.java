@@ -4,7 +4,7 @@ import io.spirula.rgw.gateway.BucketObjects;
 import io.spirula.rgw.gateway.ObjectListing;
 import io.spirula.rgw.gateway.UserRegistry;
 import io.spirula.rgw.operation.OwnerDisplayNames;
-import io.spirula.rgw.s3.bucket.ListingPage.Selection;
+import io.spirula.rgw.s3.bucket.ListingPage.PageKey;
 import io.spirula.rgw.store.TableRevision;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -35,16 +35,16 @@ final class ListingCache {
     private final Executor reactor;
     private final long limitBytes;
     /** The cached listing pages, least recently used first. */
-    private final LinkedHashMap<Selection, ListingPage> pages = new LinkedHashMap<>(16, 0.75f, true);
+    private final LinkedHashMap<PageKey, ListingPage> pages = new LinkedHashMap<>(16, 0.75f, true);
     /** The pages that are being read ahead. */
-    private final Map<Selection, Reading> reading = new HashMap<>();
+    private final Map<PageKey, PendingPrefetch> reading = new HashMap<>();
     /** The bucket index revisions of the most recently read pages. */
     private final LinkedHashSet<TableRevision> seen = new LinkedHashSet<>();
 
     private long usedBytes;
 
     /** A page that is being read ahead. */
-    private static final class Reading {
+    private static final class PendingPrefetch {
         /** Completes when the read has succeeded or failed. */
         final CompletableFuture<Boolean> ended = new CompletableFuture<>();
         /** The number of further pages to prefetch after this one. */
@@ -57,9 +57,9 @@ final class ListingCache {
     }
 
     /** Returns a listing page that reflects all changes acknowledged before this call. */
-    CompletableFuture<ListingPage> find(Selection selection, BucketObjects objects, UserRegistry users) {
-        Source source = new Source(objects, users);
-        Reading running = reading.get(selection);
+    CompletableFuture<ListingPage> find(PageKey selection, BucketObjects objects, UserRegistry users) {
+        PageLoader source = new PageLoader(objects, users);
+        PendingPrefetch running = reading.get(selection);
         if (running == null) {
             return source.find(selection);
         }
@@ -68,16 +68,16 @@ final class ListingCache {
     }
 
     /** Loads and prefetches the listing pages of one bucket. */
-    private final class Source {
+    private final class PageLoader {
         private final BucketObjects objects;
         private final UserRegistry users;
 
-        Source(BucketObjects objects, UserRegistry users) {
+        PageLoader(BucketObjects objects, UserRegistry users) {
             this.objects = objects;
             this.users = users;
         }
 
-        CompletableFuture<ListingPage> find(Selection selection) {
+        CompletableFuture<ListingPage> find(PageKey selection) {
             // Many clients want only the first page.
             int ahead = selection.range().after().isEmpty() ? 0 : AHEAD;
             ListingPage known = pages.get(selection);
@@ -92,16 +92,16 @@ final class ListingCache {
                 if (current) {
                     return CompletableFuture.completedFuture(known);
                 }
-                forget(selection);
+                evict(selection);
                 return read(selection, ahead);
             });
         }
 
-        private CompletableFuture<ListingPage> read(Selection selection, int ahead) {
+        private CompletableFuture<ListingPage> read(PageKey selection, int ahead) {
             return objects.list(selection.range()).thenCompose(listing -> prepare(selection, listing, ahead));
         }
 
-        private CompletableFuture<ListingPage> prepare(Selection selection, ObjectListing listing, int ahead) {
+        private CompletableFuture<ListingPage> prepare(PageKey selection, ObjectListing listing, int ahead) {
             boolean unchanged = see(listing.revisions());
             CompletableFuture<OwnerDisplayNames> found =
                     OwnerDisplayNames.find(users, selection.withOwner() ? listing.owners() : List.of());
@@ -126,11 +126,11 @@ final class ListingCache {
          * @param before the revisions of the page before the first one. A known page that has none of them is likely to
          *     be out of date.
          */
-        private void readAhead(Selection first, int count, Set<TableRevision> before) {
+        private void readAhead(PageKey first, int count, Set<TableRevision> before) {
             if (count == 0) {
                 return;
             }
-            Reading running = reading.get(first);
+            PendingPrefetch running = reading.get(first);
             ListingPage known = pages.get(first);
             if (running != null) {
                 running.further = Math.max(running.further, count - 1);
@@ -139,9 +139,9 @@ final class ListingCache {
                     readAhead(first.behind(known.last()), count - 1, known.revisions());
                 }
             } else if (reading.size() < MAX_READING) {
-                Reading started = new Reading();
+                PendingPrefetch started = new PendingPrefetch();
                 started.further = count - 1;
-                forget(first);
+                evict(first);
                 reading.put(first, started);
                 objects.background()
                         .start(
@@ -169,24 +169,24 @@ final class ListingCache {
         return known;
     }
 
-    private void keep(Selection selection, ListingPage page) {
-        forget(selection);
+    private void keep(PageKey selection, ListingPage page) {
+        evict(selection);
         pages.put(selection, page);
         usedBytes += bytes(selection, page);
         while (usedBytes > limitBytes) {
-            forget(pages.firstEntry().getKey());
+            evict(pages.firstEntry().getKey());
         }
     }
 
-    private void forget(Selection selection) {
+    private void evict(PageKey selection) {
         ListingPage page = pages.remove(selection);
         if (page != null) {
             usedBytes -= bytes(selection, page);
         }
     }
 
-    private static long bytes(Selection selection, ListingPage page) {
-        ObjectListing.Range range = selection.range();
+    private static long bytes(PageKey selection, ListingPage page) {
+        ObjectListing.Query range = selection.range();
         int texts = range.prefix().size()
                 + range.delimiter().size()
                 + range.after().size()

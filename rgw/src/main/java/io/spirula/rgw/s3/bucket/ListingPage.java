@@ -24,14 +24,14 @@ record ListingPage(
     private static final Bytes END = Bytes.of("</Contents>");
 
     /** The listing parameters that determine a page. Serves as the key of the {@link ListingCache}. */
-    record Selection(String bucketId, ObjectListing.Range range, ListingKeyEncoding text, boolean withOwner) {
+    record PageKey(String bucketId, ObjectListing.Query range, ListingKeyEncoding text, boolean withOwner) {
         /** Returns the selection of the page after one that ends with this key or common prefix. */
-        Selection behind(Bytes last) {
-            return new Selection(bucketId, range.behind(last.compact()), text, withOwner);
+        PageKey behind(Bytes last) {
+            return new PageKey(bucketId, range.nextPage(last.compact()), text, withOwner);
         }
     }
 
-    static ListingPage of(Selection selection, ObjectListing listing, OwnerDisplayNames owners) {
+    static ListingPage of(PageKey selection, ObjectListing listing, OwnerDisplayNames owners) {
         XmlWriter xml = XmlWriter.fragment().reserve(ListObjects.expectedBytes(listing, selection.withOwner));
         for (ObjectListing.Entry entry : listing.entries()) {
             write(xml, selection, entry, owners);
@@ -46,7 +46,7 @@ record ListingPage(
                 listing.revisions());
     }
 
-    private static void write(XmlWriter xml, Selection selection, ObjectListing.Entry entry, OwnerDisplayNames owners) {
+    private static void write(XmlWriter xml, PageKey selection, ObjectListing.Entry entry, OwnerDisplayNames owners) {
         xml.raw(BEFORE_KEY).value(selection.text.key(entry.key()));
         xml.raw(BEFORE_TIME).value(entry.summary().modified()).raw(AFTER_TIME);
         ListObjects.describe(xml, entry.summary());

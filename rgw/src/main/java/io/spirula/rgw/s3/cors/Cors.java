@@ -8,7 +8,7 @@ import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -62,7 +62,7 @@ public final class Cors {
         return answer.whenComplete((response, error) -> {
             if (error == null) {
                 headers.forEach(response::with);
-            } else if (Failures.cause(error) instanceof S3Exception refused) {
+            } else if (FutureFailures.cause(error) instanceof S3Exception refused) {
                 headers.forEach(refused::withHeader);
             }
         });

@@ -3,7 +3,7 @@ package io.spirula.rgw.s3.lock;
 import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.message.Enums;
+import io.spirula.rgw.message.EnumLookup;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
@@ -64,7 +64,7 @@ public final class ObjectLock {
 
     /** Returns the attributes of a bucket's default retention for a version that no request creates. */
     public static Map<String, String> defaults(Bucket bucket, Instant now) {
-        Retention retention = LockConfiguration.defaultRetention(bucket, now);
+        Retention retention = ObjectLockConfiguration.defaultRetention(bucket, now);
         return retention == null ? Map.of() : retention.attributes();
     }
 
@@ -86,7 +86,7 @@ public final class ObjectLock {
     }
 
     private static RetentionMode mode(String name) {
-        RetentionMode mode = Enums.find(RetentionMode.values(), RetentionMode::name, name);
+        RetentionMode mode = EnumLookup.find(RetentionMode.values(), RetentionMode::name, name);
         return S3Error.INVALID_ARGUMENT.throwIfNull(mode, "Unknown object lock mode.");
     }
 

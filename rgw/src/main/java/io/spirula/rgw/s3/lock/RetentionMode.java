@@ -1,6 +1,6 @@
 package io.spirula.rgw.s3.lock;
 
-import io.spirula.rgw.message.Enums;
+import io.spirula.rgw.message.EnumLookup;
 import io.spirula.rgw.message.S3Error;
 
 /** The mode of a retention, which determines whether users may end it early. */
@@ -12,7 +12,7 @@ enum RetentionMode {
 
     /** Returns the mode with exactly this name. Fails with MalformedXML. */
     static RetentionMode named(String name) {
-        RetentionMode mode = Enums.find(values(), RetentionMode::name, name);
+        RetentionMode mode = EnumLookup.find(values(), RetentionMode::name, name);
         return S3Error.MALFORMED_XML.throwIfNull(mode, "The retention mode must be GOVERNANCE or COMPLIANCE.");
     }
 }

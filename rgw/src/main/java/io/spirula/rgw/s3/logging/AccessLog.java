@@ -2,16 +2,16 @@ package io.spirula.rgw.s3.logging;
 
 import io.spirula.rgw.auth.AuthType;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ChangeLog;
+import io.spirula.rgw.gateway.ObjectChangeLog;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
 import io.spirula.rgw.message.UriEncoding;
-import io.spirula.rgw.operation.EventCauses;
+import io.spirula.rgw.operation.NotificationEventResolver;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.Action;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.ErrorDocument;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -107,7 +107,7 @@ public record AccessLog(LogObjectWriter objects) {
             if (target == null) {
                 return request.get();
             }
-            ChangeLog records = call.gateway().changeLog(target); // The target's documents may be large.
+            ObjectChangeLog records = call.gateway().changeLog(target); // The target's documents may be large.
             return request.get().thenCompose(result -> {
                 String record = journal(call, source, operation, headers.apply(result));
                 return tolerating(optional, call, objects.add(source, records, log, record))
@@ -165,7 +165,7 @@ public record AccessLog(LogObjectWriter objects) {
             @Nullable Throwable error,
             long start) {
         Headers headers = call.headers();
-        S3Exception refused = error != null && Failures.cause(error) instanceof S3Exception e ? e : null;
+        S3Exception refused = error != null && FutureFailures.cause(error) instanceof S3Exception e ? e : null;
         S3Error code = refused != null ? refused.error() : error != null ? S3Error.INTERNAL_ERROR : null;
         AuthType type = call.sender().type();
         boolean query = type == AuthType.QUERY_V2 || type == AuthType.QUERY_V4;
@@ -181,7 +181,7 @@ public record AccessLog(LogObjectWriter objects) {
                         TIME.format(call.gateway().clock().now()),
                         word(call.request().peer()),
                         call.user() == null ? "-" : word(call.userId()),
-                        word(headers.get(EventCauses.REQUEST_ID, "")),
+                        word(headers.get(NotificationEventResolver.REQUEST_ID, "")),
                         operation,
                         word(call.key().utf8()),
                         quoted(call.request().method() + " " + uri + " HTTP/1.1"),

@@ -3,8 +3,8 @@ package io.spirula.rgw.s3.logging;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ChangeLog;
-import io.spirula.rgw.gateway.ObjectDraft;
+import io.spirula.rgw.gateway.NewObjectMetadata;
+import io.spirula.rgw.gateway.ObjectChangeLog;
 import io.spirula.rgw.gateway.ObjectGateway;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.operation.Authorizer;
@@ -16,10 +16,10 @@ import io.spirula.rgw.policy.Identity;
 import io.spirula.rgw.policy.Requester;
 import io.spirula.rgw.s3.encryption.ServerSideEncryption;
 import io.spirula.rgw.s3.lock.ObjectLock;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.ByteSource;
-import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.stream.RecentlyUsed;
-import io.spirula.rgw.stream.Step;
+import io.spirula.rgw.stream.LoopStep;
+import io.spirula.rgw.stream.LruMap;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -63,7 +63,7 @@ public final class LogObjectWriter {
     private final ObjectGateway gateway;
     private final Authorizer access;
     /** The times at which this gateway last compared the age of records with the roll time, by the ID of the bucket. */
-    private final Map<String, Instant> compared = new RecentlyUsed<>(MAX_COMPARED);
+    private final Map<String, Instant> compared = new LruMap<>(MAX_COMPARED);
 
     private int unawaited;
 
@@ -97,7 +97,7 @@ public final class LogObjectWriter {
 
     /** Returns whether a bucket lets the logging service write the log of another one. */
     private boolean allows(Bucket target, Bucket source, LoggingConfiguration log) {
-        ConditionContext facts = new ConditionContext()
+        ConditionContext context = new ConditionContext()
                 .add(
                         "aws:SourceArn",
                         Arn.ofBucket(source.tenant(), source.name()).toString())
@@ -108,7 +108,7 @@ public final class LogObjectWriter {
         BucketAccessSettings settings =
                 access.settings(source.owner().equals(target.owner()) ? target : target.withAcl(Bytes.EMPTY));
         return new Requester(Identity.Service.LOGGING, List.of(), List.of())
-                .mayAccess(settings, null, Action.PUT_OBJECT, resource, facts);
+                .mayAccess(settings, null, Action.PUT_OBJECT, resource, context);
     }
 
     private static Bytes row(LoggingConfiguration log) {
@@ -144,7 +144,7 @@ public final class LogObjectWriter {
      * Stores one log record. First flushes earlier records to a log object if the roll time has passed, as radosgw
      * does.
      */
-    CompletableFuture<Void> add(Bucket source, ChangeLog target, LoggingConfiguration log, String record) {
+    CompletableFuture<Void> add(Bucket source, ObjectChangeLog target, LoggingConfiguration log, String record) {
         Instant now = gateway.clock().now();
         long time = ChronoUnit.MICROS.between(Instant.EPOCH, now);
         String name = RECORD + HexFormat.of().toHexDigits(time) + gateway.uniqueName();
@@ -178,34 +178,35 @@ public final class LogObjectWriter {
      * @return the object's key, or an empty string if there is none
      */
     CompletableFuture<String> flush(Bucket source, LoggingConfiguration log, boolean evenIfEmpty) {
-        return inTurn(source, () -> target(source, log).thenCompose(target -> flush(source, target, log, evenIfEmpty)));
+        return serializedPerOwner(
+                source, () -> target(source, log).thenCompose(target -> flush(source, target, log, evenIfEmpty)));
     }
 
     /** Writes one log object at a time for each owner, because that takes memory which no request has reserved. */
-    private <T> CompletableFuture<T> inTurn(Bucket source, Supplier<CompletableFuture<T>> work) {
+    private <T> CompletableFuture<T> serializedPerOwner(Bucket source, Supplier<CompletableFuture<T>> work) {
         return gateway.queues("logs").add(Bytes.of(source.owner()), work);
     }
 
     private CompletableFuture<String> flush(
             Bucket source, Bucket target, LoggingConfiguration log, boolean evenIfEmpty) {
-        ChangeLog records = gateway.changeLog(target);
+        ObjectChangeLog records = gateway.changeLog(target);
         Bytes row = row(log);
-        return Loop.iterate(
+        return AsyncLoop.iterate(
                 "",
                 lastKey -> records.list(row, RECORD, MAX_RECORDS).thenCompose(page -> {
-                    List<ChangeLog.Entry> waiting = new ArrayList<>(page.entries());
+                    List<ObjectChangeLog.Entry> waiting = new ArrayList<>(page.entries());
                     waiting.removeIf(e -> !e.key().equals(row) || !e.name().startsWith(RECORD));
                     if (waiting.isEmpty() && (!evenIfEmpty || !lastKey.isEmpty())) {
-                        return CompletableFuture.completedFuture(Step.last(lastKey));
+                        return CompletableFuture.completedFuture(LoopStep.last(lastKey));
                     }
                     String key = objectKey(source, log);
                     Bytes content = Bytes.concat(
-                            waiting.stream().map(ChangeLog.Entry::value).toList());
+                            waiting.stream().map(ObjectChangeLog.Entry::value).toList());
                     return records.replace(row, waiting, CONTENT + key, content)
                             .thenCompose(won -> won
                                     ? store(target, row, key, content)
-                                            .thenApply(x -> page.more() ? Step.next(key) : Step.last(key))
-                                    : CompletableFuture.completedFuture(Step.next(lastKey)));
+                                            .thenApply(x -> page.more() ? LoopStep.next(key) : LoopStep.last(key))
+                                    : CompletableFuture.completedFuture(LoopStep.next(lastKey)));
                 }));
     }
 
@@ -215,7 +216,7 @@ public final class LogObjectWriter {
      * bucket is gone.
      */
     CompletableFuture<String> finish(Bucket source, LoggingConfiguration log, boolean evenIfEmpty) {
-        return inTurn(
+        return serializedPerOwner(
                         source,
                         () -> gateway.buckets().find(log.tenant(), log.bucket()).thenCompose(target -> {
                             if (target == null) {
@@ -238,7 +239,7 @@ public final class LogObjectWriter {
                     attributes.putAll(
                             ObjectLock.defaults(target, gateway.clock().now()));
                     Map<String, String> headers = Map.of("content-type", "text/plain");
-                    ObjectDraft draft = new ObjectDraft(
+                    NewObjectMetadata draft = new NewObjectMetadata(
                                     target.owner(), "STANDARD", content.size(), Bytes.EMPTY, headers, () -> attributes)
                             .withKey(encryption.key());
                     return gateway.objects(target).put(Bytes.of(key), draft, ByteSource.of(content), present -> {});
@@ -274,7 +275,7 @@ public final class LogObjectWriter {
         return gateway.background()
                 .run(rolling(source), () -> roll(source))
                 .thenApply(x -> PAUSE_FACTOR * (reactor.clock().nanoTime() - startNanos))
-                .thenCompose(nanos -> Loop.pause(reactor, Duration.ofNanos(Math.min(nanos, MAX_PAUSE.toNanos()))))
+                .thenCompose(nanos -> AsyncLoop.pause(reactor, Duration.ofNanos(Math.min(nanos, MAX_PAUSE.toNanos()))))
                 .thenAccept(x -> {});
     }
 
@@ -283,12 +284,12 @@ public final class LogObjectWriter {
         if (log == null) {
             return CompletableFuture.completedFuture(null);
         }
-        return inTurn(source, () -> target(source, log).thenCompose(target -> roll(source, target, log)));
+        return serializedPerOwner(source, () -> target(source, log).thenCompose(target -> roll(source, target, log)));
     }
 
     private CompletableFuture<Void> roll(Bucket source, Bucket target, LoggingConfiguration log) {
         return gateway.changeLog(target).list(row(log), "", 1).thenCompose(page -> {
-            ChangeLog.Entry first =
+            ObjectChangeLog.Entry first =
                     page.entries().isEmpty() ? null : page.entries().getFirst();
             if (first == null || !first.key().equals(row(log))) {
                 return CompletableFuture.allOf();
@@ -301,7 +302,7 @@ public final class LogObjectWriter {
         });
     }
 
-    private Duration age(ChangeLog.Entry record) {
+    private Duration age(ObjectChangeLog.Entry record) {
         String time = record.name().substring(RECORD.length(), RECORD.length() + 16);
         return Duration.between(
                 Instant.EPOCH.plus(HexFormat.fromHexDigitsToLong(time), ChronoUnit.MICROS),

@@ -7,7 +7,7 @@ import io.spirula.rgw.gateway.MultipartUpload;
 import io.spirula.rgw.gateway.MultipartUploads;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.Part;
+import io.spirula.rgw.gateway.UploadedPart;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
@@ -21,7 +21,7 @@ import io.spirula.rgw.s3.lock.ObjectLock;
 import io.spirula.rgw.s3.object.ChecksumHeaders;
 import io.spirula.rgw.s3.object.PutObject;
 import io.spirula.rgw.s3.object.WriteConditions;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.XmlElement;
 import io.spirula.rgw.xml.XmlWriter;
 import java.util.ArrayList;
@@ -35,31 +35,31 @@ public final class CompleteMultipartUpload implements S3Operation {
     private static final long MIN_PART_BYTES = 5 << 20;
 
     /** A part that the request names. */
-    private record Named(int number, String etag, XmlElement element) {}
+    private record RequestedPart(int number, String etag, XmlElement element) {}
 
     @Override
     public CompletableFuture<Response> run(RequestContext call) {
         String id = call.query().get("uploadId", "");
         return call.documentAboutObject().thenCompose(body -> {
-            List<Named> named = parse(body);
+            List<RequestedPart> named = parse(body);
             MultipartUploads uploads = call.objects().uploads();
             return uploads.find(call.key(), id)
                     .thenCompose(upload -> complete(call, uploads, upload, named))
-                    .exceptionallyCompose(error -> alreadyDone(call, id, Failures.cause(error)))
+                    .exceptionallyCompose(error -> alreadyDone(call, id, FutureFailures.cause(error)))
                     .thenApply(version -> respond(call, version));
         });
     }
 
     /** Verifies the SSE-C key. As on S3, the key is required only if parts have checksums; other clients send none. */
-    private static void checkKey(RequestContext call, MultipartUpload upload, List<Part> parts) {
+    private static void checkKey(RequestContext call, MultipartUpload upload, List<UploadedPart> parts) {
         if (ServerSideEncryption.isRequested(call.headers())
                 || parts.stream().anyMatch(part -> !part.checksums().isEmpty())) {
             ServerSideEncryption.checkCustomerKey(call, upload);
         }
     }
 
-    private static List<Named> parse(Bytes body) {
-        List<Named> named = new ArrayList<>();
+    private static List<RequestedPart> parse(Bytes body) {
+        List<RequestedPart> named = new ArrayList<>();
         for (XmlElement part : XmlElement.parse(body, "CompleteMultipartUpload").all("Part")) {
             int number = NumberParser.between(part.required("PartNumber"), "PartNumber", 1, MultipartUploads.MAX_PARTS);
             String etag = part.required("ETag").replace("\"", "");
@@ -71,20 +71,20 @@ public final class CompleteMultipartUpload implements S3Operation {
                 }
                 named.removeLast();
             }
-            named.add(new Named(number, etag, part));
+            named.add(new RequestedPart(number, etag, part));
         }
         S3Error.MALFORMED_XML.throwIf(named.isEmpty(), "An upload needs at least one part.");
         return named;
     }
 
     private static CompletableFuture<ObjectVersion> complete(
-            RequestContext call, MultipartUploads uploads, MultipartUpload upload, List<Named> named) {
+            RequestContext call, MultipartUploads uploads, MultipartUpload upload, List<RequestedPart> named) {
         return uploads.complete(
                 call.key(),
                 upload,
                 stored -> {
-                    List<Part> parts = choose(stored, named);
-                    return new MultipartUploads.Assembly(parts, etag(parts), attributes(call, upload, parts));
+                    List<UploadedPart> parts = choose(stored, named);
+                    return new MultipartUploads.CompletedObject(parts, etag(parts), attributes(call, upload, parts));
                 },
                 WriteConditions.of(call));
     }
@@ -93,7 +93,8 @@ public final class CompleteMultipartUpload implements S3Operation {
      * Checks the chosen parts against the request, and returns the attributes with the object's checksum and default
      * retention.
      */
-    private static Map<String, String> attributes(RequestContext call, MultipartUpload upload, List<Part> parts) {
+    private static Map<String, String> attributes(
+            RequestContext call, MultipartUpload upload, List<UploadedPart> parts) {
         checkKey(call, upload, parts);
         checkSize(call.headers(), parts);
         ObjectChecksum joined = UploadChecksum.of(upload).verified(call.headers(), parts);
@@ -109,19 +110,19 @@ public final class CompleteMultipartUpload implements S3Operation {
     }
 
     /** Compares the size of the object with the one that the client expects, if it names one. */
-    private static void checkSize(Headers headers, List<Part> parts) {
+    private static void checkSize(Headers headers, List<UploadedPart> parts) {
         String size = headers.get("x-amz-mp-object-size");
         if (size != null
-                && !size.equals(
-                        Long.toString(parts.stream().mapToLong(Part::size).sum()))) {
+                && !size.equals(Long.toString(
+                        parts.stream().mapToLong(UploadedPart::size).sum()))) {
             throw S3Error.INVALID_REQUEST.exception("The parts do not have the size that x-amz-mp-object-size names.");
         }
     }
 
-    private static List<Part> choose(Map<Integer, Part> stored, List<Named> named) {
-        List<Part> parts = new ArrayList<>();
-        for (Named name : named) {
-            Part part = stored.get(name.number);
+    private static List<UploadedPart> choose(Map<Integer, UploadedPart> stored, List<RequestedPart> named) {
+        List<UploadedPart> parts = new ArrayList<>();
+        for (RequestedPart name : named) {
+            UploadedPart part = stored.get(name.number);
             if (part == null || !part.etag().equals(name.etag)) {
                 throw S3Error.INVALID_PART
                         .exception()
@@ -149,7 +150,7 @@ public final class CompleteMultipartUpload implements S3Operation {
     }
 
     /** Returns the MD5 of the parts' MD5s and the number of parts. */
-    private static String etag(List<Part> parts) {
+    private static String etag(List<UploadedPart> parts) {
         Bytes sums = Bytes.concat(parts.stream().map(p -> Bytes.ofHex(p.etag())).toList());
         return ChecksumAlgorithm.MD5.of(sums).hex() + "-" + parts.size();
     }

@@ -1,6 +1,6 @@
 package io.spirula.rgw.s3.multipart;
 
-import io.spirula.rgw.gateway.ObjectDraft;
+import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
@@ -22,7 +22,7 @@ public final class CreateMultipartUpload implements S3Operation {
     private static CompletableFuture<Response> start(RequestContext call, NewObjectSettings object) {
         Map<String, String> attributes = object.attributes(call);
         UploadChecksum checksum = UploadChecksum.of(call.headers());
-        ObjectDraft draft = object.draft(call, -1, md5 -> checksum.addTo(attributes));
+        NewObjectMetadata draft = object.draft(call, -1, md5 -> checksum.addTo(attributes));
         return call.objects().uploads().start(call.key(), draft, call.userId()).thenApply(upload -> {
             XmlWriter xml = XmlWriter.s3("InitiateMultipartUploadResult")
                     .text("Bucket", call.bucket().name())

@@ -29,7 +29,7 @@ public final class ListMultipartUploads implements S3Operation {
         String delimiter = query.get("delimiter", "");
         String keyMarker = query.get("key-marker", "");
         String idMarker = query.get("upload-id-marker", "");
-        ObjectListing.Range range = new ObjectListing.Range(
+        ObjectListing.Query range = new ObjectListing.Query(
                 Bytes.of(prefix), Bytes.of(delimiter), Bytes.of(keyMarker), idMarker.isEmpty() ? null : idMarker, max);
         return call.objects().uploads().list(range).thenCompose(page -> {
             List<String> users = new ArrayList<>();

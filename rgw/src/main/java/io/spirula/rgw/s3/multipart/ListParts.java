@@ -2,7 +2,7 @@ package io.spirula.rgw.s3.multipart;
 
 import io.spirula.rgw.gateway.MultipartUpload;
 import io.spirula.rgw.gateway.MultipartUploads;
-import io.spirula.rgw.gateway.Part;
+import io.spirula.rgw.gateway.UploadedPart;
 import io.spirula.rgw.message.QueryParameters;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
@@ -49,7 +49,7 @@ public final class ListParts implements S3Operation {
                         page.parts().isEmpty() ? after : page.parts().getLast().number();
                 xml.text("PartNumberMarker", after).text("NextPartNumberMarker", last);
                 xml.text("MaxParts", max).text("IsTruncated", page.more());
-                for (Part part : page.parts()) {
+                for (UploadedPart part : page.parts()) {
                     xml.start("Part").text("PartNumber", part.number()).text("LastModified", part.modified());
                     xml.tag("ETag", part.etag()).text("Size", part.size());
                     part.checksums().forEach((name, value) -> xml.text("Checksum" + name, value));

@@ -6,8 +6,8 @@ import io.spirula.rgw.checksum.ChecksumType;
 import io.spirula.rgw.checksum.ObjectChecksum;
 import io.spirula.rgw.gateway.MultipartUpload;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
-import io.spirula.rgw.gateway.Part;
-import io.spirula.rgw.message.Enums;
+import io.spirula.rgw.gateway.UploadedPart;
+import io.spirula.rgw.message.EnumLookup;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
@@ -39,7 +39,8 @@ record UploadChecksum(
         }
         ChecksumType wanted = algorithm.types().iterator().next();
         if (type != null) {
-            ChecksumType named = Enums.find(ChecksumType.values(), ChecksumType::name, type.toUpperCase(Locale.ROOT));
+            ChecksumType named =
+                    EnumLookup.find(ChecksumType.values(), ChecksumType::name, type.toUpperCase(Locale.ROOT));
             wanted = S3Error.INVALID_REQUEST.throwIfNull(named, "The checksum type %s is not supported.", type);
             if (!algorithm.types().contains(wanted)) {
                 throw S3Error.INVALID_REQUEST.exception(
@@ -83,7 +84,7 @@ record UploadChecksum(
      * another checksum, or one that the parts' checksums cannot confirm.
      */
     @Nullable
-    ObjectChecksum verified(Headers request, List<Part> parts) {
+    ObjectChecksum verified(Headers request, List<UploadedPart> parts) {
         String expectedType = request.get("x-amz-checksum-type");
         if (type != null && expectedType != null && !expectedType.equalsIgnoreCase(type.name())) {
             throw S3Error.BAD_DIGEST.exception("The upload has the checksum type " + type + ".");
@@ -113,12 +114,12 @@ record UploadChecksum(
     }
 
     /** Returns the object's checksum, or null if the upload has no algorithm or a part lacks its checksum. */
-    private @Nullable ObjectChecksum join(List<Part> parts) {
+    private @Nullable ObjectChecksum join(List<UploadedPart> parts) {
         if (algorithm == null || type == null) {
             return null;
         }
         List<ObjectChecksum.Part> sums = new ArrayList<>();
-        for (Part part : parts) {
+        for (UploadedPart part : parts) {
             String sum = part.checksums().get(algorithm.name());
             if (sum == null) {
                 return null;

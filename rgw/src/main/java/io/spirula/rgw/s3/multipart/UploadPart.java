@@ -3,7 +3,7 @@ package io.spirula.rgw.s3.multipart;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.ChecksummedBody;
 import io.spirula.rgw.gateway.MultipartUploads;
-import io.spirula.rgw.gateway.Part;
+import io.spirula.rgw.gateway.UploadedPart;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.operation.NumberParser;
 import io.spirula.rgw.operation.RequestContext;
@@ -33,7 +33,7 @@ public final class UploadPart implements S3Operation {
         });
     }
 
-    private static Response stored(Part part) {
+    private static Response stored(UploadedPart part) {
         Response response = Response.of(200).with("etag", XmlResponses.quoted(part.etag()));
         ChecksumHeaders.write(response, part.checksums(), null);
         return response;

@@ -8,7 +8,7 @@ import io.spirula.rgw.notification.NotificationRule;
 import io.spirula.rgw.notification.TopicRegistry;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +54,7 @@ public final class BucketNotification {
             TopicRegistry topics = new TopicRegistry(call.gateway());
             String text = DOCUMENT.text(configuration);
             StringJoiner owners = new StringJoiner("&");
-            return Loop.each(
+            return AsyncLoop.each(
                             NotificationRule.of(configuration),
                             // Each rule is a step of its own, because the topic's policy is parsed for it.
                             rule -> call.pace()

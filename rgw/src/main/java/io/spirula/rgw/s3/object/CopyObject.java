@@ -1,8 +1,8 @@
 package io.spirula.rgw.s3.object;
 
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
+import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
-import io.spirula.rgw.gateway.ObjectDraft;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.Headers;
@@ -62,7 +62,7 @@ public final class CopyObject implements S3Operation {
             });
             return source.read(call, 0, original.size(), checksum).thenCompose(body -> {
                 call.keepAlive().start(source.responseHeaders(attributes));
-                ObjectDraft draft = new ObjectDraft(
+                NewObjectMetadata draft = new NewObjectMetadata(
                         object.acl().owner(),
                         StorageClasses.of(call),
                         original.size(),

@@ -1,6 +1,6 @@
 package io.spirula.rgw.s3.object;
 
-import io.spirula.rgw.gateway.BucketObjects.Deleted;
+import io.spirula.rgw.gateway.BucketObjects.DeleteResult;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
@@ -10,7 +10,7 @@ import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.s3.lock.ObjectLock;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.XmlElement;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -90,7 +90,7 @@ public final class DeleteObject implements S3Operation {
      * Deletes the object or version that a request addresses. A conditional delete of a missing object succeeds without
      * effect, as in Ceph.
      */
-    public static CompletableFuture<Deleted> delete(RequestContext call, Conditions conditions) {
+    public static CompletableFuture<DeleteResult> delete(RequestContext call, Conditions conditions) {
         PutObject.checkKey(call.key());
         Instant now = call.gateway().clock().now();
         boolean bypass = ObjectLock.bypass(call);
@@ -102,9 +102,9 @@ public final class DeleteObject implements S3Operation {
                         ObjectLock.checkDelete(version, now, bypass);
                     }
                 })
-                .exceptionallyCompose(
-                        error -> Failures.cause(error) instanceof S3Exception e && e.error() == S3Error.NO_SUCH_KEY
-                                ? CompletableFuture.completedFuture(new Deleted(null, null))
+                .exceptionallyCompose(error ->
+                        FutureFailures.cause(error) instanceof S3Exception e && e.error() == S3Error.NO_SUCH_KEY
+                                ? CompletableFuture.completedFuture(new DeleteResult(null, null))
                                 : CompletableFuture.failedFuture(error));
     }
 }

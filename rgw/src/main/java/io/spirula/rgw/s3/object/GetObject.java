@@ -2,7 +2,7 @@ package io.spirula.rgw.s3.object;
 
 import io.spirula.rgw.gateway.ObjectAttributeNames;
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.Part;
+import io.spirula.rgw.gateway.UploadedPart;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
@@ -82,14 +82,14 @@ public final class GetObject implements S3Operation {
     }
 
     private static CompletableFuture<Response> part(
-            RequestContext call, ObjectVersion version, List<Part> parts, int number) {
+            RequestContext call, ObjectVersion version, List<UploadedPart> parts, int number) {
         if (parts.isEmpty()) {
             S3Error.INVALID_PART.throwIf(number != 1);
             return respond(call, version, version.size() == 0 ? null : new ByteRange(0, version.size()))
                     .thenApply(response -> withChecksums(call, response, version, ChecksumHeaders.of(version)));
         }
         long from = 0;
-        for (Part part : parts) {
+        for (UploadedPart part : parts) {
             if (part.number() == number) {
                 ByteRange range = version.size() == 0 ? null : new ByteRange(from, part.size());
                 return respond(call, version, range)

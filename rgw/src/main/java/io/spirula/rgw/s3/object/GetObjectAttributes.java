@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3.object;
 
 import io.spirula.rgw.gateway.ObjectVersion;
-import io.spirula.rgw.gateway.Part;
+import io.spirula.rgw.gateway.UploadedPart;
 import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Exception;
@@ -61,12 +61,13 @@ public final class GetObjectAttributes implements S3Operation {
                 });
     }
 
-    private static void writeParts(XmlWriter xml, Headers headers, List<Part> parts) {
+    private static void writeParts(XmlWriter xml, Headers headers, List<UploadedPart> parts) {
         int max = NumberParser.upTo(headers.get("x-amz-max-parts"), "x-amz-max-parts", MAX_PARTS);
         int marker = NumberParser.between(
                 headers.get("x-amz-part-number-marker", "0"), "x-amz-part-number-marker", 0, Integer.MAX_VALUE);
-        List<Part> after = parts.stream().filter(p -> p.number() > marker).toList();
-        List<Part> page = after.subList(0, Math.min(max, after.size()));
+        List<UploadedPart> after =
+                parts.stream().filter(p -> p.number() > marker).toList();
+        List<UploadedPart> page = after.subList(0, Math.min(max, after.size()));
         xml.start("ObjectParts")
                 .text("PartsCount", parts.size())
                 .text("PartNumberMarker", marker)
@@ -75,7 +76,7 @@ public final class GetObjectAttributes implements S3Operation {
                         page.isEmpty() ? marker : page.getLast().number())
                 .text("MaxParts", max)
                 .text("IsTruncated", page.size() < after.size());
-        for (Part part : page) {
+        for (UploadedPart part : page) {
             xml.start("Part").text("PartNumber", part.number()).text("Size", part.size());
             part.checksums().forEach((algorithm, value) -> xml.text("Checksum" + algorithm, value));
             xml.end("Part");

@@ -1,7 +1,7 @@
 package io.spirula.rgw.s3.object;
 
+import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.gateway.ObjectAttributeNames;
-import io.spirula.rgw.gateway.ObjectDraft;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.AccessControlList;
 import io.spirula.rgw.policy.Action;
@@ -35,11 +35,11 @@ public record NewObjectSettings(AccessControlList acl, ServerSideEncryption encr
         return attributes;
     }
 
-    /** Returns the metadata for storing the new object. The parameters are those of {@link ObjectDraft}. */
-    public ObjectDraft draft(RequestContext call, long length, Function<String, Map<String, String>> attributes) {
+    /** Returns the metadata for storing the new object. The parameters are those of {@link NewObjectMetadata}. */
+    public NewObjectMetadata draft(RequestContext call, long length, Function<String, Map<String, String>> attributes) {
         String storageClass = StorageClasses.of(call);
         Map<String, String> headers = ObjectHeaders.of(call.headers());
-        return new ObjectDraft(
+        return new NewObjectMetadata(
                 acl.owner(), storageClass, length, acl.toStored(), headers, attributes, null, encryption.key());
     }
 }

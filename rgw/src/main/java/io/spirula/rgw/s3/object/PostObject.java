@@ -7,7 +7,7 @@ import io.spirula.rgw.message.Headers;
 import io.spirula.rgw.message.Request;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.UriEncoding;
-import io.spirula.rgw.operation.EventCauses;
+import io.spirula.rgw.operation.NotificationEventResolver;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.operation.S3Operation;
 import io.spirula.rgw.operation.XmlResponses;
@@ -23,8 +23,13 @@ import java.util.concurrent.CompletableFuture;
 /** Stores an object that a browser sends with a form. */
 public final class PostObject implements S3Operation {
     /** The HTTP request headers that form fields cannot override. */
-    private static final List<String> KEPT =
-            List.of("host", "origin", "access-control-request-method", "referer", "user-agent", EventCauses.REQUEST_ID);
+    private static final List<String> KEPT = List.of(
+            "host",
+            "origin",
+            "access-control-request-method",
+            "referer",
+            "user-agent",
+            NotificationEventResolver.REQUEST_ID);
 
     /**
      * Returns an authenticated form with the headers that a PUT request for the same object would have.

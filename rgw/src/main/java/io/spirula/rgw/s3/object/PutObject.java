@@ -3,7 +3,7 @@ package io.spirula.rgw.s3.object;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.checksum.ChecksumAlgorithm;
 import io.spirula.rgw.checksum.ChecksummedBody;
-import io.spirula.rgw.gateway.ObjectDraft;
+import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.gateway.ObjectVersion;
 import io.spirula.rgw.gateway.Versioning;
 import io.spirula.rgw.message.Response;
@@ -38,7 +38,7 @@ public final class PutObject implements S3Operation {
         ChecksumAlgorithm wanted = ChecksumAlgorithm.named(call.query().get("x-amz-sdk-checksum-algorithm", ""));
         ChecksummedBody body = ChecksumHeaders.body(call.sender(), wanted);
         Map<String, String> attributes = object.attributes(call);
-        ObjectDraft draft = object.draft(call, call.sender().length(), md5 -> {
+        NewObjectMetadata draft = object.draft(call, call.sender().length(), md5 -> {
             body.checkMd5(md5);
             attributes.putAll(ChecksumHeaders.attributes(body, body.declared() == null ? wanted : null));
             return attributes;

@@ -8,7 +8,7 @@ import io.spirula.rgw.message.UriEncoding;
 import io.spirula.rgw.operation.BucketXmlConfiguration;
 import io.spirula.rgw.operation.RequestContext;
 import io.spirula.rgw.policy.Action;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import io.spirula.rgw.xml.XmlElement;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -22,20 +22,20 @@ public final class Website {
     private static final String REDIRECT = "x-amz-website-redirect-location";
 
     /** Authorizes and runs a GetObject for one page of the website. */
-    public interface Reader extends Function<RequestContext, CompletableFuture<Response>> {}
+    public interface PageReader extends Function<RequestContext, CompletableFuture<Response>> {}
 
     private final RequestContext call;
     private final WebsiteConfiguration configuration;
-    private final Reader reader;
+    private final PageReader reader;
 
-    private Website(RequestContext call, WebsiteConfiguration configuration, Reader reader) {
+    private Website(RequestContext call, WebsiteConfiguration configuration, PageReader reader) {
         this.call = call;
         this.configuration = configuration;
         this.reader = reader;
     }
 
     /** Returns the response to a website request. S3 errors become HTML pages or the bucket's error document. */
-    public static CompletableFuture<Response> visit(RequestContext call, Reader reader) {
+    public static CompletableFuture<Response> visit(RequestContext call, PageReader reader) {
         String method = call.request().method();
         XmlElement document = call.found() == null ? null : DOCUMENT.of(call.found());
         if (call.found() == null || document == null || !method.equals("GET") && !method.equals("HEAD")) {
@@ -56,8 +56,8 @@ public final class Website {
         if (rule != null) {
             return CompletableFuture.completedFuture(rule.redirect().respond(call.request(), key, rule.prefix()));
         }
-        boolean folder = key.isEmpty() || key.endsWith("/");
-        return read(folder ? key + configuration.index() : key)
+        boolean directory = key.isEmpty() || key.endsWith("/");
+        return read(directory ? key + configuration.index() : key)
                 .thenApply(response -> {
                     String location = response.headers().get(REDIRECT);
                     if (location == null) {
@@ -66,8 +66,8 @@ public final class Website {
                     response.body().close();
                     return Response.of(301).with("location", location);
                 })
-                .exceptionallyCompose(error -> Failures.cause(error) instanceof S3Exception refused
-                        ? refused(key, folder, refused)
+                .exceptionallyCompose(error -> FutureFailures.cause(error) instanceof S3Exception refused
+                        ? refused(key, directory, refused)
                         : CompletableFuture.failedFuture(error));
     }
 
@@ -75,7 +75,7 @@ public final class Website {
         return CompletableFuture.completedFuture(call.at(Bytes.of(key), null)).thenCompose(reader);
     }
 
-    private CompletableFuture<Response> refused(String key, boolean folder, S3Exception error) {
+    private CompletableFuture<Response> refused(String key, boolean directory, S3Exception error) {
         RoutingRule rule = configuration.rule(key, error.error().status());
         if (rule != null) {
             return CompletableFuture.completedFuture(rule.redirect().respond(call.request(), key, rule.prefix()));
@@ -83,7 +83,7 @@ public final class Website {
         if (error.error() == S3Error.NOT_MODIFIED) {
             return CompletableFuture.failedFuture(error);
         }
-        if (folder) {
+        if (directory) {
             return errorPage(error);
         }
         // Redirect "dir" to "dir/" if that has an index document.

@@ -2,8 +2,8 @@ package io.spirula.rgw.store.file;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.BlobStore;
-import io.spirula.rgw.store.NameValidator;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.StoreNameValidator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -19,40 +19,41 @@ import java.util.stream.IntStream;
  * durable. So a piece with its final name is complete.
  */
 final class FileBlobStore implements BlobStore {
-    private static final int FOLDERS = 256;
+    private static final int DIRECTORIES = 256;
 
     private final FileStore store;
-    private final Path folder;
-    private final DirectorySync[] folders;
+    private final Path directory;
+    private final DirectorySync[] directories;
     private final AtomicLong temporary = new AtomicLong();
 
     FileBlobStore(FileStore store, String storageClass) {
         this.store = store;
-        folder = store.blobFolder().resolve(storageClass);
-        DirectorySync parent = new DirectorySync(folder, new DirectorySync(store.blobFolder(), null));
-        folders = IntStream.range(0, FOLDERS)
-                .mapToObj(i -> new DirectorySync(folder.resolve(HexFormat.of().toHexDigits((byte) i)), parent))
+        directory = store.blobDirectory().resolve(storageClass);
+        DirectorySync parent = new DirectorySync(directory, new DirectorySync(store.blobDirectory(), null));
+        directories = IntStream.range(0, DIRECTORIES)
+                .mapToObj(
+                        i -> new DirectorySync(directory.resolve(HexFormat.of().toHexDigits((byte) i)), parent))
                 .toArray(DirectorySync[]::new);
     }
 
-    private DirectorySync folder(String id) {
-        int hash = NameValidator.check(id).hashCode();
-        return folders[(hash ^ hash >>> 8 ^ hash >>> 16) & FOLDERS - 1];
+    private DirectorySync directory(String id) {
+        int hash = StoreNameValidator.check(id).hashCode();
+        return directories[(hash ^ hash >>> 8 ^ hash >>> 16) & DIRECTORIES - 1];
     }
 
-    private static Path file(DirectorySync folder, String id, long index) {
-        return folder.path().resolve(id + "." + index);
+    private static Path file(DirectorySync directory, String id, long index) {
+        return directory.path().resolve(id + "." + index);
     }
 
     @Override
     public CompletableFuture<Void> write(String id, long index, Bytes data) {
-        DirectorySync home = folder(id);
+        DirectorySync home = directory(id);
         return store.writers.run(() -> {
             store.space.require(data.size());
-            Path fresh = store.newFiles().resolve(folder.getFileName() + "." + temporary.incrementAndGet());
+            Path fresh = store.newFiles().resolve(directory.getFileName() + "." + temporary.incrementAndGet());
             try {
                 try {
-                    PieceFile.write(fresh, data, store.durable);
+                    BlobPieceFile.write(fresh, data, store.durable);
                     move(fresh, home, file(home, id, index));
                 } finally {
                     Files.deleteIfExists(fresh);
@@ -78,10 +79,10 @@ final class FileBlobStore implements BlobStore {
 
     @Override
     public CompletableFuture<Bytes> read(String id, long index, int offset, int length) {
-        DirectorySync home = folder(id);
+        DirectorySync home = directory(id);
         return store.readers.run(() -> {
             try {
-                return PieceFile.read(file(home, id, index), offset, length);
+                return BlobPieceFile.read(file(home, id, index), offset, length);
             } catch (NoSuchFileException e) {
                 throw new StoreException.Missing("blob " + id + " has no piece " + index);
             } catch (IOException e) {
@@ -92,7 +93,7 @@ final class FileBlobStore implements BlobStore {
 
     @Override
     public CompletableFuture<Void> remove(String id, long pieces) {
-        DirectorySync home = folder(id);
+        DirectorySync home = directory(id);
         return store.writers.run(() -> {
             try {
                 boolean removed = false;
@@ -111,7 +112,7 @@ final class FileBlobStore implements BlobStore {
 
     private StoreException failure(String what, String id, IOException e) {
         return FreeSpaceReserve.isFull(String.valueOf(e.getMessage()))
-                ? FreeSpaceReserve.full(folder)
+                ? FreeSpaceReserve.full(directory)
                 : new StoreException("cannot " + what + " blob " + id + ": " + e.getMessage(), e);
     }
 }

@@ -1,7 +1,7 @@
 package io.spirula.rgw.store.file;
 
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,13 +17,13 @@ final class FileCommitThread {
     private static final int MAX_QUEUED = 16_384;
 
     /** A change queued for commit, with its result or failure. */
-    private static final class Waiting<T> {
+    private static final class QueuedCommit<T> {
         private final Function<CommitBatch, T> change;
         private final CompletableFuture<T> answer;
         private @Nullable T result;
         private @Nullable StoreException failure;
 
-        Waiting(Function<CommitBatch, T> change, CompletableFuture<T> answer) {
+        QueuedCommit(Function<CommitBatch, T> change, CompletableFuture<T> answer) {
             this.change = change;
             this.answer = answer;
         }
@@ -35,23 +35,23 @@ final class FileCommitThread {
             try {
                 result = change.apply(batch);
             } catch (RuntimeException e) {
-                failure = DiskThreads.failure(e);
+                failure = DiskIoThreadPool.failure(e);
             }
         }
 
         void complete(@Nullable StoreException writeFailure) {
-            Failures.settle(answer, result, failure != null ? failure : writeFailure);
+            FutureFailures.settle(answer, result, failure != null ? failure : writeFailure);
         }
     }
 
     private final MetadataDatabase db;
-    private final DiskDeadlines answers;
+    private final DiskIoTimeouts answers;
     private final Thread thread = new Thread(this::run, "rgw-store-commit");
     private final Object lock = new Object();
-    private List<Waiting<?>> queue = new ArrayList<>();
+    private List<QueuedCommit<?>> queue = new ArrayList<>();
     private boolean stopping;
 
-    FileCommitThread(MetadataDatabase db, DiskDeadlines answers) {
+    FileCommitThread(MetadataDatabase db, DiskIoTimeouts answers) {
         this.db = db;
         this.answers = answers;
         thread.setDaemon(true);
@@ -66,7 +66,7 @@ final class FileCommitThread {
         CompletableFuture<T> answer = answers.begin();
         synchronized (lock) {
             if (!stopping && queue.size() < MAX_QUEUED) {
-                queue.add(new Waiting<>(change, answer));
+                queue.add(new QueuedCommit<>(change, answer));
                 lock.notifyAll();
                 return answer;
             }
@@ -76,7 +76,7 @@ final class FileCommitThread {
     }
 
     private void run() {
-        for (List<Waiting<?>> group = take(); !group.isEmpty(); group = take()) {
+        for (List<QueuedCommit<?>> group = take(); !group.isEmpty(); group = take()) {
             int from = 0;
             while (from < group.size()) {
                 from = write(group, from);
@@ -85,7 +85,7 @@ final class FileCommitThread {
     }
 
     /** Writes as many changes as fit into a batch, and returns the index of the next one. */
-    private int write(List<Waiting<?>> group, int from) {
+    private int write(List<QueuedCommit<?>> group, int from) {
         int to = from;
         StoreException failure = null;
         try (CommitBatch batch = new CommitBatch(db)) {
@@ -94,16 +94,16 @@ final class FileCommitThread {
             }
             batch.write();
         } catch (RuntimeException | OutOfMemoryError e) {
-            failure = DiskThreads.failure(e);
+            failure = DiskIoThreadPool.failure(e);
         }
-        List<Waiting<?>> done = group.subList(from, to);
+        List<QueuedCommit<?>> done = group.subList(from, to);
         StoreException why = failure;
         answers.reactor().execute(() -> done.forEach(one -> one.complete(why)));
         return to;
     }
 
     /** Blocks until changes are queued, and returns all of them. Returns an empty list when the thread must stop. */
-    private List<Waiting<?>> take() {
+    private List<QueuedCommit<?>> take() {
         synchronized (lock) {
             while (queue.isEmpty() && !stopping) {
                 try {
@@ -112,7 +112,7 @@ final class FileCommitThread {
                     stopping = true;
                 }
             }
-            List<Waiting<?>> group = queue;
+            List<QueuedCommit<?>> group = queue;
             queue = new ArrayList<>(group.size());
             return group;
         }

@@ -2,13 +2,13 @@ package io.spirula.rgw.store.file;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
-import io.spirula.common.store.DurableFolder;
+import io.spirula.common.store.DirectoryFsync;
 import io.spirula.rgw.store.BlobStore;
-import io.spirula.rgw.store.GatewayNotifier;
+import io.spirula.rgw.store.CacheInvalidationChannel;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.store.LocalNotifier;
-import io.spirula.rgw.store.NameValidator;
+import io.spirula.rgw.store.LocalCacheInvalidationChannel;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.StoreNameValidator;
 import io.spirula.rgw.store.Table;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -53,24 +53,24 @@ public final class FileStore implements GatewayStore {
     final FreeSpaceReserve space;
     final FileCommitThread committer;
     /** The threads that read tables and blobs. */
-    final DiskThreads readers;
+    final DiskIoThreadPool readers;
     /** The threads that write and remove blobs. */
-    final DiskThreads writers;
+    final DiskIoThreadPool writers;
 
-    private final Path folder;
+    private final Path directory;
     private final Map<String, FileBlobStore> blobs = new ConcurrentHashMap<>();
-    private final GatewayNotifier notices = new LocalNotifier();
+    private final CacheInvalidationChannel notices = new LocalCacheInvalidationChannel();
 
-    private FileStore(Path folder, Reactor reactor, boolean durable, MetadataDatabase db) throws IOException {
-        this.folder = folder;
+    private FileStore(Path directory, Reactor reactor, boolean durable, MetadataDatabase db) throws IOException {
+        this.directory = directory;
         this.durable = durable;
         this.reactor = reactor;
         this.db = db;
-        space = new FreeSpaceReserve(folder);
-        DiskDeadlines answers = new DiskDeadlines(reactor, DEADLINE);
+        space = new FreeSpaceReserve(directory);
+        DiskIoTimeouts answers = new DiskIoTimeouts(reactor, DEADLINE);
         committer = new FileCommitThread(db, answers);
-        readers = new DiskThreads("rgw-store-read", READERS, answers);
-        writers = new DiskThreads("rgw-store-write", WRITERS, answers);
+        readers = new DiskIoThreadPool("rgw-store-read", READERS, answers);
+        writers = new DiskIoThreadPool("rgw-store-write", WRITERS, answers);
     }
 
     /**
@@ -81,21 +81,21 @@ public final class FileStore implements GatewayStore {
      *     crash of the process alone does not.
      * @throws StoreException with a one-line message, if the store cannot be opened
      */
-    public static FileStore open(Path folder, Reactor reactor, boolean durable) {
+    public static FileStore open(Path directory, Reactor reactor, boolean durable) {
         try {
-            Files.createDirectories(folder);
-            if (!MetadataDatabase.exists(folder) && Files.exists(folder.resolve(BLOBS))) {
-                throw MetadataDatabase.damaged(folder, "it has blobs and no database", null);
+            Files.createDirectories(directory);
+            if (!MetadataDatabase.exists(directory) && Files.exists(directory.resolve(BLOBS))) {
+                throw MetadataDatabase.damaged(directory, "it has blobs and no database", null);
             }
-            if (!MetadataDatabase.exists(folder)) {
-                requireEmpty(folder);
-                Files.createDirectories(MetadataDatabase.path(folder), OWNER_ONLY);
+            if (!MetadataDatabase.exists(directory)) {
+                requireEmpty(directory);
+                Files.createDirectories(MetadataDatabase.path(directory), OWNER_ONLY);
             }
-            MetadataDatabase db = MetadataDatabase.open(folder, durable);
+            MetadataDatabase db = MetadataDatabase.open(directory, durable);
             try {
-                checkFormat(folder, db);
-                prepareFolders(folder, durable);
-                return new FileStore(folder, reactor, durable, db);
+                checkFormat(directory, db);
+                prepareDirectories(directory, durable);
+                return new FileStore(directory, reactor, durable, db);
             } catch (IOException | RuntimeException e) {
                 db.close();
                 throw e;
@@ -107,35 +107,35 @@ public final class FileStore implements GatewayStore {
                 case NoSuchFileException missing -> missing.getFile() + " does not exist";
                 default -> e.getMessage();
             };
-            throw new StoreException("cannot open the store in '" + folder + "': " + reason, e);
+            throw new StoreException("cannot open the store in '" + directory + "': " + reason, e);
         }
     }
 
     /** Refuses a directory with other files: a store would not serve them, and it removes the files in {@code new}. */
-    private static void requireEmpty(Path folder) throws IOException {
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
+    private static void requireEmpty(Path directory) throws IOException {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             for (Path entry : entries) {
                 String name = entry.getFileName().toString();
                 if (!name.startsWith(".") && !BEFORE_CREATION.contains(name)) {
-                    throw new StoreException("the directory '" + folder + "' has no store and is not empty (it has '"
+                    throw new StoreException("the directory '" + directory + "' has no store and is not empty (it has '"
                             + name + "'): choose an empty directory, and upload existing files with an S3 client");
                 }
             }
         }
     }
 
-    private static void checkFormat(Path folder, MetadataDatabase db) {
+    private static void checkFormat(Path directory, MetadataDatabase db) {
         Bytes version = db.find(FORMAT);
         if (version == null) {
-            if (Files.exists(folder.resolve(BLOBS))) {
-                throw MetadataDatabase.damaged(folder, "its format mark is missing", null);
+            if (Files.exists(directory.resolve(BLOBS))) {
+                throw MetadataDatabase.damaged(directory, "its format mark is missing", null);
             }
             try (CommitBatch batch = new CommitBatch(db)) {
                 batch.put(FORMAT, VERSION);
                 batch.write();
             }
         } else if (!version.equals(VERSION)) {
-            throw new StoreException("the store in '" + folder + "' has format " + version
+            throw new StoreException("the store in '" + directory + "' has format " + version
                     + ", this program understands " + VERSION + ": use the program that wrote it");
         }
     }
@@ -144,17 +144,17 @@ public final class FileStore implements GatewayStore {
      * Deletes temporary files of interrupted writes and creates the subdirectories. That for blobs is created last: it
      * marks a complete store.
      */
-    private static void prepareFolders(Path folder, boolean durable) throws IOException {
-        Path newFiles = Files.createDirectories(folder.resolve(NEW_FILES), OWNER_ONLY);
+    private static void prepareDirectories(Path directory, boolean durable) throws IOException {
+        Path newFiles = Files.createDirectories(directory.resolve(NEW_FILES), OWNER_ONLY);
         try (DirectoryStream<Path> unfinished = Files.newDirectoryStream(newFiles)) {
             for (Path file : unfinished) {
                 Files.delete(file);
             }
         }
-        if (!Files.exists(folder.resolve(BLOBS))) {
-            Files.createDirectory(folder.resolve(BLOBS), OWNER_ONLY);
+        if (!Files.exists(directory.resolve(BLOBS))) {
+            Files.createDirectory(directory.resolve(BLOBS), OWNER_ONLY);
             if (durable) {
-                DurableFolder.sync(folder);
+                DirectoryFsync.sync(directory);
             }
         }
     }
@@ -176,21 +176,21 @@ public final class FileStore implements GatewayStore {
 
     @Override
     public BlobStore blobs(String place) {
-        return blobs.computeIfAbsent(NameValidator.check(place), name -> new FileBlobStore(this, name));
+        return blobs.computeIfAbsent(StoreNameValidator.check(place), name -> new FileBlobStore(this, name));
     }
 
     @Override
-    public GatewayNotifier notices() {
+    public CacheInvalidationChannel notices() {
         return notices;
     }
 
-    Path blobFolder() {
-        return folder.resolve(BLOBS);
+    Path blobDirectory() {
+        return directory.resolve(BLOBS);
     }
 
     /** Returns the directory for files that are being written. */
     Path newFiles() {
-        return folder.resolve(NEW_FILES);
+        return directory.resolve(NEW_FILES);
     }
 
     /** Refuses new work, finishes the queued work, and closes the store. */

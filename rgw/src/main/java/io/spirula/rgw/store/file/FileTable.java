@@ -3,11 +3,11 @@ package io.spirula.rgw.store.file;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.rgw.store.Cell;
-import io.spirula.rgw.store.NameValidator;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.StoreNameValidator;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,7 +26,7 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
     private static final Bytes SEALED = Bytes.of("sealed");
 
     FileTable(String name, FileStore store) {
-        this(NameValidator.check(name), new TableKeys(name), store);
+        this(StoreNameValidator.check(name), new TableKeys(name), store);
     }
 
     CompletableFuture<Void> create() {
@@ -68,10 +68,10 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
 
     /** Reads inline if called on the reactor and RocksDB has the values in memory; otherwise on a reader thread. */
     @Override
-    public CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells) {
+    public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
         if (store.reactor.isCurrent()) {
             try {
-                Map<Cell, Bytes> found = read(row, cells, store.db::findAllInMemory);
+                Map<TableCell, Bytes> found = read(row, cells, store.db::findAllInMemory);
                 if (found != null) {
                     return CompletableFuture.completedFuture(found);
                 }
@@ -83,9 +83,9 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
     }
 
     /** Returns the cells that have a value, or null if the reader returns null. */
-    private @Nullable Map<Cell, Bytes> read(
-            Bytes row, Collection<Cell> cells, Function<Collection<Bytes>, @Nullable Map<Bytes, Bytes>> reader) {
-        Map<Bytes, Cell> wanted = new HashMap<>();
+    private @Nullable Map<TableCell, Bytes> read(
+            Bytes row, Collection<TableCell> cells, Function<Collection<Bytes>, @Nullable Map<Bytes, Bytes>> reader) {
+        Map<Bytes, TableCell> wanted = new HashMap<>();
         cells.forEach(cell -> wanted.put(keys.entry(row, cell), cell));
         Map<Bytes, Bytes> values = reader.apply(wanted.keySet());
         if (values == null) {
@@ -98,14 +98,14 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
             }
             requireTable(mark.get(keys.table()));
         }
-        Map<Cell, Bytes> found = new HashMap<>();
+        Map<TableCell, Bytes> found = new HashMap<>();
         values.forEach((key, value) -> found.put(Objects.requireNonNull(wanted.get(key)), value));
         return found;
     }
 
     @Override
     public CompletableFuture<Page> scan(TableSection section, Bytes fromRow, Bytes fromColumn, int max) {
-        return scanKeys(keys.entry(fromRow, new Cell(section, fromColumn)), keys.sectionEnd(section), max);
+        return scanKeys(keys.entry(fromRow, new TableCell(section, fromColumn)), keys.sectionEnd(section), max);
     }
 
     @Override
@@ -113,7 +113,9 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
             TableSection section, Bytes fromRow, Bytes fromColumn, Bytes lastRow, int max) {
         Bytes nextRow = Bytes.concat(List.of(lastRow, Bytes.zeros(1)));
         return scanKeys(
-                keys.entry(fromRow, new Cell(section, fromColumn)), keys.entry(nextRow, new Cell(section)), max);
+                keys.entry(fromRow, new TableCell(section, fromColumn)),
+                keys.entry(nextRow, new TableCell(section)),
+                max);
     }
 
     private CompletableFuture<Page> scanKeys(Bytes first, Bytes end, int max) {
@@ -156,9 +158,9 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
 
     private boolean apply(RowChange change, CommitBatch batch) {
         if (isSealed(batch) && change.putsValues()) {
-            throw new StoreException.Sealed("table '" + name + "' is sealed");
+            throw new StoreException.TableSealed("table '" + name + "' is sealed");
         }
-        for (Map.Entry<Cell, Optional<Bytes>> e : change.expected().entrySet()) {
+        for (Map.Entry<TableCell, Optional<Bytes>> e : change.expected().entrySet()) {
             Bytes value = batch.find(keys.entry(change.row(), e.getKey()));
             if (!Objects.equals(value, e.getValue().orElse(null))) {
                 return false;
@@ -186,7 +188,7 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
      */
     static boolean onlyAdds(RowChange change) {
         long growth = 0;
-        for (Map.Entry<Cell, Optional<Bytes>> e : change.values().entrySet()) {
+        for (Map.Entry<TableCell, Optional<Bytes>> e : change.values().entrySet()) {
             if (e.getValue().isEmpty()) {
                 return false;
             }
@@ -202,7 +204,7 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
             if (isSealed(batch)) {
                 return true;
             }
-            if (batch.hasAny(keys.entry(Bytes.EMPTY, new Cell(section)), keys.sectionEnd(section))) {
+            if (batch.hasAny(keys.entry(Bytes.EMPTY, new TableCell(section)), keys.sectionEnd(section))) {
                 return false;
             }
             batch.put(keys.table(), SEALED);

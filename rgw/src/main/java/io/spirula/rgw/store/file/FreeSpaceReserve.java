@@ -10,26 +10,26 @@ import java.nio.file.Path;
  * Reserves free space in the file system, so that objects can still be deleted when it is full. RocksDB needs space for
  * deletions, and rejects writes for a while after ENOSPC.
  */
-record FreeSpaceReserve(Path folder, FileStore fileSystem) {
+record FreeSpaceReserve(Path directory, FileStore fileSystem) {
     static final long RESERVE_BYTES = 64 << 20;
 
-    FreeSpaceReserve(Path folder) throws IOException {
-        this(folder, Files.getFileStore(folder));
+    FreeSpaceReserve(Path directory) throws IOException {
+        this(directory, Files.getFileStore(directory));
     }
 
     /** Throws {@link StoreException.Full} if less than the reserve would be left after a write of {@code bytes}. */
     void require(long bytes) {
         try {
             if (fileSystem.getUsableSpace() < RESERVE_BYTES + bytes) {
-                throw full(folder);
+                throw full(directory);
             }
         } catch (IOException e) {
-            throw new StoreException("cannot read the free space of '" + folder + "': " + e.getMessage(), e);
+            throw new StoreException("cannot read the free space of '" + directory + "': " + e.getMessage(), e);
         }
     }
 
-    static StoreException.Full full(Path folder) {
-        return new StoreException.Full("the file system of '" + folder + "' is full: remove objects, or enlarge it");
+    static StoreException.Full full(Path directory) {
+        return new StoreException.Full("the file system of '" + directory + "' is full: remove objects, or enlarge it");
     }
 
     /** Returns whether a message of the operating system says that the disk or the user's quota is full. */

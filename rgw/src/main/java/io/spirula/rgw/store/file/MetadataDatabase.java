@@ -1,7 +1,7 @@
 package io.spirula.rgw.store.file;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.store.SyncMark;
+import io.spirula.common.store.WalSyncMarker;
 import io.spirula.rgw.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,22 +39,23 @@ final class MetadataDatabase implements AutoCloseable {
     private static final int CLOSE_TIMEOUT_S = 30;
     private static final long CACHE_BYTES = 64 << 20;
 
-    private final Path folder;
+    private final Path directory;
     private final Cache cache;
     private final Options options;
     private final WriteOptions write;
     private final ReadOptions read = new ReadOptions();
     private final ReadOptions cached = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
     private final RocksDB db;
-    private final SyncMark mark;
+    private final WalSyncMarker mark;
     private final boolean durable;
     /** The read lock is held while the database is used. RocksDB would crash if it were closed meanwhile. */
     private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();
 
     private boolean closed;
 
-    private MetadataDatabase(Path folder, Cache cache, Options options, RocksDB db, SyncMark mark, boolean durable) {
-        this.folder = folder;
+    private MetadataDatabase(
+            Path directory, Cache cache, Options options, RocksDB db, WalSyncMarker mark, boolean durable) {
+        this.directory = directory;
         this.cache = cache;
         this.options = options;
         this.db = db;
@@ -63,28 +64,28 @@ final class MetadataDatabase implements AutoCloseable {
         write = new WriteOptions().setSync(durable);
     }
 
-    static boolean exists(Path folder) {
-        return Files.exists(path(folder).resolve("CURRENT"));
+    static boolean exists(Path directory) {
+        return Files.exists(path(directory).resolve("CURRENT"));
     }
 
-    static Path path(Path folder) {
-        return folder.resolve("db");
+    static Path path(Path directory) {
+        return directory.resolve("db");
     }
 
     /** Opens the database of a store, and creates it if there is none. */
-    static MetadataDatabase open(Path folder, boolean durable) throws IOException {
+    static MetadataDatabase open(Path directory, boolean durable) throws IOException {
         RocksDB.loadLibrary();
         Cache cache = new LRUCache(CACHE_BYTES);
         Options options = options(cache);
-        SyncMark mark = SyncMark.open(folder);
+        WalSyncMarker mark = WalSyncMarker.open(directory);
         try {
-            RocksDB db = RocksDB.open(options, path(folder).toString());
-            MetadataDatabase opened = new MetadataDatabase(folder, cache, options, db, mark, durable);
+            RocksDB db = RocksDB.open(options, path(directory).toString());
+            MetadataDatabase opened = new MetadataDatabase(directory, cache, options, db, mark, durable);
             if (db.getLatestSequenceNumber() < mark.sequence()) {
                 String detail = "its log ends at change " + db.getLatestSequenceNumber() + ", and " + mark.sequence()
                         + " were durable";
                 opened.close();
-                throw damaged(folder, detail, null);
+                throw damaged(directory, detail, null);
             }
             return opened;
         } catch (RocksDBException e) {
@@ -94,11 +95,11 @@ final class MetadataDatabase implements AutoCloseable {
             String detail = String.valueOf(e.getMessage());
             if (detail.contains("LOCK")) {
                 throw new StoreException.InUse(
-                        "the directory '" + folder
+                        "the directory '" + directory
                                 + "' is used by another gateway: stop it, or choose another directory",
                         e);
             }
-            throw failure(folder, e);
+            throw failure(directory, e);
         }
     }
 
@@ -144,7 +145,7 @@ final class MetadataDatabase implements AutoCloseable {
         try {
             return findAll(keys, read);
         } catch (RocksDBException e) {
-            throw failure(folder, e);
+            throw failure(directory, e);
         } finally {
             use.readLock().unlock();
         }
@@ -163,7 +164,7 @@ final class MetadataDatabase implements AutoCloseable {
             if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
                 return null;
             }
-            throw failure(folder, e);
+            throw failure(directory, e);
         } finally {
             use.readLock().unlock();
         }
@@ -209,7 +210,7 @@ final class MetadataDatabase implements AutoCloseable {
             at.status();
             return !at.isValid();
         } catch (RocksDBException e) {
-            throw failure(folder, e);
+            throw failure(directory, e);
         } finally {
             use.readLock().unlock();
         }
@@ -224,9 +225,9 @@ final class MetadataDatabase implements AutoCloseable {
                 mark.note(db.getLatestSequenceNumber());
             }
         } catch (RocksDBException e) {
-            throw failure(folder, e);
+            throw failure(directory, e);
         } catch (IOException e) {
-            throw new StoreException("cannot write to '" + folder + "': " + e.getMessage(), e);
+            throw new StoreException("cannot write to '" + directory + "': " + e.getMessage(), e);
         } finally {
             use.readLock().unlock();
         }
@@ -240,20 +241,20 @@ final class MetadataDatabase implements AutoCloseable {
         }
     }
 
-    private static StoreException failure(Path folder, RocksDBException e) {
+    private static StoreException failure(Path directory, RocksDBException e) {
         Status status = e.getStatus();
         String detail = String.valueOf(e.getMessage()).replace('\n', ' ');
         if (status != null && status.getSubCode() == Status.SubCode.NoSpace || FreeSpaceReserve.isFull(detail)) {
-            return FreeSpaceReserve.full(folder);
+            return FreeSpaceReserve.full(directory);
         }
         if (status != null && status.getCode() == Status.Code.Corruption) {
-            return damaged(folder, detail, e);
+            return damaged(directory, detail, e);
         }
-        return new StoreException("the store in '" + folder + "' cannot be used: " + detail, e);
+        return new StoreException("the store in '" + directory + "' cannot be used: " + detail, e);
     }
 
-    static StoreException damaged(Path folder, String detail, @Nullable Throwable cause) {
-        String message = "the store in '" + folder + "' is damaged (" + detail + "): restore it from a backup";
+    static StoreException damaged(Path directory, String detail, @Nullable Throwable cause) {
+        String message = "the store in '" + directory + "' is damaged (" + detail + "): restore it from a backup";
         return cause == null ? new StoreException(message) : new StoreException(message, cause);
     }
 
@@ -262,7 +263,7 @@ final class MetadataDatabase implements AutoCloseable {
     public void close() {
         try {
             if (!use.writeLock().tryLock(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
-                throw new StoreException("the disk of '" + folder + "' does not answer, the store stays open");
+                throw new StoreException("the disk of '" + directory + "' does not answer, the store stays open");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -280,7 +281,7 @@ final class MetadataDatabase implements AutoCloseable {
                 mark.close();
             }
         } catch (IOException e) {
-            throw new StoreException("cannot close the store in '" + folder + "': " + e.getMessage(), e);
+            throw new StoreException("cannot close the store in '" + directory + "': " + e.getMessage(), e);
         } finally {
             use.writeLock().unlock();
         }

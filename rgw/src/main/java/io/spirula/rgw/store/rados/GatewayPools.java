@@ -5,7 +5,7 @@ import io.spirula.common.maps.pool.PgPool;
 import io.spirula.librados.AsyncRados;
 import io.spirula.librados.RadosInternals;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -18,9 +18,9 @@ public final class GatewayPools {
 
     static final String CONTROL = "default.rgw.control";
 
-    private static final int FEW_GROUPS = 8;
-    private static final int INDEX_GROUPS = 16;
-    private static final int DATA_GROUPS = 32;
+    private static final int FEW_PGS = 8;
+    private static final int INDEX_PGS = 16;
+    private static final int DATA_PGS = 32;
 
     private GatewayPools() {}
 
@@ -31,15 +31,15 @@ public final class GatewayPools {
 
     /** Creates the gateway's pools that do not exist yet. A failure names the pool and the reason. */
     static CompletableFuture<Void> create(AsyncRados rados) {
-        Map<String, Integer> groups = new LinkedHashMap<>();
-        groups.put(".rgw.root", FEW_GROUPS);
-        groups.put("default.rgw.log", FEW_GROUPS);
-        groups.put(CONTROL, FEW_GROUPS);
-        groups.put(META, FEW_GROUPS);
-        groups.put(INDEX, INDEX_GROUPS);
-        groups.put(DATA, DATA_GROUPS);
+        Map<String, Integer> pgNums = new LinkedHashMap<>();
+        pgNums.put(".rgw.root", FEW_PGS);
+        pgNums.put("default.rgw.log", FEW_PGS);
+        pgNums.put(CONTROL, FEW_PGS);
+        pgNums.put(META, FEW_PGS);
+        pgNums.put(INDEX, INDEX_PGS);
+        pgNums.put(DATA, DATA_PGS);
         return RadosInternals.latestOsdMap(rados)
-                .thenCompose(map -> Loop.each(groups.entrySet(), pool -> create(rados, map, pool)));
+                .thenCompose(map -> AsyncLoop.each(pgNums.entrySet(), pool -> create(rados, map, pool)));
     }
 
     private static CompletableFuture<Boolean> create(AsyncRados rados, OsdMap map, Map.Entry<String, Integer> pool) {

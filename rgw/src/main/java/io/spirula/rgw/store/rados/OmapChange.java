@@ -1,9 +1,9 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
-import io.spirula.rgw.stream.Attempt;
+import io.spirula.rgw.store.TableCell;
+import io.spirula.rgw.stream.AttemptOutcome;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,8 +23,8 @@ final class OmapChange {
     final Map<Bytes, Bytes> values = new HashMap<>();
     final Set<Bytes> removed = new HashSet<>();
     /**
-     * The change in the shard's estimated size ({@link ShardTally#weight}). It is too high if the caller does not state
-     * the values that it replaces.
+     * The change in the shard's estimated size ({@link ShardCounters#weight}). It is too high if the caller does not
+     * state the values that it replaces.
      */
     final long weight;
 
@@ -32,10 +32,10 @@ final class OmapChange {
     final long bytes;
 
     /**
-     * Completes with whether the preconditions held, or with {@link Attempt.Again} if the shard does not accept writes
-     * to this row now.
+     * Completes with whether the preconditions held, or with {@link AttemptOutcome.Again} if the shard does not accept
+     * writes to this row now.
      */
-    CompletableFuture<Attempt<Boolean>> result = new CompletableFuture<>();
+    CompletableFuture<AttemptOutcome<Boolean>> result = new CompletableFuture<>();
 
     /** The time at which this change was queued in its {@link ShardWriter}. */
     long queuedNanos;
@@ -48,13 +48,13 @@ final class OmapChange {
                         OmapKeys.of(row, cell), value.map(OmapValues::encode).orElse(Bytes.EMPTY)));
         long difference = 0;
         long size = 0;
-        for (Map.Entry<Cell, Optional<Bytes>> e : change.values().entrySet()) {
+        for (Map.Entry<TableCell, Optional<Bytes>> e : change.values().entrySet()) {
             Bytes key = OmapKeys.of(row, e.getKey());
             Bytes old = expected.getOrDefault(key, Bytes.EMPTY);
-            difference -= old.isEmpty() ? 0 : ShardTally.weight(key, old);
+            difference -= old.isEmpty() ? 0 : ShardCounters.weight(key, old);
             if (e.getValue().isPresent()) {
                 Bytes value = OmapValues.encode(e.getValue().get());
-                difference += ShardTally.weight(key, value);
+                difference += ShardCounters.weight(key, value);
                 size += value.size();
                 values.put(key, value);
             } else {
@@ -79,7 +79,7 @@ final class OmapChange {
     }
 
     /** Returns whether the omap values that were read match this change's expected values. */
-    boolean isExpected(ShardObjects.Values found) {
+    boolean isExpected(ShardOmapStore.ReadResult found) {
         return expected.entrySet().stream().allMatch(e -> found.get(e.getKey()).equals(e.getValue()));
     }
 }

@@ -1,7 +1,7 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.Cell;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 
 /**
@@ -14,7 +14,7 @@ import io.spirula.rgw.store.TableSection;
 final class OmapKeys {
     /** The key of the {@link ShardState}. */
     static final Bytes STATE = Bytes.of("\0s");
-    /** The prefix of the keys of {@link ShardTally tallies}. */
+    /** The prefix of the keys of {@link ShardCounters tallies}. */
     static final Bytes TALLIES = Bytes.of("\0c");
     /**
      * The key prefix of the shard directory, which a table's first shard keeps and which lists all other shards. The
@@ -43,7 +43,7 @@ final class OmapKeys {
 
     private OmapKeys() {}
 
-    static Bytes of(Bytes row, Cell cell) {
+    static Bytes of(Bytes row, TableCell cell) {
         return of(cell.section().code(), row, cell.column());
     }
 

@@ -1,15 +1,15 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.message.op.OsdOp;
 import io.spirula.librados.AsyncIoCtx;
 import io.spirula.librados.RadosInternals;
 import io.spirula.librados.WriteOperation;
 import io.spirula.rgw.store.BlobStore;
-import io.spirula.rgw.store.NameValidator;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.store.StoreNameValidator;
+import io.spirula.rgw.stream.AsyncLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -27,13 +27,13 @@ record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<Asyn
     }
 
     private static Bytes object(String id, long index) {
-        return Bytes.of(NameValidator.check(id) + "." + index);
+        return Bytes.of(StoreNameValidator.check(id) + "." + index);
     }
 
     @Override
     public CompletableFuture<Void> write(String id, long index, Bytes data) {
         Bytes object = object(id, index);
-        LentBuffer.keep(data); // The data may come from a read, and the write may have to be sent again.
+        PooledBuffer.keep(data); // The data may come from a read, and the write may have to be sent again.
         return context.call(() -> operate(object, new WriteOperation().writeFull(data)));
     }
 
@@ -61,10 +61,11 @@ record RadosBlobStore(RadosStoreContext context, Supplier<CompletableFuture<Asyn
 
     @Override
     public CompletableFuture<Void> remove(String id, long pieces) {
-        NameValidator.check(id);
+        StoreNameValidator.check(id);
         Function<Long, CompletableFuture<?>> remove = index -> operate(object(id, index), new WriteOperation().remove())
                 .exceptionallyCompose(RadosBlobStore::doneIfGone);
-        return context.call(() -> Loop.inBatches(LongStream.range(0, pieces).iterator(), PARALLEL_REMOVALS, remove));
+        return context.call(
+                () -> AsyncLoop.inBatches(LongStream.range(0, pieces).iterator(), PARALLEL_REMOVALS, remove));
     }
 
     /**

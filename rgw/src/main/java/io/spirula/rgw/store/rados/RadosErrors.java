@@ -3,7 +3,7 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.types.Errno;
 import io.spirula.librados.RadosException;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -22,7 +22,7 @@ final class RadosErrors {
     }
 
     static int errno(Throwable error) {
-        return Failures.cause(error) instanceof RadosException e ? e.errno() : 0;
+        return FutureFailures.cause(error) instanceof RadosException e ? e.errno() : 0;
     }
 
     /**
@@ -45,7 +45,7 @@ final class RadosErrors {
     }
 
     static StoreException of(Throwable error) {
-        Throwable cause = Failures.cause(error);
+        Throwable cause = FutureFailures.cause(error);
         if (cause instanceof StoreException e) {
             return e;
         }

@@ -11,14 +11,14 @@ import io.spirula.librados.Rados;
 import io.spirula.librados.RadosEnvironment;
 import io.spirula.librados.RadosInternals;
 import io.spirula.rgw.store.BlobStore;
-import io.spirula.rgw.store.GatewayNotifier;
+import io.spirula.rgw.store.CacheInvalidationChannel;
 import io.spirula.rgw.store.GatewayStore;
-import io.spirula.rgw.store.NameValidator;
 import io.spirula.rgw.store.StorageClassPlacement;
 import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.StoreNameValidator;
 import io.spirula.rgw.store.Table;
-import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.stream.RecentlyUsed;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.LruMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +42,8 @@ public final class RadosStore implements GatewayStore {
     /** The gateway's own pools, and those of the storage classes that were used so far. */
     private final Map<String, AsyncIoCtx> pools;
 
-    private final RadosNotifier notices;
-    private final Map<String, ShardMap> tables = new RecentlyUsed<>(KNOWN_TABLES);
+    private final RadosCacheInvalidationChannel notices;
+    private final Map<String, ShardMap> tables = new LruMap<>(KNOWN_TABLES);
 
     private RadosStore(RadosStoreContext context, Rados client, Map<String, AsyncIoCtx> pools) {
         this.fsid = client.fsid();
@@ -51,7 +51,7 @@ public final class RadosStore implements GatewayStore {
         this.osdMap = () -> RadosInternals.osdMap(client);
         this.context = context;
         this.pools = pools;
-        this.notices = new RadosNotifier(
+        this.notices = new RadosCacheInvalidationChannel(
                 pool(GatewayPools.CONTROL),
                 context.reactor(),
                 context.resharder().background());
@@ -75,7 +75,7 @@ public final class RadosStore implements GatewayStore {
                 .thenAccept(
                         io -> pools.put(name, io.withTimeout(settings.timeout()).async()));
         return GatewayPools.create(async)
-                .thenCompose(v -> Loop.each(names, open))
+                .thenCompose(v -> AsyncLoop.each(names, open))
                 .handle(RadosErrors::translate)
                 .thenApply(v -> new RadosStore(context, rados, pools));
     }
@@ -84,28 +84,28 @@ public final class RadosStore implements GatewayStore {
         return Objects.requireNonNull(pools.get(name));
     }
 
-    private ShardObjects objects(String table) {
-        return new RadosShardObjects(pool(GatewayPools.ofTable(table)));
+    private ShardOmapStore objects(String table) {
+        return new RadosShardOmapStore(pool(GatewayPools.ofTable(table)));
     }
 
     @Override
     public CompletableFuture<Void> createTable(String name) {
-        NameValidator.check(name);
-        return context.call(() -> new TableObjects(objects(name), name).create());
+        StoreNameValidator.check(name);
+        return context.call(() -> new RadosTableAdmin(objects(name), name).create());
     }
 
     @Override
     public CompletableFuture<Void> dropTable(String name) {
-        NameValidator.check(name);
+        StoreNameValidator.check(name);
         return context.call(() -> {
             tables.remove(name);
-            return new TableObjects(objects(name), name).drop();
+            return new RadosTableAdmin(objects(name), name).drop();
         });
     }
 
     @Override
     public Table table(String name) {
-        NameValidator.check(name);
+        StoreNameValidator.check(name);
         return new RadosTable(context, () -> tables.computeIfAbsent(name, this::newShardMap));
     }
 
@@ -149,7 +149,7 @@ public final class RadosStore implements GatewayStore {
     }
 
     @Override
-    public GatewayNotifier notices() {
+    public CacheInvalidationChannel notices() {
         return notices;
     }
 

@@ -3,7 +3,7 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.env.Futures;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -24,6 +24,6 @@ record RadosStoreContext(Reactor reactor, RandomGenerator random, RadosStoreSett
         if (resharder.isClosed()) {
             return CompletableFuture.failedFuture(new StoreException("the store is closed"));
         }
-        return Failures.attempt(start);
+        return FutureFailures.attempt(start);
     }
 }

@@ -1,13 +1,13 @@
 package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
-import io.spirula.rgw.stream.Attempt;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.AttemptOutcome;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  */
 record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements Table {
     private <T> CompletableFuture<T> onShard(
-            ShardMap shards, Bytes row, Function<Shard, CompletableFuture<Attempt<T>>> attempt) {
+            ShardMap shards, Bytes row, Function<TableShard, CompletableFuture<AttemptOutcome<T>>> attempt) {
         return new ShardRoutedCall<>(shards, row, context, attempt).start();
     }
 
     @Override
-    public CompletableFuture<Map<Cell, Bytes>> read(Bytes row, Collection<Cell> cells) {
-        Map<Cell, Bytes> keys = new HashMap<>();
+    public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
+        Map<TableCell, Bytes> keys = new HashMap<>();
         cells.forEach(cell -> keys.put(cell, OmapKeys.of(row, cell)));
         return context.call(() -> {
             ShardMap shards = map.get();
@@ -42,14 +42,16 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
                     shards,
                     row,
                     shard -> shards.objects().read(shard.object, keys.values()).thenApply(found -> {
-                        context.resharder().learn(shards, shard, found.state());
-                        return found.state().covers(row) ? Attempt.done(cells(keys, found)) : Attempt.again();
+                        context.resharder().recordState(shards, shard, found.state());
+                        return found.state().covers(row)
+                                ? AttemptOutcome.done(cells(keys, found))
+                                : AttemptOutcome.again();
                     }));
         });
     }
 
-    private static Map<Cell, Bytes> cells(Map<Cell, Bytes> keys, ShardObjects.Values found) {
-        Map<Cell, Bytes> values = new HashMap<>();
+    private static Map<TableCell, Bytes> cells(Map<TableCell, Bytes> keys, ShardOmapStore.ReadResult found) {
+        Map<TableCell, Bytes> values = new HashMap<>();
         keys.forEach((cell, key) -> {
             Bytes stored = found.get(key);
             if (!stored.isEmpty()) {
@@ -77,18 +79,18 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
             ShardMap shards = map.get();
             TableScan scan = new TableScan(section, fromRow, fromColumn, max, shards.entryBytes.get(section));
             Bytes prefix = lastRow != null && fromRow.equals(lastRow)
-                    ? OmapKeys.of(fromRow, new Cell(section))
+                    ? OmapKeys.of(fromRow, new TableCell(section))
                     : scan.prefix();
             BooleanSupplier hasPassed = () -> lastRow != null && scan.row().compareTo(lastRow) > 0;
-            Function<Shard, CompletableFuture<Attempt<Boolean>>> read = shard -> shards.objects()
+            Function<TableShard, CompletableFuture<AttemptOutcome<Boolean>>> read = shard -> shards.objects()
                     .list(shard.object, scan.after(), prefix, scan.wanted())
                     .thenApply(page -> {
-                        context.resharder().learn(shards, shard, page.state());
+                        context.resharder().recordState(shards, shard, page.state());
                         return page.state().covers(scan.row())
-                                ? Attempt.done(scan.add(page) && !hasPassed.getAsBoolean())
-                                : Attempt.again();
+                                ? AttemptOutcome.done(scan.add(page) && !hasPassed.getAsBoolean())
+                                : AttemptOutcome.again();
                     });
-            return Loop.whileTrue(() -> onShard(shards, scan.row(), read)).thenApply(v -> {
+            return AsyncLoop.whileTrue(() -> onShard(shards, scan.row(), read)).thenApply(v -> {
                 shards.entryBytes.put(section, scan.entryBytes());
                 Page page = scan.result();
                 return lastRow != null && hasPassed.getAsBoolean()
@@ -109,9 +111,9 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
                         ? shard.writer(context, shards).write(commit)
                         : context.resharder().refresh(shards, shard).thenApply(now -> {
                             if (now.phase() == ShardState.Phase.SEALED && !now.accepts(commit)) {
-                                throw new StoreException.Sealed("table '" + shards.table + "' is sealed");
+                                throw new StoreException.TableSealed("table '" + shards.table + "' is sealed");
                             }
-                            return Attempt.again();
+                            return AttemptOutcome.again();
                         });
             });
         });
@@ -119,15 +121,15 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
 
     @Override
     public CompletableFuture<Boolean> seal(TableSection section) {
-        return context.call(() -> new TableSeal(context.resharder(), map.get()).seal(section));
+        return context.call(() -> new TableSealer(context.resharder(), map.get()).seal(section));
     }
 
     @Override
     public CompletableFuture<Map<String, Long>> counters() {
         return context.call(() -> {
             ShardMap shards = map.get();
-            return onShard(shards, Bytes.EMPTY, first -> new TableTally(context, shards).read())
-                    .thenApply(ShardTally::counters);
+            return onShard(shards, Bytes.EMPTY, first -> new TableCountersReader(context, shards).read())
+                    .thenApply(ShardCounters::counters);
         });
     }
 }

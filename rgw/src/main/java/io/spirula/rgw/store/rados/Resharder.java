@@ -3,12 +3,12 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.rados.ShardState.Link;
 import io.spirula.rgw.store.rados.ShardState.Phase;
+import io.spirula.rgw.store.rados.ShardState.ShardRef;
+import io.spirula.rgw.stream.AsyncLoop;
 import io.spirula.rgw.stream.BackgroundTasks;
-import io.spirula.rgw.stream.Failures;
-import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.stream.Step;
+import io.spirula.rgw.stream.FutureFailures;
+import io.spirula.rgw.stream.LoopStep;
 import java.util.IdentityHashMap;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,9 +49,9 @@ final class Resharder {
     }
 
     /** Reads a shard's state. */
-    CompletableFuture<ShardState> refresh(ShardMap shards, Shard shard) {
+    CompletableFuture<ShardState> refresh(ShardMap shards, TableShard shard) {
         return shards.objects().state(shard.object).thenApply(found -> {
-            learn(shards, shard, found);
+            recordState(shards, shard, found);
             return found;
         });
     }
@@ -62,7 +62,7 @@ final class Resharder {
      *
      * @throws StoreException.Missing if the table is being removed
      */
-    void learn(ShardMap shards, Shard shard, ShardState state) {
+    void recordState(ShardMap shards, TableShard shard, ShardState state) {
         if (state.phase() == Phase.DROPPED) {
             throw new StoreException.Missing("table '" + shards.table + "' is being removed");
         }
@@ -77,14 +77,14 @@ final class Resharder {
     }
 
     /** Waits until the shard has left a transient state. Takes over if the gateway that set it makes no progress. */
-    private CompletableFuture<Boolean> watch(ShardMap shards, Shard shard, ShardState state) {
-        return Loop.follow(
+    private CompletableFuture<Boolean> watch(ShardMap shards, TableShard shard, ShardState state) {
+        return AsyncLoop.follow(
                         Bytes.EMPTY,
                         before -> pause().thenCompose(v -> progress(shards, shard, state))
                                 .thenApply(now -> now.equals(before) ? Optional.empty() : Optional.of(now)))
                 .thenCompose(v -> shards.objects().state(shard.object))
                 .thenCompose(
-                        found -> found.equals(state) ? takeOver(shards, shard, state) : ConditionalSteps.done(false));
+                        found -> found.equals(state) ? takeOver(shards, shard, state) : ShortCircuitSteps.done(false));
     }
 
     private CompletableFuture<Boolean> pause() {
@@ -100,26 +100,26 @@ final class Resharder {
      * Returns a value that changes while another gateway's split is copying entries, to tell whether it has stalled. It
      * is empty in all other phases, in which a takeover is harmless.
      */
-    private CompletableFuture<Bytes> progress(ShardMap shards, Shard shard, ShardState state) {
-        Link target = state.moving();
+    private CompletableFuture<Bytes> progress(ShardMap shards, TableShard shard, ShardState state) {
+        ShardRef target = state.moving();
         return target != null && state.isLogging()
                 ? new ShardSplit(random, shards, shard).progress(target)
                 : CompletableFuture.completedFuture(Bytes.EMPTY);
     }
 
     /** Finishes or rolls back a split, a merge or a seal that another gateway started, without waiting for it. */
-    CompletableFuture<Boolean> takeOver(ShardMap shards, Shard shard, ShardState state) {
+    CompletableFuture<Boolean> takeOver(ShardMap shards, TableShard shard, ShardState state) {
         return switch (state.phase()) {
             case ABSORBING -> new ShardMerge(random, shards, shard).finish(state);
-            case SEALING -> new TableSeal(this, shards).end(shard, state);
+            case SEALING -> new TableSealer(this, shards).end(shard, state);
             case MERGING -> finishMerge(shards, shard, state);
             default -> new ShardSplit(random, shards, shard).finish(state);
         };
     }
 
     /** Finishes a merge if the preceding shard has joined it. Otherwise rolls it back and reopens this shard. */
-    private CompletableFuture<Boolean> finishMerge(ShardMap shards, Shard shard, ShardState state) {
-        Shard lower = shards.before(shard);
+    private CompletableFuture<Boolean> finishMerge(ShardMap shards, TableShard shard, ShardState state) {
+        TableShard lower = shards.before(shard);
         ShardMerge merge = new ShardMerge(random, shards, lower);
         return shards.objects()
                 .state(lower.object)
@@ -132,50 +132,50 @@ final class Resharder {
      * Handles a shard whose RADOS object is missing. If it was merged into its predecessor, finishes the merge if
      * necessary. Otherwise the table was dropped, and the cached shard map is discarded.
      */
-    CompletableFuture<Boolean> lost(ShardMap shards, Shard shard) {
-        Shard before = shards.before(shard);
+    CompletableFuture<Boolean> handleMissingShard(ShardMap shards, TableShard shard) {
+        TableShard before = shards.before(shard);
         return refresh(shards, before)
                 .thenCompose(state ->
                         state.phase() == Phase.ABSORBING && shard.link().equals(state.next())
                                 ? new ShardMerge(random, shards, before).finish(state)
-                                : ConditionalSteps.done(false))
+                                : ShortCircuitSteps.done(false))
                 .exceptionallyCompose(RadosErrors.ifMissing(() -> {
                     shards.reset();
-                    return ConditionalSteps.done(false);
+                    return ShortCircuitSteps.done(false);
                 }))
                 .thenCompose(v -> shards.forget(shard.link()))
-                .exceptionallyCompose(RadosErrors.ifMissing(() -> ConditionalSteps.done(false)));
+                .exceptionallyCompose(RadosErrors.ifMissing(() -> ShortCircuitSteps.done(false)));
     }
 
     /**
      * Accounts for a write that has changed a shard's estimated size by {@code weight} bytes. After enough growth or
      * shrinkage, checks the shard's size, and splits or merges it if necessary.
      */
-    void changed(ShardMap shards, Shard shard, long weight) {
+    void changed(ShardMap shards, TableShard shard, long weight) {
         long limit = settings.shardBytes();
-        shard.allowance -= Math.max(0, weight);
-        shard.decline = Math.max(0, shard.decline - weight);
+        shard.bytesUntilSplitCheck -= Math.max(0, weight);
+        shard.bytesRemoved = Math.max(0, shard.bytesRemoved - weight);
         if (shard.busy || running >= PARALLEL || closed) {
             return;
         }
-        if (shard.allowance < 0) {
-            shard.allowance = limit / 4;
+        if (shard.bytesUntilSplitCheck < 0) {
+            shard.bytesUntilSplitCheck = limit / 4;
             inBackground("split", shards, shard, () -> splitIfLarge(shards, shard, limit));
-        } else if (shard.decline > limit / 16) {
-            shard.decline = 0;
+        } else if (shard.bytesRemoved > limit / 16) {
+            shard.bytesRemoved = 0;
             inBackground("merge", shards, shard, () -> mergeWhileSmall(shards, shard, limit / 4));
         }
     }
 
     /** Splits a busy shard at the row that halves its write load, unless the shard is small. */
-    void overloaded(ShardMap shards, Shard shard, Bytes row) {
+    void overloaded(ShardMap shards, TableShard shard, Bytes row) {
         if (!shard.busy && running < PARALLEL && !closed) {
             inBackground("split", shards, shard, () -> splitUnlessSmall(shards, shard, row));
         }
     }
 
-    private CompletableFuture<Boolean> splitUnlessSmall(ShardMap shards, Shard shard, Bytes row) {
-        return new ShardTallyReader(shards.objects(), random)
+    private CompletableFuture<Boolean> splitUnlessSmall(ShardMap shards, TableShard shard, Bytes row) {
+        return new ShardCountersReader(shards.objects(), random)
                 .shard(shard.object)
                 .thenCompose(sum -> {
                     ShardState state = sum.state();
@@ -183,57 +183,59 @@ final class Resharder {
                                     && state.covers(row)
                                     && sum.tally().weight() >= settings.shardBytes() / 4
                             ? new ShardSplit(random, shards, shard).splitAt(state, row)
-                            : ConditionalSteps.done(false);
+                            : ShortCircuitSteps.done(false);
                 });
     }
 
-    private CompletableFuture<Boolean> splitIfLarge(ShardMap shards, Shard shard, long limit) {
-        return new ShardTallyReader(shards.objects(), random)
+    private CompletableFuture<Boolean> splitIfLarge(ShardMap shards, TableShard shard, long limit) {
+        return new ShardCountersReader(shards.objects(), random)
                 .shard(shard.object)
                 .thenCompose(sum -> {
                     long size = sum.tally().weight();
                     if (size < limit || sum.state().phase() != Phase.OPEN) {
-                        shard.allowance = Math.max(limit / 64, (limit - size) / 4);
-                        return ConditionalSteps.done(false);
+                        shard.bytesUntilSplitCheck = Math.max(limit / 64, (limit - size) / 4);
+                        return ShortCircuitSteps.done(false);
                     }
                     return new ShardSplit(random, shards, shard).split(sum.state(), size, limit);
                 });
     }
 
     /** Merges a shard with adjacent shards as long as the estimated size of a pair is below {@code limit} bytes. */
-    private CompletableFuture<Boolean> mergeWhileSmall(ShardMap shards, Shard shard, long limit) {
-        return Loop.iterate(
+    private CompletableFuture<Boolean> mergeWhileSmall(ShardMap shards, TableShard shard, long limit) {
+        return AsyncLoop.iterate(
                 shard,
                 small -> mergeNext(shards, small, limit).thenCompose(merged -> {
                     if (merged) {
-                        return CompletableFuture.completedFuture(Step.next(small));
+                        return CompletableFuture.completedFuture(LoopStep.next(small));
                     }
-                    Shard lower = shards.before(small);
-                    return mergeNext(shards, lower, limit).thenApply(done -> done ? Step.next(lower) : Step.last(true));
+                    TableShard lower = shards.before(small);
+                    return mergeNext(shards, lower, limit)
+                            .thenApply(done -> done ? LoopStep.next(lower) : LoopStep.last(true));
                 }));
     }
 
-    private CompletableFuture<Boolean> mergeNext(ShardMap shards, Shard lower, long limit) {
-        ShardObjects objects = shards.objects();
+    private CompletableFuture<Boolean> mergeNext(ShardMap shards, TableShard lower, long limit) {
+        ShardOmapStore objects = shards.objects();
         return refresh(shards, lower).thenCompose(state -> {
-            Link upper = state.next();
+            ShardRef upper = state.next();
             if (upper == null || state.phase() != Phase.OPEN) {
-                return ConditionalSteps.done(false);
+                return ShortCircuitSteps.done(false);
             }
             return objects.state(upper.object()).thenCompose(upperState -> {
                 ShardEntryReader first = ShardEntryReader.ofEntries(objects, lower.object, state, Bytes.EMPTY);
                 ShardEntryReader second = ShardEntryReader.ofEntries(objects, upper.object(), upperState, Bytes.EMPTY);
-                return ConditionalSteps.take(
-                        () -> ConditionalSteps.done(upperState.phase() == Phase.OPEN),
-                        () -> first.roomBelow(limit)
-                                .thenCompose(second::roomBelow)
-                                .thenApply(room -> room > 0),
+                return ShortCircuitSteps.run(
+                        () -> ShortCircuitSteps.done(upperState.phase() == Phase.OPEN),
+                        () -> first.remainingBelow(limit)
+                                .thenCompose(second::remainingBelow)
+                                .thenApply(remaining -> remaining > 0),
                         () -> new ShardMerge(random, shards, lower).merge(state, upper, upperState));
             });
         });
     }
 
-    private void inBackground(String verb, ShardMap shards, Shard shard, Supplier<CompletableFuture<Boolean>> work) {
+    private void inBackground(
+            String verb, ShardMap shards, TableShard shard, Supplier<CompletableFuture<Boolean>> work) {
         running++;
         shard.busy = true;
         start(verb + " shards of table " + shards.table, work, () -> {
@@ -248,7 +250,7 @@ final class Resharder {
                 task,
                 () -> work.get()
                         .exceptionallyCompose(error -> isHarmless(error)
-                                ? ConditionalSteps.done(false)
+                                ? ShortCircuitSteps.done(false)
                                 : CompletableFuture.failedFuture(error)),
                 afterwards);
     }
@@ -258,7 +260,7 @@ final class Resharder {
      * store is closed.
      */
     private boolean isHarmless(Throwable error) {
-        Throwable cause = Failures.cause(error);
+        Throwable cause = FutureFailures.cause(error);
         return closed || cause instanceof ShardEntryReader.ShardChanged || cause instanceof StoreException.Missing;
     }
 

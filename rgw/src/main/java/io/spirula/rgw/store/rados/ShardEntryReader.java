@@ -2,8 +2,8 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.Loop;
-import io.spirula.rgw.stream.Step;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.LoopStep;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +23,7 @@ final class ShardEntryReader {
         }
     }
 
-    private final ShardObjects objects;
+    private final ShardOmapStore objects;
     private final Bytes object;
     private final ShardState state;
     private final Bytes log;
@@ -32,7 +32,7 @@ final class ShardEntryReader {
     private int max = FIRST_PAGE;
 
     private ShardEntryReader(
-            ShardObjects objects, Bytes object, ShardState state, Bytes log, Bytes after, Bytes fromRow) {
+            ShardOmapStore objects, Bytes object, ShardState state, Bytes log, Bytes after, Bytes fromRow) {
         this.objects = objects;
         this.object = object;
         this.state = state;
@@ -46,12 +46,12 @@ final class ShardEntryReader {
      *
      * @param state the state that the shard must keep while it is read
      */
-    static ShardEntryReader ofEntries(ShardObjects objects, Bytes object, ShardState state, Bytes fromRow) {
+    static ShardEntryReader ofEntries(ShardOmapStore objects, Bytes object, ShardState state, Bytes fromRow) {
         return new ShardEntryReader(objects, object, state, Bytes.EMPTY, OmapKeys.BEFORE_ENTRIES, fromRow);
     }
 
     /** Returns a reader of all changes in a log. The value of a removed entry is empty. */
-    static ShardEntryReader ofLog(ShardObjects objects, Bytes object, ShardState state, Bytes log) {
+    static ShardEntryReader ofLog(ShardOmapStore objects, Bytes object, ShardState state, Bytes log) {
         return new ShardEntryReader(objects, object, state, log, log, Bytes.EMPTY);
     }
 
@@ -76,7 +76,7 @@ final class ShardEntryReader {
                 wanted.put(key, e.getValue());
                 bytes += key.size() + e.getValue().size();
             }
-            max = bytes > PAGE_BYTES ? Math.max(1, max / 2) : Math.min(ShardObjects.MAX_ENTRIES, max * 2);
+            max = bytes > PAGE_BYTES ? Math.max(1, max / 2) : Math.min(ShardOmapStore.MAX_ENTRIES, max * 2);
             return wanted.isEmpty() && (skipped || page.more()) ? next() : CompletableFuture.completedFuture(wanted);
         });
     }
@@ -85,18 +85,19 @@ final class ShardEntryReader {
      * Returns {@code limit} minus the estimated size in bytes of the shard's entries. Stops reading, and returns 0,
      * when the limit is reached.
      */
-    CompletableFuture<Long> roomBelow(long limit) {
-        return Loop.iterate(
+    CompletableFuture<Long> remainingBelow(long limit) {
+        return AsyncLoop.iterate(
                 limit,
-                room -> room <= 0
-                        ? CompletableFuture.completedFuture(Step.last(0L))
-                        : next().thenApply(entries ->
-                                entries.isEmpty() ? Step.last(room) : Step.next(room - weight(entries))));
+                remaining -> remaining <= 0
+                        ? CompletableFuture.completedFuture(LoopStep.last(0L))
+                        : next().thenApply(entries -> entries.isEmpty()
+                                ? LoopStep.last(remaining)
+                                : LoopStep.next(remaining - weight(entries))));
     }
 
     private static long weight(Map<Bytes, Bytes> entries) {
         return entries.entrySet().stream()
-                .mapToLong(entry -> ShardTally.weight(entry.getKey(), entry.getValue()))
+                .mapToLong(entry -> ShardCounters.weight(entry.getKey(), entry.getValue()))
                 .sum();
     }
 }

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardMap {
     final String table;
-    private final ShardObjects objects;
+    private final ShardOmapStore objects;
     private final RandomGenerator random;
     private final long shardBytes;
-    private final NavigableMap<Bytes, Shard> shards = new TreeMap<>();
+    private final NavigableMap<Bytes, TableShard> shards = new TreeMap<>();
 
     /**
      * The objects, by first row, of shards that were found through their predecessor's link and may be missing from the
@@ -33,7 +33,7 @@ final class ShardMap {
     /** The average entry size in bytes in the latest scan of each section, which sizes the next omap read. */
     final Map<TableSection, Long> entryBytes = new EnumMap<>(TableSection.class);
 
-    ShardMap(String table, ShardObjects objects, RandomGenerator random, long shardBytes) {
+    ShardMap(String table, ShardOmapStore objects, RandomGenerator random, long shardBytes) {
         this.table = table;
         this.objects = objects;
         this.random = random;
@@ -51,7 +51,7 @@ final class ShardMap {
         return Bytes.of("table." + table + "/" + HexFormat.of().toHexDigits(random.nextLong()));
     }
 
-    ShardObjects objects() {
+    ShardOmapStore objects() {
         return objects;
     }
 
@@ -59,28 +59,28 @@ final class ShardMap {
     void reset() {
         shards.clear();
         unlisted.clear();
-        add(new ShardState.Link(Bytes.EMPTY, firstObject(table)), ShardState.INITIAL);
+        add(new ShardState.ShardRef(Bytes.EMPTY, firstObject(table)), ShardState.INITIAL);
     }
 
-    Shard first() {
+    TableShard first() {
         return shards.firstEntry().getValue();
     }
 
-    List<Shard> all() {
+    List<TableShard> all() {
         return List.copyOf(shards.values());
     }
 
-    private Shard add(ShardState.Link link, @Nullable ShardState state) {
+    private TableShard add(ShardState.ShardRef link, @Nullable ShardState state) {
         // Random, so that some gateway checks the shard's size even if each of many gateways writes little.
-        Shard shard = new Shard(link, state, random.nextLong(Math.max(1, shardBytes / 8)));
+        TableShard shard = new TableShard(link, state, random.nextLong(Math.max(1, shardBytes / 8)));
         shards.put(link.row(), shard);
         return shard;
     }
 
     /** Returns the shard that holds a row according to the cached map, which may be stale. */
-    Shard find(Bytes row) {
+    TableShard find(Bytes row) {
         while (true) {
-            Shard shard = shards.floorEntry(row).getValue();
+            TableShard shard = shards.floorEntry(row).getValue();
             ShardState state = shard.state;
             if (state == null || state.next() == null || state.covers(row)) {
                 return shard;
@@ -90,8 +90,8 @@ final class ShardMap {
     }
 
     /** Returns the shard that a link leads to. */
-    Shard follow(ShardState.Link link) {
-        Shard known = shards.get(link.row());
+    TableShard follow(ShardState.ShardRef link) {
+        TableShard known = shards.get(link.row());
         if (known != null && known.object.equals(link.object())) {
             return known;
         }
@@ -100,14 +100,14 @@ final class ShardMap {
     }
 
     /** Returns a shard's predecessor in the cached map. The first shard is its own predecessor. */
-    Shard before(Shard shard) {
-        Map.Entry<Bytes, Shard> entry = shards.lowerEntry(shard.row);
+    TableShard before(TableShard shard) {
+        Map.Entry<Bytes, TableShard> entry = shards.lowerEntry(shard.row);
         return entry == null ? first() : entry.getValue();
     }
 
     /** Removes a shard whose object is gone from the cached map and from the stored shard directory. */
-    CompletableFuture<Boolean> forget(ShardState.Link link) {
-        Shard known = shards.get(link.row());
+    CompletableFuture<Boolean> forget(ShardState.ShardRef link) {
+        TableShard known = shards.get(link.row());
         if (known != null && known.object.equals(link.object())) {
             shards.remove(link.row());
         }
@@ -140,7 +140,7 @@ final class ShardMap {
                         Bytes row = key.slice(OmapKeys.SHARDS.size(), key.size() - OmapKeys.SHARDS.size());
                         found.remove(row, object);
                         if (!shards.containsKey(row)) {
-                            add(new ShardState.Link(row, object), null);
+                            add(new ShardState.ShardRef(row, object), null);
                         }
                     });
                 })

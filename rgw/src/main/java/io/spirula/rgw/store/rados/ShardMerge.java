@@ -2,9 +2,9 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.rados.ShardState.Link;
 import io.spirula.rgw.store.rados.ShardState.Phase;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.store.rados.ShardState.ShardRef;
+import io.spirula.rgw.stream.FutureFailures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -24,10 +24,10 @@ import java.util.random.RandomGenerator;
  * can do so at the same time. A shard that is MERGING can become OPEN again at any time. Then it never has the same
  * name again, so the merge is over, and the lower shard returns to its old state.
  */
-record ShardMerge(RandomGenerator random, ShardMap shards, ShardObjects objects, Shard lower) {
+record ShardMerge(RandomGenerator random, ShardMap shards, ShardOmapStore objects, TableShard lower) {
     private static final List<Bytes> MERGED = List.of(OmapKeys.MERGED_STATE, OmapKeys.MERGED_TALLY);
 
-    ShardMerge(RandomGenerator random, ShardMap shards, Shard lower) {
+    ShardMerge(RandomGenerator random, ShardMap shards, TableShard lower) {
         this(random, shards, shards.objects(), lower);
     }
 
@@ -38,19 +38,19 @@ record ShardMerge(RandomGenerator random, ShardMap shards, ShardObjects objects,
      * @param upper the lower shard's link to the next shard
      * @param upperState the state of the next shard
      */
-    CompletableFuture<Boolean> merge(ShardState state, Link upper, ShardState upperState) {
-        Link name = new Link(upper.row(), shards.newObject());
+    CompletableFuture<Boolean> merge(ShardState state, ShardRef upper, ShardState upperState) {
+        ShardRef name = new ShardRef(upper.row(), shards.newObject());
         ShardState merging = new ShardState(Phase.MERGING, upperState.next(), name);
         ShardState absorbing = new ShardState(Phase.ABSORBING, upper, name);
-        return ConditionalSteps.take(
+        return ShortCircuitSteps.run(
                 () -> objects.write(upper.object(), ShardWrite.of(upperState).state(merging)),
                 () -> absorb(state, absorbing, upper)
-                        .thenCompose(begun -> begun ? ConditionalSteps.done(true) : reopen(upper.object(), merging)),
+                        .thenCompose(begun -> begun ? ShortCircuitSteps.done(true) : reopen(upper.object(), merging)),
                 () -> finish(absorbing));
     }
 
-    private CompletableFuture<Boolean> absorb(ShardState state, ShardState absorbing, Link upper) {
-        return new ShardTallyReader(objects, random).shard(upper.object()).thenCompose(sum -> {
+    private CompletableFuture<Boolean> absorb(ShardState state, ShardState absorbing, ShardRef upper) {
+        return new ShardCountersReader(objects, random).shard(upper.object()).thenCompose(sum -> {
             ShardState merged = new ShardState(Phase.OPEN, sum.state().next(), null);
             return objects.write(
                     lower.object,
@@ -69,9 +69,9 @@ record ShardMerge(RandomGenerator random, ShardMap shards, ShardObjects objects,
 
     /** Continues a merge that any gateway has started. Returns false if another gateway has advanced it first. */
     CompletableFuture<Boolean> finish(ShardState absorbing) {
-        Link upper = absorbing.next();
+        ShardRef upper = absorbing.next();
         if (upper == null) {
-            return ConditionalSteps.done(false);
+            return ShortCircuitSteps.done(false);
         }
         return objects.state(upper.object())
                 .thenCompose(merging -> merging.phase() == Phase.MERGING && merging.hasSameMove(absorbing)
@@ -80,18 +80,18 @@ record ShardMerge(RandomGenerator random, ShardMap shards, ShardObjects objects,
                 .exceptionallyCompose(RadosErrors.ifMissing(() -> complete(absorbing, upper)));
     }
 
-    private CompletableFuture<Boolean> move(ShardState absorbing, Link upper, ShardState merging) {
-        ShardCopy copy = new ShardCopy(objects, lower.object, absorbing, null);
-        return ConditionalSteps.take(
+    private CompletableFuture<Boolean> move(ShardState absorbing, ShardRef upper, ShardState merging) {
+        ShardEntryCopier copy = new ShardEntryCopier(objects, lower.object, absorbing, null);
+        return ShortCircuitSteps.run(
                 () -> copy.write(ShardEntryReader.ofEntries(objects, upper.object(), merging, Bytes.EMPTY))
                         .exceptionallyCompose(
-                                Failures.on(StoreException.Full.class, () -> giveUp(absorbing, upper, merging))),
+                                FutureFailures.on(StoreException.Full.class, () -> abort(absorbing, upper, merging))),
                 () -> objects.remove(upper.object(), merging),
                 () -> complete(absorbing, upper));
     }
 
     /** Rolls back a merge because the pool is full, so that rows of the upper shard can be deleted again. */
-    private CompletableFuture<Boolean> giveUp(ShardState absorbing, Link upper, ShardState merging) {
+    private CompletableFuture<Boolean> abort(ShardState absorbing, ShardRef upper, ShardState merging) {
         return reopen(upper.object(), merging).thenCompose(x -> finish(absorbing));
     }
 
@@ -99,22 +99,22 @@ record ShardMerge(RandomGenerator random, ShardMap shards, ShardObjects objects,
      * Completes a merge after the upper shard's object was removed: the lower shard becomes OPEN with the combined
      * range.
      */
-    private CompletableFuture<Boolean> complete(ShardState absorbing, Link upper) {
+    private CompletableFuture<Boolean> complete(ShardState absorbing, ShardRef upper) {
         return objects.read(lower.object, MERGED).thenCompose(found -> {
             if (!found.state().equals(absorbing)) {
-                return ConditionalSteps.done(false);
+                return ShortCircuitSteps.done(false);
             }
             ShardState merged = ShardState.decode(found.get(OmapKeys.MERGED_STATE));
             ShardWrite write = ShardWrite.of(absorbing)
                     .state(merged)
                     .remove(MERGED)
-                    .put(ShardTally.newKey(random), found.get(OmapKeys.MERGED_TALLY));
+                    .put(ShardCounters.newKey(random), found.get(OmapKeys.MERGED_TALLY));
             return become(merged, write)
                     .thenCompose(done -> shards.forget(upper).thenApply(v -> done));
         });
     }
 
-    private CompletableFuture<Boolean> cancel(ShardState absorbing, Link upper) {
+    private CompletableFuture<Boolean> cancel(ShardState absorbing, ShardRef upper) {
         ShardState open = new ShardState(Phase.OPEN, upper, null);
         ShardWrite write = ShardWrite.of(absorbing).state(open).remove(MERGED).removeRows(upper.row());
         return become(open, write).thenApply(done -> false);

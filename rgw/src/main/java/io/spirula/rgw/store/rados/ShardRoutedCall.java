@@ -3,8 +3,8 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.Attempt;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.AttemptOutcome;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -24,7 +24,7 @@ final class ShardRoutedCall<T> {
     private final Resharder resharder;
     private final long deadline;
     private final Duration timeout;
-    private final Function<Shard, CompletableFuture<Attempt<T>>> attempt;
+    private final Function<TableShard, CompletableFuture<AttemptOutcome<T>>> attempt;
     private int refusals;
 
     /** @param attempt makes the call on the shard that holds the row, as far as this gateway knows */
@@ -32,7 +32,7 @@ final class ShardRoutedCall<T> {
             ShardMap shards,
             Bytes row,
             RadosStoreContext context,
-            Function<Shard, CompletableFuture<Attempt<T>>> attempt) {
+            Function<TableShard, CompletableFuture<AttemptOutcome<T>>> attempt) {
         this.shards = shards;
         this.row = row;
         reactor = context.reactor();
@@ -43,41 +43,41 @@ final class ShardRoutedCall<T> {
     }
 
     CompletableFuture<T> start() {
-        return Loop.retry(number -> next());
+        return AsyncLoop.retry(number -> next());
     }
 
-    private CompletableFuture<Attempt<T>> next() {
+    private CompletableFuture<AttemptOutcome<T>> next() {
         if (reactor.clock().nanoTime() - deadline > 0) {
             return CompletableFuture.failedFuture(new StoreException("table '" + shards.table + "': a row could not be "
                     + "reached for " + timeout.toSeconds() + " s, because its shard is busy or keeps changing"));
         }
-        Shard shard = shards.find(row);
+        TableShard shard = shards.find(row);
         if (shards.isBehind()) {
-            return shards.synchronize().thenApply(v -> Attempt.again());
+            return shards.synchronize().thenApply(v -> AttemptOutcome.again());
         }
         return attempt.apply(shard)
                 .thenCompose(this::pauseIfRefusedOften)
                 .exceptionallyCompose(RadosErrors.ifMissing(() -> missing(shard)));
     }
 
-    private CompletableFuture<Attempt<T>> pauseIfRefusedOften(Attempt<T> outcome) {
-        if (outcome instanceof Attempt.Done || refusals++ < QUICK_ATTEMPTS) {
+    private CompletableFuture<AttemptOutcome<T>> pauseIfRefusedOften(AttemptOutcome<T> outcome) {
+        if (outcome instanceof AttemptOutcome.Done || refusals++ < QUICK_ATTEMPTS) {
             return CompletableFuture.completedFuture(outcome);
         }
         Duration pause = PAUSE.multipliedBy(Math.min(refusals - QUICK_ATTEMPTS, LONGEST_PAUSE));
-        return Loop.pause(reactor, pause).thenApply(v -> outcome);
+        return AsyncLoop.pause(reactor, pause).thenApply(v -> outcome);
     }
 
     /**
      * Handles a missing shard object. If it is the first shard, the table does not exist. A later shard was merged, or
      * its table was dropped, so the call is retried.
      */
-    private CompletableFuture<Attempt<T>> missing(Shard shard) {
+    private CompletableFuture<AttemptOutcome<T>> missing(TableShard shard) {
         if (shard.row.isEmpty()) {
             shards.reset();
             return CompletableFuture.failedFuture(
                     new StoreException.Missing("table '" + shards.table + "' does not exist"));
         }
-        return resharder.lost(shards, shard).thenApply(v -> Attempt.again());
+        return resharder.handleMissingShard(shards, shard).thenApply(v -> AttemptOutcome.again());
     }
 }

@@ -2,9 +2,9 @@ package io.spirula.rgw.store.rados;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.store.rados.ShardState.Link;
 import io.spirula.rgw.store.rados.ShardState.Phase;
-import io.spirula.rgw.stream.Loop;
+import io.spirula.rgw.store.rados.ShardState.ShardRef;
+import io.spirula.rgw.stream.AsyncLoop;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +27,7 @@ import java.util.random.RandomGenerator;
  * step is a conditional write of one object with the same result for all, so any gateway can go on where another one
  * has stopped, and several can do so at the same time.
  */
-record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects, Shard shard) {
+record ShardSplit(RandomGenerator random, ShardMap shards, ShardOmapStore objects, TableShard shard) {
     /** The number of sampled rows whose median becomes the split point. */
     private static final int SAMPLES = 256;
 
@@ -39,7 +39,7 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
      */
     private static final Bytes COPIED = Bytes.of("\0ccopied");
 
-    ShardSplit(RandomGenerator random, ShardMap shards, Shard shard) {
+    ShardSplit(RandomGenerator random, ShardMap shards, TableShard shard) {
         this(random, shards, shards.objects(), shard);
     }
 
@@ -53,7 +53,7 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
     CompletableFuture<Boolean> split(ShardState state, long presumed, long limit) {
         ShardEntryReader reader = ShardEntryReader.ofEntries(objects, shard.object, state, Bytes.EMPTY);
         SplitPointFinder middle = new SplitPointFinder(limit / SAMPLES);
-        return Loop.whileTrue(() -> reader.next().thenApply(middle::add)).thenCompose(v -> {
+        return AsyncLoop.whileTrue(() -> reader.next().thenApply(middle::add)).thenCompose(v -> {
             Bytes row = middle.get();
             if (row == null || middle.weight() < limit) {
                 // The estimate may be too high, because changes do not always know what they replace.
@@ -65,7 +65,7 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
 
     /** Splits an open shard before a row, which lies in its range and is not its first one. */
     CompletableFuture<Boolean> splitAt(ShardState state, Bytes row) {
-        Link target = new Link(row, shards.newObject());
+        ShardRef target = new ShardRef(row, shards.newObject());
         return copy(new ShardState(Phase.COPYING, state.next(), target), state, target);
     }
 
@@ -73,7 +73,7 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
     private ShardWrite change(ShardState from, ShardState to, long weight) {
         ShardWrite write = ShardWrite.of(from).state(to);
         if (weight != 0) {
-            write.put(ShardTally.newKey(random), new ShardTally(weight, Map.of()).encode());
+            write.put(ShardCounters.newKey(random), new ShardCounters(weight, Map.of()).encode());
         }
         return write;
     }
@@ -87,11 +87,11 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
         });
     }
 
-    private CompletableFuture<Boolean> copy(ShardState copying, ShardState open, Link target) {
+    private CompletableFuture<Boolean> copy(ShardState copying, ShardState open, ShardRef target) {
         ShardState replaying = copying.in(Phase.REPLAYING);
         ShardState splitting = copying.in(Phase.SPLITTING);
-        ShardCopy copy = new ShardCopy(objects, target.object(), ShardState.EMPTY_TARGET, COPIED);
-        return ConditionalSteps.take(
+        ShardEntryCopier copy = new ShardEntryCopier(objects, target.object(), ShardState.EMPTY_TARGET, COPIED);
+        return ShortCircuitSteps.run(
                         () -> become(open, copying, change(open, copying, 0)),
                         () -> objects.create(target.object(), IS_FILLING),
                         () -> copy.write(ShardEntryReader.ofEntries(objects, shard.object, copying, target.row())),
@@ -99,14 +99,14 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
                         () -> copy.write(ShardEntryReader.ofLog(objects, shard.object, replaying, OmapKeys.FIRST_LOG)),
                         () -> become(replaying, splitting, change(replaying, splitting, 0)))
                 .exceptionallyCompose(error -> abandon(target, RadosErrors.of(error)))
-                .thenCompose(copied -> copied ? finish(splitting) : ConditionalSteps.done(false));
+                .thenCompose(copied -> copied ? finish(splitting) : ShortCircuitSteps.done(false));
     }
 
     /**
      * Fails a split with {@code error}. Removes the new shard first if the source shard is gone or its state has
      * changed.
      */
-    private CompletableFuture<Boolean> abandon(Link target, StoreException error) {
+    private CompletableFuture<Boolean> abandon(ShardRef target, StoreException error) {
         CompletableFuture<Boolean> failed = CompletableFuture.failedFuture(error);
         return error instanceof StoreException.Missing || error instanceof ShardEntryReader.ShardChanged
                 ? objects.remove(target.object(), ShardState.EMPTY_TARGET).thenCompose(removed -> failed)
@@ -114,7 +114,7 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
     }
 
     /** Returns the new shard's count of copied bytes, which shows whether the splitting gateway makes progress. */
-    CompletableFuture<Bytes> progress(Link target) {
+    CompletableFuture<Bytes> progress(ShardRef target) {
         return objects.read(target.object(), Set.of(COPIED))
                 .thenApply(found -> found.get(COPIED))
                 .exceptionallyCompose(RadosErrors.ifMissing(() -> CompletableFuture.completedFuture(Bytes.EMPTY)));
@@ -122,12 +122,12 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
 
     /** Continues a split that any gateway has started. Returns false if another gateway has advanced it first. */
     CompletableFuture<Boolean> finish(ShardState state) {
-        Link target = state.moving();
+        ShardRef target = state.moving();
         if (state.phase() == Phase.TRIMMING) {
             return trim(state);
         }
         if (target == null) {
-            return ConditionalSteps.done(false);
+            return ShortCircuitSteps.done(false);
         }
         return state.phase() == Phase.SPLITTING ? open(state, target) : cancel(state, target);
     }
@@ -137,42 +137,42 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardObjects objects,
      * it, and again afterwards, because it may have been created meanwhile. If the splitting gateway still reaches
      * SPLITTING, it finds the new shard missing.
      */
-    private CompletableFuture<Boolean> cancel(ShardState state, Link target) {
+    private CompletableFuture<Boolean> cancel(ShardState state, ShardRef target) {
         ShardState open = new ShardState(Phase.OPEN, state.next(), null);
         return remove(target)
                 .thenCompose(removed -> become(state, open, withoutLogs(change(state, open, 0))))
-                .thenCompose(opened -> opened ? remove(target).thenApply(v -> true) : ConditionalSteps.done(false));
+                .thenCompose(opened -> opened ? remove(target).thenApply(v -> true) : ShortCircuitSteps.done(false));
     }
 
-    private CompletableFuture<Boolean> remove(Link target) {
+    private CompletableFuture<Boolean> remove(ShardRef target) {
         return objects.remove(target.object(), ShardState.EMPTY_TARGET)
-                .exceptionallyCompose(RadosErrors.ifMissing(() -> ConditionalSteps.done(false)));
+                .exceptionallyCompose(RadosErrors.ifMissing(() -> ShortCircuitSteps.done(false)));
     }
 
     private static ShardWrite withoutLogs(ShardWrite write) {
         return write.removeRange(OmapKeys.FIRST_LOG, OmapKeys.END_OF_LOGS);
     }
 
-    private CompletableFuture<Boolean> open(ShardState state, Link target) {
+    private CompletableFuture<Boolean> open(ShardState state, ShardRef target) {
         ShardState open = new ShardState(Phase.OPEN, state.next(), null);
         ShardState trimming = new ShardState(Phase.TRIMMING, target, null);
-        ShardCopy copy = new ShardCopy(objects, target.object(), ShardState.EMPTY_TARGET, null);
+        ShardEntryCopier copy = new ShardEntryCopier(objects, target.object(), ShardState.EMPTY_TARGET, null);
         return copy.write(ShardEntryReader.ofLog(objects, shard.object, state, OmapKeys.SECOND_LOG))
                 .thenCompose(copied -> copied
                         ? objects.write(target.object(), change(ShardState.EMPTY_TARGET, open, copy.weight()))
-                        : ConditionalSteps.done(false)) // Another gateway has opened the new shard.
-                .thenCompose(v -> new ShardTallyReader(objects, random).shard(target.object()))
+                        : ShortCircuitSteps.done(false)) // Another gateway has opened the new shard.
+                .thenCompose(v -> new ShardCountersReader(objects, random).shard(target.object()))
                 .thenCompose(moved -> {
                     long weight = moved.tally().weight();
                     return become(state, trimming, withoutLogs(change(state, trimming, -weight)));
                 })
                 .exceptionallyCompose(
                         RadosErrors.ifMissing(() -> cancel(state, target).thenApply(done -> false)))
-                .thenCompose(done -> done ? trim(trimming) : ConditionalSteps.done(false));
+                .thenCompose(done -> done ? trim(trimming) : ShortCircuitSteps.done(false));
     }
 
     private CompletableFuture<Boolean> trim(ShardState state) {
-        Link next = state.next();
+        ShardRef next = state.next();
         if (next == null) {
             throw new StoreException("shard " + shard.object + " has a damaged state");
         }

@@ -16,18 +16,18 @@ import org.jspecify.annotations.Nullable;
  *     the table. Otherwise null.
  */
 record ShardState(
-        Phase phase, @Nullable Link next, @Nullable Link moving) {
+        Phase phase, @Nullable ShardRef next, @Nullable ShardRef moving) {
     /** A reference to a shard: its first row and the name of its RADOS object. */
-    record Link(Bytes row, Bytes object) {
-        private static void encode(@Nullable Link link, Encoder out) {
+    record ShardRef(Bytes row, Bytes object) {
+        private static void encode(@Nullable ShardRef link, Encoder out) {
             out.bool(link != null);
             if (link != null) {
                 out.bytes(link.row).bytes(link.object);
             }
         }
 
-        private static @Nullable Link decode(Decoder in) {
-            return in.bool() ? new Link(in.name(), in.name()) : null;
+        private static @Nullable ShardRef decode(Decoder in) {
+            return in.bool() ? new ShardRef(in.name(), in.name()) : null;
         }
     }
 
@@ -143,8 +143,8 @@ record ShardState(
 
     Bytes encode() {
         Encoder out = new Encoder(64).u8(FORMAT).u8(phase.code);
-        Link.encode(next, out);
-        Link.encode(moving, out);
+        ShardRef.encode(next, out);
+        ShardRef.encode(moving, out);
         return out.toBytes();
     }
 
@@ -153,6 +153,6 @@ record ShardState(
         if (in.u8() != FORMAT) {
             throw new StoreException("a table was written by a newer release of the gateway");
         }
-        return new ShardState(Phase.of(in.u8()), Link.decode(in), Link.decode(in));
+        return new ShardState(Phase.of(in.u8()), ShardRef.decode(in), ShardRef.decode(in));
     }
 }

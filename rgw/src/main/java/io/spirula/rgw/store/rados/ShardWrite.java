@@ -14,14 +14,14 @@ import java.util.stream.Stream;
 /** An atomic change of one shard's omap. It has no effect unless all expected values are there. */
 final class ShardWrite {
     /** Keys from {@code from} on and before {@code to}. */
-    record Range(Bytes from, Bytes to) {}
+    record KeyRange(Bytes from, Bytes to) {}
 
     private static final int MANY_VALUES = 64;
 
     private final Map<Bytes, Bytes> expected = new HashMap<>();
     private final NavigableMap<Bytes, Bytes> values = new TreeMap<>();
     private final List<Bytes> removed = new ArrayList<>();
-    private final List<Range> removedRanges = new ArrayList<>();
+    private final List<KeyRange> removedRanges = new ArrayList<>();
 
     /** Returns a write with the precondition that the shard is in this state. */
     static ShardWrite of(ShardState state) {
@@ -59,7 +59,7 @@ final class ShardWrite {
     }
 
     ShardWrite removeRange(Bytes from, Bytes to) {
-        removedRanges.add(new Range(from, to));
+        removedRanges.add(new KeyRange(from, to));
         return this;
     }
 
@@ -91,7 +91,7 @@ final class ShardWrite {
         return removed;
     }
 
-    List<Range> removedRanges() {
+    List<KeyRange> removedRanges() {
         return removedRanges;
     }
 }

@@ -3,7 +3,7 @@ package io.spirula.rgw.store.rados;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.rgw.store.StoreException;
-import io.spirula.rgw.stream.Attempt;
+import io.spirula.rgw.stream.AttemptOutcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -30,9 +30,9 @@ final class ShardWriter {
 
     private final RadosStoreContext context;
     private final ShardMap shards;
-    private final Shard shard;
+    private final TableShard shard;
     private final Deque<OmapChange> waiting = new ArrayDeque<>();
-    private final ShardLoad load;
+    private final ShardLoadTracker load;
     private Bytes tallyKey;
     /** The encoded counters that this writer last stored in the shard; empty if there are none yet. */
     private Bytes tally = Bytes.EMPTY;
@@ -45,19 +45,19 @@ final class ShardWriter {
 
     private boolean isWriting;
 
-    ShardWriter(RadosStoreContext context, ShardMap shards, Shard shard) {
+    ShardWriter(RadosStoreContext context, ShardMap shards, TableShard shard) {
         this.context = context;
         this.shards = shards;
         this.shard = shard;
-        load = new ShardLoad(context.settings().loadPeriod());
-        tallyKey = ShardTally.newKey(context.random());
+        load = new ShardLoadTracker(context.settings().loadPeriod());
+        tallyKey = ShardCounters.newKey(context.random());
     }
 
     /**
      * Queues a row change for the next batch. Completes with whether its preconditions held, or with
-     * {@link Attempt.Again} if this shard cannot change the row now.
+     * {@link AttemptOutcome.Again} if this shard cannot change the row now.
      */
-    CompletableFuture<Attempt<Boolean>> write(OmapChange commit) {
+    CompletableFuture<AttemptOutcome<Boolean>> write(OmapChange commit) {
         if (waiting.size() >= MAX_WAITING) {
             return CompletableFuture.failedFuture(
                     new StoreException("table '" + shards.table + "': the write queue of a shard is full"));
@@ -80,11 +80,11 @@ final class ShardWriter {
             send(state, batch);
         }
         // Completed last, because their callers may write again immediately.
-        refused.forEach(commit -> commit.result.complete(Attempt.again()));
+        refused.forEach(commit -> commit.result.complete(AttemptOutcome.again()));
     }
 
     private void send(ShardState state, List<OmapChange> batch) {
-        ShardTally sum = ShardTally.decode(tally);
+        ShardCounters sum = ShardCounters.decode(tally);
         ShardWrite write = ShardWrite.of(state).expect(tallyKey, tally);
         for (OmapChange commit : batch) {
             commit.addTo(write, state.log(commit.row));
@@ -101,7 +101,7 @@ final class ShardWriter {
                     if (held) {
                         succeed(batch, newTally, start);
                     } else {
-                        explain(batch, newTally, start);
+                        resolveConflict(batch, newTally, start);
                     }
                 })
                 .exceptionally(error -> fail(batch, RadosErrors.of(error)));
@@ -117,7 +117,7 @@ final class ShardWriter {
         context.resharder()
                 .changed(shards, shard, batch.stream().mapToLong(c -> c.weight).sum());
         next();
-        batch.forEach(commit -> commit.result.complete(Attempt.done(true)));
+        batch.forEach(commit -> commit.result.complete(AttemptOutcome.done(true)));
     }
 
     /**
@@ -146,14 +146,14 @@ final class ShardWriter {
         return batch;
     }
 
-    private void explain(List<OmapChange> batch, Bytes newTally, long startNanos) {
+    private void resolveConflict(List<OmapChange> batch, Bytes newTally, long startNanos) {
         List<Bytes> keys = new ArrayList<>();
         keys.add(tallyKey);
         batch.forEach(commit -> keys.addAll(commit.expected.keySet()));
         shards.objects()
                 .read(shard.object, keys)
                 .thenAccept(found -> {
-                    context.resharder().learn(shards, shard, found.state());
+                    context.resharder().recordState(shards, shard, found.state());
                     if (found.get(tallyKey).equals(newTally)) {
                         // The write was repeated after a lost reply, and the log of a busy PG had forgotten it.
                         succeed(batch, newTally, startNanos);
@@ -172,7 +172,7 @@ final class ShardWriter {
                     }
                     isWriting = false;
                     next();
-                    failed.forEach(commit -> commit.result.complete(Attempt.done(false)));
+                    failed.forEach(commit -> commit.result.complete(AttemptOutcome.done(false)));
                 })
                 .exceptionally(error -> fail(batch, RadosErrors.of(error)));
     }
@@ -182,7 +182,7 @@ final class ShardWriter {
      * last write was applied.
      */
     private void renewTally() {
-        tallyKey = ShardTally.newKey(context.random());
+        tallyKey = ShardCounters.newKey(context.random());
         tally = Bytes.EMPTY;
     }
 

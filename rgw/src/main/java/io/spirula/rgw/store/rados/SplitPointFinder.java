@@ -26,7 +26,7 @@ final class SplitPointFinder {
             if (lowest == null || row.compareTo(lowest) < 0) {
                 lowest = row.compact();
             }
-            long more = ShardTally.weight(key, value);
+            long more = ShardCounters.weight(key, value);
             weight += more;
             sinceLast += more;
             if (sinceLast >= distance) {

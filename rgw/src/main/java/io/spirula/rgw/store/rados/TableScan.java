@@ -60,7 +60,7 @@ final class TableScan {
     }
 
     /** Adds a shard's entries, and returns whether the page needs more. */
-    boolean add(ShardObjects.Page page) {
+    boolean add(ShardOmapStore.Page page) {
         revisions.add(page.revision());
         entries.ensureCapacity(entries.size() + page.pairs().size());
         boolean coversAll = page.pairs().isEmpty()
@@ -88,7 +88,7 @@ final class TableScan {
     }
 
     private boolean continueAt(ShardState state) {
-        ShardState.Link next = state.next();
+        ShardState.ShardRef next = state.next();
         if (next == null) {
             more = false;
             return false;

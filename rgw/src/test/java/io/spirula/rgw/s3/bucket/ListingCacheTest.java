@@ -152,14 +152,14 @@ class ListingCacheTest {
     }
 
     @Test
-    void thePagesThatWereNotUsedForTheLongestTimeMakeRoom() {
+    void leastRecentlyUsedPagesAreEvicted() {
         ListingCache cache = new ListingCache(Runnable::run, 4000); // for two pages
         Bucket bucket = requireNonNull(s3.gateway.buckets().find("", "bucket").join());
 
         for (String prefix : List.of("z", "a", "b", "a", "c", "a", "b")) {
-            ObjectListing.Range range = new ObjectListing.Range(Bytes.of(prefix), Bytes.EMPTY, Bytes.EMPTY, null, 2);
-            ListingPage.Selection selection =
-                    new ListingPage.Selection(bucket.id(), range, new ListingKeyEncoding(false), false);
+            ObjectListing.Query range = new ObjectListing.Query(Bytes.of(prefix), Bytes.EMPTY, Bytes.EMPTY, null, 2);
+            ListingPage.PageKey selection =
+                    new ListingPage.PageKey(bucket.id(), range, new ListingKeyEncoding(false), false);
             cache.find(selection, s3.gateway.objects(bucket), s3.gateway.users())
                     .join();
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.gateway.Bucket;
-import io.spirula.rgw.gateway.ObjectDraft;
+import io.spirula.rgw.gateway.NewObjectMetadata;
 import io.spirula.rgw.s3.S3Fixture;
 import io.spirula.rgw.s3.S3Fixture.Answer;
 import io.spirula.rgw.stream.ByteSource;
@@ -127,7 +127,7 @@ class ObjectLockTest {
         s3.sendAs("alice", "PUT", "/bucket?object-lock", configuration("<Mode>GOVERNANCE</Mode><Days>1</Days>"));
         assertThat(retain("/bucket/a?versionId=null", "COMPLIANCE", "2030-01-01T00:00:00Z"))
                 .isEqualTo(200);
-        ObjectDraft draft = new ObjectDraft("alice", "STANDARD", 3, Bytes.EMPTY, Map.of(), Map::of);
+        NewObjectMetadata draft = new NewObjectMetadata("alice", "STANDARD", 3, Bytes.EMPTY, Map.of(), Map::of);
         assertThat(s3.gateway.objects(before).put(Bytes.of("a"), draft, ByteSource.of(Bytes.of("new")), current -> {}))
                 .failsWithin(Duration.ZERO)
                 .withThrowableThat()

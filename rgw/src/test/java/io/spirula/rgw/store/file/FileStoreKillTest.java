@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.store.BlobStore;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kills a process while it writes, and checks that the store has everything that was acknowledged. */
 class FileStoreKillTest {
-    private static final Cell OBJECT = new Cell(TableSection.CURRENT);
+    private static final TableCell OBJECT = new TableCell(TableSection.CURRENT);
     private static final int WRITERS = 8;
 
     /** The process that is killed. Each writer prints the number of its object when the object is durable. */
@@ -63,12 +63,12 @@ class FileStoreKillTest {
     }
 
     @Test
-    void acknowledgedObjectsOutliveTheProcess(@TempDir Path folder) throws Exception {
+    void acknowledgedObjectsOutliveTheProcess(@TempDir Path directory) throws Exception {
         NettyReactor reactor = NettyReactor.start("kill-test");
         List<Integer> acknowledged = new ArrayList<>();
         for (int round = 1; round <= 3; round++) {
-            acknowledged.addAll(killWriter(folder, round * 10_000, 20 * round));
-            try (FileStore store = FileStore.open(folder, reactor, true)) {
+            acknowledged.addAll(killWriter(directory, round * 10_000, 20 * round));
+            try (FileStore store = FileStore.open(directory, reactor, true)) {
                 check(store, acknowledged);
             }
         }
@@ -76,14 +76,14 @@ class FileStoreKillTest {
     }
 
     /** Starts a process that writes objects, and kills it. Returns the first {@code count} objects that it wrote. */
-    private static List<Integer> killWriter(Path folder, int first, int count) throws Exception {
+    private static List<Integer> killWriter(Path directory, int first, int count) throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "--enable-native-access=ALL-UNNAMED",
                         "-cp",
                         System.getProperty("java.class.path"),
                         Writer.class.getName(),
-                        folder.toString(),
+                        directory.toString(),
                         Integer.toString(first))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.msgr.netty.NettyReactor;
 import io.spirula.rgw.store.BlobStore;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.GatewayStore;
 import io.spirula.rgw.store.GatewayStoreContract;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,12 +41,12 @@ class FileStoreTest extends GatewayStoreContract {
         return open(temp.resolve("store"));
     }
 
-    private static GatewayStore open(Path folder) {
-        return FileStore.open(folder, REACTOR, false);
+    private static GatewayStore open(Path directory) {
+        return FileStore.open(directory, REACTOR, false);
     }
 
-    private static List<Path> files(Path folder) throws IOException {
-        try (Stream<Path> all = Files.walk(folder)) {
+    private static List<Path> files(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
             return all.filter(Files::isRegularFile).toList();
         }
     }
@@ -67,7 +67,7 @@ class FileStoreTest extends GatewayStoreContract {
 
     @Test
     void futuresCompleteOnTheReactor() throws Exception {
-        Cell cell = new Cell(TableSection.CURRENT);
+        TableCell cell = new TableCell(TableSection.CURRENT);
         try (GatewayStore store = open(temp.resolve("other"))) {
             Table table = store.table("table");
             BlobStore blobs = store.blobs("STANDARD");
@@ -85,11 +85,11 @@ class FileStoreTest extends GatewayStoreContract {
 
     @Test
     void aDamagedPieceIsReported() throws Exception {
-        Path folder = temp.resolve("other");
-        try (GatewayStore store = open(folder)) {
+        Path directory = temp.resolve("other");
+        try (GatewayStore store = open(directory)) {
             BlobStore blobs = store.blobs("STANDARD");
             get(blobs.write("blob", 0, Bytes.zeros(40_000)));
-            Path file = files(folder.resolve("blobs")).getFirst();
+            Path file = files(directory.resolve("blobs")).getFirst();
             byte[] content = Files.readAllBytes(file);
             content[20_000]++;
             Files.write(file, content);
@@ -103,74 +103,74 @@ class FileStoreTest extends GatewayStoreContract {
 
     @Test
     void unfinishedFilesAreRemovedWhenTheStoreIsOpened() throws Exception {
-        Path folder = temp.resolve("other");
-        open(folder).close();
-        Files.writeString(folder.resolve("new/STANDARD.1"), "half a pie");
-        open(folder).close();
-        assertThat(folder.resolve("new")).isEmptyDirectory();
+        Path directory = temp.resolve("other");
+        open(directory).close();
+        Files.writeString(directory.resolve("new/STANDARD.1"), "half a pie");
+        open(directory).close();
+        assertThat(directory.resolve("new")).isEmptyDirectory();
     }
 
     @Test
-    void aFolderWithOtherFilesIsLeftAlone() throws Exception {
-        Path folder = temp.resolve("mail");
-        Path letter =
-                Files.writeString(Files.createDirectories(folder.resolve("new")).resolve("letter"), "unread");
-        assertThatThrownBy(() -> open(folder)).hasMessageContaining("is not empty (it has 'new')");
-        assertThat(files(folder)).containsExactly(letter);
+    void aDirectoryWithOtherFilesIsLeftAlone() throws Exception {
+        Path directory = temp.resolve("mail");
+        Path letter = Files.writeString(
+                Files.createDirectories(directory.resolve("new")).resolve("letter"), "unread");
+        assertThatThrownBy(() -> open(directory)).hasMessageContaining("is not empty (it has 'new')");
+        assertThat(files(directory)).containsExactly(letter);
     }
 
     @Test
     void aStoreIsCreatedOnANewFileSystemAndOnlyItsOwnerCanReadIt() throws Exception {
-        Path folder = temp.resolve("disk");
-        Files.createDirectories(folder.resolve("lost+found"));
-        Files.createDirectories(folder.resolve(".snapshot"));
-        open(folder).close();
+        Path directory = temp.resolve("disk");
+        Files.createDirectories(directory.resolve("lost+found"));
+        Files.createDirectories(directory.resolve(".snapshot"));
+        open(directory).close();
         for (String name : List.of("db", "blobs", "new")) {
-            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve(name))))
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve(name))))
                     .isEqualTo("rwx------");
         }
     }
 
     @Test
     void aStoreWithoutItsDatabaseIsNotTakenForANewOne() throws Exception {
-        Path folder = temp.resolve("other");
-        open(folder).close();
-        for (Path file : files(folder.resolve("db"))) {
+        Path directory = temp.resolve("other");
+        open(directory).close();
+        for (Path file : files(directory.resolve("db"))) {
             Files.delete(file);
         }
-        assertThatThrownBy(() -> open(folder)).hasMessageContaining("damaged (it has blobs and no database)");
+        assertThatThrownBy(() -> open(directory)).hasMessageContaining("damaged (it has blobs and no database)");
     }
 
     @Test
     void aLogThatLostDurableChangesIsReported() throws Exception {
-        Path folder = temp.resolve("other");
-        try (GatewayStore store = FileStore.open(folder, REACTOR, true)) {
+        Path directory = temp.resolve("other");
+        try (GatewayStore store = FileStore.open(directory, REACTOR, true)) {
             get(store.createTable("table"));
         }
-        for (Path file : files(folder.resolve("db"))) {
+        for (Path file : files(directory.resolve("db"))) {
             if (file.toString().endsWith(".log")) {
                 Files.write(file, new byte[0]);
             }
         }
-        assertThatThrownBy(() -> open(folder)).hasMessageContaining("its log ends at change");
+        assertThatThrownBy(() -> open(directory)).hasMessageContaining("its log ends at change");
     }
 
     @Test
     void aStoreOfAnotherFormatIsRefused() throws Exception {
-        Path folder = temp.resolve("other");
-        open(folder).close();
-        try (MetadataDatabase db = MetadataDatabase.open(folder, false);
+        Path directory = temp.resolve("other");
+        open(directory).close();
+        try (MetadataDatabase db = MetadataDatabase.open(directory, false);
                 CommitBatch batch = new CommitBatch(db)) {
             batch.put(FileStore.FORMAT, Bytes.of("3"));
             batch.write();
         }
-        assertThatThrownBy(() -> open(folder))
-                .hasMessage("the store in '" + folder
+        assertThatThrownBy(() -> open(directory))
+                .hasMessage("the store in '" + directory
                         + "' has format 3, this program understands 2: use the program that wrote it");
     }
 
     @Test
-    void aFileInPlaceOfTheFolderIsReported() throws Exception {
+    void aFileInPlaceOfTheDirectoryIsReported() throws Exception {
         Path file = Files.writeString(temp.resolve("file"), "");
         assertThatThrownBy(() -> open(file)).hasMessageContaining("file is a file");
     }
@@ -188,7 +188,7 @@ class FileStoreTest extends GatewayStoreContract {
 
     @Test
     void aFullDiskRefusesOnlyChangesThatAdd() {
-        Cell cell = new Cell(TableSection.GARBAGE);
+        TableCell cell = new TableCell(TableSection.GARBAGE);
         Bytes row = Bytes.of("row");
         assertThat(FileTable.onlyAdds(new RowChange(row).put(cell, Bytes.EMPTY)))
                 .isTrue();
@@ -196,7 +196,7 @@ class FileStoreTest extends GatewayStoreContract {
                 .isTrue();
         assertThat(FileTable.onlyAdds(new RowChange(row).expect(cell, row).put(cell, Bytes.of("new"))))
                 .isFalse();
-        assertThat(FileTable.onlyAdds(new RowChange(row).put(cell, row).remove(new Cell(TableSection.BODY))))
+        assertThat(FileTable.onlyAdds(new RowChange(row).put(cell, row).remove(new TableCell(TableSection.BODY))))
                 .isFalse();
     }
 }

@@ -78,7 +78,7 @@ class RadosTableTest extends TableSimulation {
         check(lasting);
         check(fresh);
 
-        TableObjects table = new TableObjects(fresh.access, TABLE);
+        RadosTableAdmin table = new RadosTableAdmin(fresh.access, TABLE);
         get(table.drop());
         // A new shard that was created after its split was cancelled may remain.
         assertThat(objects.keySet()).allMatch(object -> state(object).phase() == ShardState.Phase.FILLING);
@@ -103,7 +103,7 @@ class RadosTableTest extends TableSimulation {
         long[] step = {0};
         reactor.runUntil(Duration.ofMinutes(1), () -> split.isDone() || step[0]++ == steps);
 
-        get(new TableObjects(other.access, TABLE).drop());
+        get(new RadosTableAdmin(other.access, TABLE).drop());
         reactor.runUntil(Duration.ofMinutes(1), split::isDone);
         assertThat(objects).isEmpty();
     }
@@ -116,7 +116,7 @@ class RadosTableTest extends TableSimulation {
         Gateway writer = new Gateway(new Random(random.nextLong()));
         Gateway mortal = new Gateway(new Random(random.nextLong()));
         Gateway other = new Gateway(new Random(random.nextLong()));
-        ShardState.Link next = new ShardState.Link(Bytes.of("m"), Bytes.of("second"));
+        ShardState.ShardRef next = new ShardState.ShardRef(Bytes.of("m"), Bytes.of("second"));
         get(writer.access.create(
                 ShardMap.firstObject(TABLE),
                 Map.of(OmapKeys.STATE, new ShardState(ShardState.Phase.OPEN, next, null).encode())));
@@ -150,7 +150,7 @@ class RadosTableTest extends TableSimulation {
         }
     }
 
-    private static ShardState dropped(ShardState.@Nullable Link next) {
+    private static ShardState dropped(ShardState.@Nullable ShardRef next) {
         return new ShardState(ShardState.Phase.DROPPED, next, null);
     }
 
@@ -158,7 +158,7 @@ class RadosTableTest extends TableSimulation {
     void noChangeIsMadeInAShardWhoseRemovalWasInterrupted() {
         Gateway gateway = new Gateway(new Random(1));
         Bytes first = ShardMap.firstObject(TABLE);
-        ShardState.Link next = new ShardState.Link(Bytes.of("m"), Bytes.of("second"));
+        ShardState.ShardRef next = new ShardState.ShardRef(Bytes.of("m"), Bytes.of("second"));
         ShardState open = new ShardState(ShardState.Phase.OPEN, next, null);
         get(gateway.access.create(first, Map.of(OmapKeys.STATE, open.encode())));
         get(gateway.access.create(next.object(), Map.of(OmapKeys.STATE, ShardState.INITIAL.encode())));
@@ -176,7 +176,7 @@ class RadosTableTest extends TableSimulation {
     @Test
     void aSplitThatFailsIsCounted() {
         Gateway gateway = new Gateway(new Random(1));
-        get(new TableObjects(gateway.access, TABLE).create());
+        get(new RadosTableAdmin(gateway.access, TABLE).create());
         gateway.access.refusesNewObjects = true;
         for (int i = 0; i < 300; i++) {
             get(gateway.create());
@@ -190,7 +190,7 @@ class RadosTableTest extends TableSimulation {
     @Test
     void aSplitThatSucceedsIsNoFailure() {
         Gateway gateway = new Gateway(new Random(1));
-        get(new TableObjects(gateway.access, TABLE).create());
+        get(new RadosTableAdmin(gateway.access, TABLE).create());
         for (int i = 0; i < 300; i++) {
             get(gateway.create());
         }
@@ -215,7 +215,7 @@ class RadosTableTest extends TableSimulation {
         Gateway gateway = new Gateway(new Random(1), settings);
         for (char letter = 'a'; letter <= 'z'; letter++) {
             Bytes following = Bytes.of(Character.toString(letter + 1));
-            ShardState.Link next = letter == 'z' ? null : new ShardState.Link(following, following);
+            ShardState.ShardRef next = letter == 'z' ? null : new ShardState.ShardRef(following, following);
             Map<Bytes, Bytes> omap =
                     new TreeMap<>(Map.of(OmapKeys.STATE, new ShardState(ShardState.Phase.OPEN, next, null).encode()));
             for (int i = 0; i < 10; i++) {

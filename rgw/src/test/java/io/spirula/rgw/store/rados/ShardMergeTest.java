@@ -16,10 +16,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests merges that are interrupted, cancelled and repeated at any time. */
 class ShardMergeTest extends TableSimulation {
     private static final Bytes FIRST = ShardMap.firstObject(TABLE);
-    private static final ShardState.Link SECOND = new ShardState.Link(Bytes.of("8"), Bytes.of("second"));
-    private static final ShardState.Link THIRD = new ShardState.Link(Bytes.of("c"), Bytes.of("third"));
+    private static final ShardState.ShardRef SECOND = new ShardState.ShardRef(Bytes.of("8"), Bytes.of("second"));
+    private static final ShardState.ShardRef THIRD = new ShardState.ShardRef(Bytes.of("c"), Bytes.of("third"));
 
-    private static ShardState open(ShardState.@Nullable Link next) {
+    private static ShardState open(ShardState.@Nullable ShardRef next) {
         return new ShardState(ShardState.Phase.OPEN, next, null);
     }
 
@@ -117,7 +117,7 @@ class ShardMergeTest extends TableSimulation {
         long[] step = {0};
         reactor.runUntil(Duration.ofMinutes(1), () -> merge.isDone() || step[0]++ == steps);
 
-        get(new TableObjects(other.access, TABLE).drop());
+        get(new RadosTableAdmin(other.access, TABLE).drop());
         reactor.runUntil(Duration.ofMinutes(1), merge::isDone);
         assertThat(objects).isEmpty();
     }

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Futures;
-import io.spirula.rgw.store.Cell;
 import io.spirula.rgw.store.RowChange;
 import io.spirula.rgw.store.StoreException;
 import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 import io.spirula.rgw.store.VirtualReactor;
-import io.spirula.rgw.stream.Failures;
+import io.spirula.rgw.stream.FutureFailures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,8 +31,8 @@ import java.util.stream.LongStream;
 abstract class TableSimulation {
     private static final int RUNS = 100;
     static final String TABLE = "bucket.1";
-    static final Cell CURRENT = new Cell(TableSection.CURRENT);
-    static final Cell BODY = new Cell(TableSection.BODY);
+    static final TableCell CURRENT = new TableCell(TableSection.CURRENT);
+    static final TableCell BODY = new TableCell(TableSection.BODY);
     static final RadosStoreSettings SETTINGS =
             new RadosStoreSettings(Duration.ofSeconds(60), 20 << 10, Duration.ofMillis(200), Duration.ofMillis(100));
 
@@ -54,13 +54,13 @@ abstract class TableSimulation {
     void inBackground(CompletableFuture<?> call) {
         Futures.expectSuccess(
                 call.thenAccept(x -> {})
-                        .exceptionallyCompose(Failures.on(StoreException.class, CompletableFuture::allOf)),
+                        .exceptionallyCompose(FutureFailures.on(StoreException.class, CompletableFuture::allOf)),
                 reactor);
     }
 
     /** A gateway with several clients that create objects, remove them, and increment numbers. */
     final class Gateway {
-        final SimulatedShardObjects access;
+        final SimulatedShardOmapStore access;
         final Resharder resharder;
         final Table table;
         final Random random;
@@ -72,7 +72,7 @@ abstract class TableSimulation {
 
         Gateway(Random random, RadosStoreSettings settings) {
             this.random = random;
-            access = new SimulatedShardObjects(objects, reactor, random);
+            access = new SimulatedShardOmapStore(objects, reactor, random);
             resharder = new Resharder(reactor, random, settings);
             ShardMap map = new ShardMap(TABLE, access, random, settings.shardBytes());
             table = new RadosTable(new RadosStoreContext(reactor, random, settings, resharder), () -> map);
@@ -94,7 +94,7 @@ abstract class TableSimulation {
             }
             Futures.whenDone(change, reactor, (v, error) -> {
                 // Whether a change was made is unknown after an error of the store.
-                if (error != null && !(Failures.cause(error) instanceof StoreException)) {
+                if (error != null && !(FutureFailures.cause(error) instanceof StoreException)) {
                     throw new AssertionError("a client's change has failed", error);
                 }
                 work(changes - 1, removals);
@@ -211,7 +211,7 @@ abstract class TableSimulation {
 
     /** Waits until all requests that have failed are carried out. */
     void settle() {
-        reactor.advance(SimulatedShardObjects.LATEST);
+        reactor.advance(SimulatedShardOmapStore.LATEST);
     }
 
     private long sumOfNumbers(Table table) {

@@ -44,13 +44,13 @@ public final class ContainerCluster implements AutoCloseable {
 
     private final ClusterNetwork network;
     private final Map<String, DaemonContainer> daemons;
-    private final Path folder;
+    private final Path directory;
     private final int osds;
 
-    private ContainerCluster(ClusterNetwork network, Map<String, DaemonContainer> daemons, Path folder, int osds) {
+    private ContainerCluster(ClusterNetwork network, Map<String, DaemonContainer> daemons, Path directory, int osds) {
         this.network = network;
         this.daemons = daemons;
-        this.folder = folder;
+        this.directory = directory;
         this.osds = osds;
     }
 
@@ -117,18 +117,18 @@ public final class ContainerCluster implements AutoCloseable {
             ClusterBlueprint blueprint = ClusterBlueprint.of(
                     osds, auth, network.monitors(monitors), options, new SecureRandom(), Instant.now());
             try {
-                Path folder = Files.createTempDirectory("spirula-containers");
+                Path directory = Files.createTempDirectory("spirula-containers");
                 Path keyring = Files.writeString(
-                        folder.resolve("keyring"),
+                        directory.resolve("keyring"),
                         blueprint.keyringOf(EntityName.client("admin")).print());
                 Files.writeString(
-                        folder.resolve("ceph.conf"),
+                        directory.resolve("ceph.conf"),
                         blueprint.conf() + "keyring = " + keyring + System.lineSeparator());
                 String inside = blueprint.conf() + "keyring = " + DaemonContainer.KEYRING + System.lineSeparator();
                 Map<String, DaemonContainer> daemons = new LinkedHashMap<>();
                 String keys = blueprint.keyring().print();
                 names().forEach(name -> daemons.put(name, new DaemonContainer(name, image, network, inside, keys)));
-                return new ContainerCluster(network, daemons, folder, osds);
+                return new ContainerCluster(network, daemons, directory, osds);
             } catch (IOException e) {
                 network.close();
                 throw new UncheckedIOException(e);
@@ -152,7 +152,7 @@ public final class ContainerCluster implements AutoCloseable {
      * administrator's key.
      */
     public Path conf() {
-        return folder.resolve("ceph.conf");
+        return directory.resolve("ceph.conf");
     }
 
     /** Connects a client in this process as {@code client.admin}. */
@@ -220,10 +220,11 @@ public final class ContainerCluster implements AutoCloseable {
      *
      * @throws IllegalStateException with the remaining problems if the timeout expires
      */
-    public void awaitHealthy(Duration most) {
-        String missing = ClusterHealth.await(this::connect, osds, most, this::requireRunning);
+    public void awaitHealthy(Duration timeout) {
+        String missing = ClusterHealth.await(this::connect, osds, timeout, this::requireRunning);
         if (missing != null) {
-            throw new IllegalStateException("not healthy after " + most.toSeconds() + " s: " + missing + endsOfLogs());
+            throw new IllegalStateException(
+                    "not healthy after " + timeout.toSeconds() + " s: " + missing + endsOfLogs());
         }
     }
 
@@ -261,9 +262,9 @@ public final class ContainerCluster implements AutoCloseable {
         network.close();
         try {
             for (String file : List.of("ceph.conf", "keyring")) {
-                Files.deleteIfExists(folder.resolve(file));
+                Files.deleteIfExists(directory.resolve(file));
             }
-            Files.deleteIfExists(folder);
+            Files.deleteIfExists(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

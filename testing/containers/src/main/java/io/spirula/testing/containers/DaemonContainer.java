@@ -30,11 +30,11 @@ final class DaemonContainer extends GenericContainer<DaemonContainer> {
                     create.getHostConfig().withNetworkMode(network.id()).withCapAdd(Capability.NET_ADMIN);
                     create.withIpv4Address(network.address(name)).withHostName(name.replace('.', '-'));
                 })
-                .waitingFor(new Started());
+                .waitingFor(new NoWaitStrategy());
     }
 
     /** A wait strategy that returns as soon as the container has started. The cluster itself is checked later. */
-    private static final class Started extends org.testcontainers.containers.wait.strategy.AbstractWaitStrategy {
+    private static final class NoWaitStrategy extends org.testcontainers.containers.wait.strategy.AbstractWaitStrategy {
         @Override
         protected void waitUntilReady() {}
     }

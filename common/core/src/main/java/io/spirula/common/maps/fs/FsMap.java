@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.message.CompatSet;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -33,7 +33,8 @@ public record FsMap(
     public static final int NONE = -1;
 
     /** The initial FSMap of a cluster, without file systems. */
-    public static final FsMap FIRST = new FsMap(1, 1, NONE, MdsCompat.DEFAULT, true, Sorted.none(), Sorted.none());
+    public static final FsMap FIRST =
+            new FsMap(1, 1, NONE, MdsCompat.DEFAULT, true, SortedCollections.none(), SortedCollections.none());
 
     public static final Codec<FsMap> CODEC = Codec.struct(7, 6, FsMap::encode, FsMap::decode);
 
@@ -41,8 +42,8 @@ public record FsMap(
     public record Standby(MdsInfo info, int epoch) {}
 
     public FsMap {
-        fileSystems = Sorted.copy(fileSystems);
-        standbys = Sorted.copy(standbys);
+        fileSystems = SortedCollections.copy(fileSystems);
+        standbys = SortedCollections.copy(standbys);
     }
 
     /** Returns the id of the file system with a name, or {@link #NONE}. */

@@ -3,7 +3,7 @@ package io.spirula.common.maps.fs;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -17,7 +17,7 @@ public record FsMapUser(int epoch, int defaultId, NavigableMap<Integer, String> 
     public static final Codec<FsMapUser> CODEC = Codec.struct(1, 1, FsMapUser::encode, FsMapUser::decode);
 
     public FsMapUser {
-        names = Sorted.copy(names);
+        names = SortedCollections.copy(names);
     }
 
     public static FsMapUser of(FsMap map) {

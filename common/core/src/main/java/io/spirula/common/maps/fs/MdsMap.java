@@ -5,7 +5,7 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.message.CompatSet;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -79,11 +79,11 @@ public record MdsMap(
     public MdsMap {
         dataPools = List.copyOf(dataPools);
         in = copy(in);
-        up = Sorted.copy(up);
+        up = SortedCollections.copy(up);
         failed = copy(failed);
         damaged = copy(damaged);
         stopped = copy(stopped);
-        daemons = Sorted.copy(daemons);
+        daemons = SortedCollections.copy(daemons);
     }
 
     private static NavigableSet<Integer> copy(Set<Integer> ranks) {

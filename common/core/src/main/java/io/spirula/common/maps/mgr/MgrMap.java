@@ -5,7 +5,7 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.types.EntityAddrs;
 import java.time.Instant;
@@ -53,12 +53,12 @@ public record MgrMap(
             0,
             false,
             "",
-            Sorted.none(),
-            Sorted.noneOf(),
-            Sorted.none(),
+            SortedCollections.none(),
+            SortedCollections.noneOf(),
+            SortedCollections.none(),
             List.of(),
             Instant.EPOCH,
-            Sorted.none(),
+            SortedCollections.none(),
             0,
             0,
             List.of());
@@ -117,10 +117,10 @@ public record MgrMap(
         out.u32(epoch).put(EntityAddrs.CODEC, activeAddrs).u64(activeGid).bool(available);
         out.string(activeName);
         out.map(standbys, (k, e) -> e.u64(k), (v, e) -> e.put(MgrStandby.CODEC, v));
-        out.put(Sorted.NAMES, modules).put(Sorted.TEXTS, services);
+        out.put(SortedCollections.NAMES, modules).put(SortedCollections.TEXTS, services);
         out.list(availableModules, (m, e) -> e.put(MgrModule.CODEC, m));
         out.time(activeChange);
-        out.map(alwaysOnModules, (k, e) -> e.u32((int) k), (v, e) -> e.put(Sorted.NAMES, v));
+        out.map(alwaysOnModules, (k, e) -> e.u32((int) k), (v, e) -> e.put(SortedCollections.NAMES, v));
         out.u64(activeFeatures).u32(lastFailureOsdEpoch);
         out.list(clients, (c, e) -> e.put(EntityAddrs.CODEC, c.addrs));
         out.list(clients, (c, e) -> e.string(c.name));
@@ -136,12 +136,14 @@ public record MgrMap(
                 in.u64(),
                 in.bool(),
                 in.string(),
-                Sorted.map(in, 14, Decoder::u64, e -> e.get(MgrStandby.CODEC)),
-                in.get(Sorted.NAMES),
-                in.get(Sorted.TEXTS),
+                SortedCollections.map(in, 14, Decoder::u64, e -> e.get(MgrStandby.CODEC)),
+                in.get(SortedCollections.NAMES),
+                in.get(SortedCollections.TEXTS),
                 in.list(6, e -> e.get(MgrModule.CODEC)),
                 version >= 7 ? in.time() : Instant.EPOCH,
-                version >= 8 ? Sorted.map(in, 8, Decoder::i32, e -> e.get(Sorted.NAMES)) : Sorted.none(),
+                version >= 8
+                        ? SortedCollections.map(in, 8, Decoder::i32, e -> e.get(SortedCollections.NAMES))
+                        : SortedCollections.none(),
                 version >= 9 ? in.u64() : 0,
                 version >= 10 ? in.i32() : 0,
                 decodeClients(in, version));

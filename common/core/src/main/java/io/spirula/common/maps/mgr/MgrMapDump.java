@@ -1,9 +1,9 @@
 package io.spirula.common.maps.mgr;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.Times;
+import io.spirula.common.format.TimeFormats;
 import io.spirula.common.maps.CephRelease;
-import io.spirula.common.maps.MapText;
+import io.spirula.common.maps.MapFormats;
 import java.util.Collection;
 import java.util.List;
 
@@ -20,9 +20,9 @@ final class MgrMapDump {
     static void dump(MgrMap map, Formatter f) {
         f.putUnsigned("epoch", map.epoch()).put("active_gid", map.activeGid());
         f.put("active_name", map.activeName());
-        MapText.dump(f, "active_addrs", map.activeAddrs());
-        f.put("active_addr", MapText.legacy(map.activeAddrs()));
-        f.put("active_change", Times.local(map.activeChange()));
+        MapFormats.dump(f, "active_addrs", map.activeAddrs());
+        f.put("active_addr", MapFormats.legacy(map.activeAddrs()));
+        f.put("active_change", TimeFormats.local(map.activeChange()));
         f.putUnsigned("active_mgr_features", map.activeFeatures());
         f.put("available", map.available());
         f.objects("standbys", "standby", map.standbys().values(), s -> {
@@ -40,7 +40,7 @@ final class MgrMapDump {
         f.putUnsigned("last_failure_osd_epoch", map.lastFailureOsdEpoch());
         f.objects("active_clients", "client", map.clients(), c -> {
             f.put("name", c.name());
-            MapText.addrVector(f, c.addrs());
+            MapFormats.addrVector(f, c.addrs());
         });
     }
 

@@ -2,7 +2,7 @@ package io.spirula.common.maps.mgr;
 
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import java.util.NavigableMap;
 
 /** A module that a manager can run. Ceph: MgrMap::ModuleInfo. */
@@ -19,6 +19,6 @@ public record MgrModule(String name, boolean canRun, String error, NavigableMap<
                     in.bool(),
                     in.string(),
                     version >= 2
-                            ? Sorted.map(in, 10, Decoder::string, e -> e.get(MgrModuleOption.CODEC))
-                            : Sorted.none()));
+                            ? SortedCollections.map(in, 10, Decoder::string, e -> e.get(MgrModuleOption.CODEC))
+                            : SortedCollections.none()));
 }

@@ -3,7 +3,7 @@ package io.spirula.common.maps.mgr;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import java.util.NavigableSet;
 
 /** An option of a manager's module. Ceph: MgrMap::ModuleOption. */
@@ -31,11 +31,11 @@ public record MgrModuleOption(
                 .string(defaultValue)
                 .string(min)
                 .string(max)
-                .put(Sorted.NAMES, enumAllowed)
+                .put(SortedCollections.NAMES, enumAllowed)
                 .string(description)
                 .string(longDescription)
-                .put(Sorted.NAMES, tags)
-                .put(Sorted.NAMES, seeAlso);
+                .put(SortedCollections.NAMES, tags)
+                .put(SortedCollections.NAMES, seeAlso);
     }
 
     private static MgrModuleOption decode(Decoder in) {
@@ -47,10 +47,10 @@ public record MgrModuleOption(
                 in.string(),
                 in.string(),
                 in.string(),
-                in.get(Sorted.NAMES),
+                in.get(SortedCollections.NAMES),
                 in.string(),
                 in.string(),
-                in.get(Sorted.NAMES),
-                in.get(Sorted.NAMES));
+                in.get(SortedCollections.NAMES),
+                in.get(SortedCollections.NAMES));
     }
 }

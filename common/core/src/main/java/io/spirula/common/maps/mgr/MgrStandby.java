@@ -3,7 +3,7 @@ package io.spirula.common.maps.mgr;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import java.util.List;
 
 /** A standby manager. Ceph: MgrMap::StandbyInfo. */
@@ -26,7 +26,7 @@ public record MgrStandby(long gid, String name, List<MgrModule> modules, long fe
         long gid = in.u64();
         String name = in.string();
         if (version >= 2) {
-            in.get(Sorted.NAMES);
+            in.get(SortedCollections.NAMES);
         }
         return new MgrStandby(
                 gid,

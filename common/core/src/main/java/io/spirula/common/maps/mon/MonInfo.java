@@ -3,7 +3,7 @@ package io.spirula.common.maps.mon;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.types.EntityAddrs;
 import java.util.List;
 import java.util.NavigableMap;
@@ -18,7 +18,7 @@ public record MonInfo(
     private static final int LETTERS = 26;
 
     public static MonInfo of(String name, EntityAddrs addrs) {
-        return new MonInfo(name, addrs, 0, 0, Sorted.none());
+        return new MonInfo(name, addrs, 0, 0, SortedCollections.none());
     }
 
     /**
@@ -72,7 +72,11 @@ public record MonInfo(
     }
 
     private void encode(Encoder out) {
-        out.string(name).put(EntityAddrs.CODEC, addrs).u16(priority).u16(weight).put(Sorted.TEXTS, crushLocation);
+        out.string(name)
+                .put(EntityAddrs.CODEC, addrs)
+                .u16(priority)
+                .u16(weight)
+                .put(SortedCollections.TEXTS, crushLocation);
     }
 
     private static MonInfo decode(Decoder in, int version) {
@@ -81,6 +85,6 @@ public record MonInfo(
                 in.get(EntityAddrs.CODEC),
                 version >= 2 ? in.u16() : 0,
                 version >= 4 ? in.u16() : 0,
-                version >= 5 ? in.get(Sorted.TEXTS) : Sorted.none());
+                version >= 5 ? in.get(SortedCollections.TEXTS) : SortedCollections.none());
     }
 }

@@ -1,12 +1,12 @@
 package io.spirula.common.maps.mon;
 
-import io.spirula.common.auth.KeyPolicy;
+import io.spirula.common.auth.KeyTypePolicy;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.format.Formatter;
 import io.spirula.common.maps.CephRelease;
 import io.spirula.common.types.EntityAddr;
@@ -49,7 +49,7 @@ public record MonMap(
         boolean stretchMode,
         String tiebreaker,
         NavigableSet<String> stretchMarkedDown,
-        KeyPolicy keyPolicy) {
+        KeyTypePolicy keyPolicy) {
     private static final Codec<MonMap> PACIFIC = Codec.struct(9, 6, MonMap::encode, MonMap::decode);
     private static final Codec<MonMap> WITH_POLICY = Codec.struct(10, 6, MonMap::encode, MonMap::decode);
     public static final Codec<MonMap> CODEC =
@@ -88,16 +88,16 @@ public record MonMap(
                 now,
                 PACIFIC_FEATURES,
                 0,
-                Sorted.copy(byName),
+                SortedCollections.copy(byName),
                 monitors.stream().map(MonInfo::name).toList(),
                 CephRelease.PACIFIC,
-                Sorted.noneOf(),
+                SortedCollections.noneOf(),
                 CLASSIC,
-                Sorted.noneOf(),
+                SortedCollections.noneOf(),
                 false,
                 "",
-                Sorted.noneOf(),
-                KeyPolicy.DEFAULT);
+                SortedCollections.noneOf(),
+                KeyTypePolicy.DEFAULT);
     }
 
     public MonMap withEpoch(int newEpoch, Instant now) {
@@ -162,12 +162,12 @@ public record MonMap(
         });
     }
 
-    public MonMap withKeyPolicy(KeyPolicy policy) {
+    public MonMap withKeyPolicy(KeyTypePolicy policy) {
         return changed(c -> c.keyPolicy = policy);
     }
 
     boolean statesKeyPolicy() {
-        return !keyPolicy.equals(KeyPolicy.DEFAULT);
+        return !keyPolicy.equals(KeyTypePolicy.DEFAULT);
     }
 
     public MonMap withFsid(Uuid newFsid) {
@@ -175,7 +175,7 @@ public record MonMap(
     }
 
     /** A mutable copy of the monitor map's fields, from which a changed map is built. */
-    private final class Copy {
+    private final class MutableFields {
         Uuid fsid = MonMap.this.fsid;
         int epoch = MonMap.this.epoch;
         Instant lastChanged = MonMap.this.lastChanged;
@@ -186,11 +186,11 @@ public record MonMap(
         final NavigableSet<Integer> removedRanks = new TreeSet<>(MonMap.this.removedRanks);
         int strategy = MonMap.this.strategy;
         NavigableSet<String> disallowedLeaders = MonMap.this.disallowedLeaders;
-        KeyPolicy keyPolicy = MonMap.this.keyPolicy;
+        KeyTypePolicy keyPolicy = MonMap.this.keyPolicy;
     }
 
-    private MonMap changed(Consumer<Copy> change) {
-        Copy c = new Copy();
+    private MonMap changed(Consumer<MutableFields> change) {
+        MutableFields c = new MutableFields();
         change.accept(c);
         return new MonMap(
                 c.fsid,
@@ -199,7 +199,7 @@ public record MonMap(
                 created,
                 c.persistentFeatures,
                 optionalFeatures,
-                Sorted.copy(c.monitors),
+                SortedCollections.copy(c.monitors),
                 c.ranks,
                 c.minMonRelease,
                 Collections.unmodifiableNavigableSet(c.removedRanks),
@@ -288,11 +288,11 @@ public record MonMap(
         out.u8(minMonRelease.number());
         out.list(removedRanks, (r, e) -> e.u32((int) r));
         out.u8(strategy);
-        out.put(Sorted.NAMES, disallowedLeaders);
+        out.put(SortedCollections.NAMES, disallowedLeaders);
         out.bool(stretchMode).string(tiebreaker);
-        out.put(Sorted.NAMES, stretchMarkedDown);
+        out.put(SortedCollections.NAMES, stretchMarkedDown);
         if (statesKeyPolicy()) {
-            out.put(KeyPolicy.CODEC, keyPolicy);
+            out.put(KeyTypePolicy.CODEC, keyPolicy);
         }
     }
 
@@ -307,15 +307,15 @@ public record MonMap(
                 in.time(),
                 in.get(FEATURES),
                 in.get(FEATURES),
-                Sorted.map(in, 10, Decoder::string, e -> e.get(MonInfo.CODEC)),
+                SortedCollections.map(in, 10, Decoder::string, e -> e.get(MonInfo.CODEC)),
                 in.list(4, Decoder::string),
                 version >= 7 ? CephRelease.of(in.u8()) : CephRelease.UNKNOWN,
-                version >= 8 ? Sorted.set(in, 4, Decoder::i32) : Sorted.noneOf(),
+                version >= 8 ? SortedCollections.set(in, 4, Decoder::i32) : SortedCollections.noneOf(),
                 version >= 8 ? in.u8() : CLASSIC,
-                version >= 8 ? in.get(Sorted.NAMES) : Sorted.noneOf(),
+                version >= 8 ? in.get(SortedCollections.NAMES) : SortedCollections.noneOf(),
                 version >= 9 && in.bool(),
                 version >= 9 ? in.string() : "",
-                version >= 9 ? in.get(Sorted.NAMES) : Sorted.noneOf(),
-                version >= 10 ? in.get(KeyPolicy.CODEC) : KeyPolicy.DEFAULT);
+                version >= 9 ? in.get(SortedCollections.NAMES) : SortedCollections.noneOf(),
+                version >= 10 ? in.get(KeyTypePolicy.CODEC) : KeyTypePolicy.DEFAULT);
     }
 }

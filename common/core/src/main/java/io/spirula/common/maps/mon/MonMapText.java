@@ -1,10 +1,10 @@
 package io.spirula.common.maps.mon;
 
-import io.spirula.common.auth.KeyPolicy;
 import io.spirula.common.auth.KeyType;
+import io.spirula.common.auth.KeyTypePolicy;
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.Times;
-import io.spirula.common.maps.MapText;
+import io.spirula.common.format.TimeFormats;
+import io.spirula.common.maps.MapFormats;
 import java.util.stream.Collectors;
 
 /** Formats a monitor map as text or JSON, as Ceph does. Source: MonMap::dump and MonMap::print (mon/MonMap.cc). */
@@ -15,8 +15,8 @@ final class MonMapText {
         StringBuilder out = new StringBuilder();
         out.append("epoch ").append(Integer.toUnsignedString(map.epoch())).append('\n');
         out.append("fsid ").append(map.fsid()).append('\n');
-        out.append("last_changed ").append(Times.local(map.lastChanged())).append('\n');
-        out.append("created ").append(Times.local(map.created())).append('\n');
+        out.append("last_changed ").append(TimeFormats.local(map.lastChanged())).append('\n');
+        out.append("created ").append(TimeFormats.local(map.created())).append('\n');
         out.append("min_mon_release ").append(map.minMonRelease().number());
         out.append(" (").append(map.minMonRelease()).append(")\n");
         out.append("election_strategy: ").append(map.strategy()).append('\n');
@@ -29,14 +29,14 @@ final class MonMapText {
         }
         for (int rank = 0; rank < map.size(); rank++) {
             MonInfo info = map.monitor(rank);
-            out.append(rank + ": " + MapText.addrs(info.addrs()) + " mon." + info.name());
+            out.append(rank + ": " + MapFormats.addrs(info.addrs()) + " mon." + info.name());
             if (!info.crushLocation().isEmpty()) {
                 out.append("; crush_location ").append(location(info));
             }
             out.append('\n');
         }
         if (map.statesKeyPolicy()) {
-            KeyPolicy policy = map.keyPolicy();
+            KeyTypePolicy policy = map.keyPolicy();
             out.append("auth_epoch " + Integer.toUnsignedString(policy.epoch()) + "\n");
             out.append("auth_service_cipher " + cipherName(policy.service()) + "\n");
             out.append(policy.allowed().stream()
@@ -56,7 +56,7 @@ final class MonMapText {
         f.put("name", cipherName(code)).put("value", code);
     }
 
-    private static void keyPolicy(KeyPolicy policy, Formatter f) {
+    private static void keyPolicy(KeyTypePolicy policy, Formatter f) {
         f.putUnsigned("auth_epoch", policy.epoch());
         f.object("auth_service_cipher", () -> cipher(policy.service(), f));
         f.objects("auth_allowed_ciphers", "key_type", policy.allowed(), code -> cipher(code, f));
@@ -75,7 +75,7 @@ final class MonMapText {
             keyPolicy(map.keyPolicy(), f);
         }
         f.put("fsid", map.fsid().toString());
-        f.put("modified", Times.utc(map.lastChanged())).put("created", Times.utc(map.created()));
+        f.put("modified", TimeFormats.utc(map.lastChanged())).put("created", TimeFormats.utc(map.created()));
         f.put("min_mon_release", map.minMonRelease().number());
         f.put("min_mon_release_name", map.minMonRelease().toString());
         f.put("election_strategy", map.strategy());
@@ -118,8 +118,8 @@ final class MonMapText {
     static void monitor(MonMap map, int rank, Formatter f) {
         MonInfo info = map.monitor(rank);
         f.put("rank", rank).put("name", info.name());
-        MapText.dump(f, "public_addrs", info.addrs());
-        String legacy = MapText.legacy(info.addrs());
+        MapFormats.dump(f, "public_addrs", info.addrs());
+        String legacy = MapFormats.legacy(info.addrs());
         f.put("addr", legacy).put("public_addr", legacy);
         f.put("priority", info.priority()).put("weight", info.weight());
         f.put("crush_location", location(info));

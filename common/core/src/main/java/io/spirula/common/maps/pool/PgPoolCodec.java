@@ -3,7 +3,7 @@ package io.spirula.common.maps.pool;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.types.IntervalSet;
 import java.util.BitSet;
 import java.util.Collections;
@@ -49,7 +49,7 @@ final class PgPoolCodec {
         o.u64(p.quotaMaxBytes).u64(p.quotaMaxObjects);
         o.list(p.tiers, (t, e) -> e.u64(t));
         o.u64(p.tierOf).u8(p.cacheMode).u64(p.readTier).u64(p.writeTier);
-        o.put(Sorted.TEXTS, p.properties);
+        o.put(SortedCollections.TEXTS, p.properties);
         o.put(HitSetParams.CODEC, p.hitSetParams).u32(p.hitSetPeriod).u32(p.hitSetCount);
         o.u32(p.stripeWidth);
         o.u64(p.targetMaxBytes).u64(p.targetMaxObjects);
@@ -65,7 +65,7 @@ final class PgPoolCodec {
         o.u32(p.hitSetGradeDecayRate).u32(p.hitSetSearchLastN);
         o.put(PoolOptions.CODEC, p.options);
         o.u32(p.lastForceOpResendPrenautilus);
-        o.map(p.applications, (k, e) -> e.string(k), (v, e) -> e.put(Sorted.TEXTS, v));
+        o.map(p.applications, (k, e) -> e.string(k), (v, e) -> e.put(SortedCollections.TEXTS, v));
         o.time(p.createTime);
         o.u32(p.pgNumTarget).u32(p.pgpNumTarget).u32(p.pgNumPending);
         o.u32(0).u32(0); // Nautilus 14.1 had two epochs here.
@@ -118,7 +118,7 @@ final class PgPoolCodec {
         p.lastChange = d.i32();
         p.snapSeq = d.u64();
         p.snapEpoch = d.i32();
-        p.snaps = Sorted.map(d, 30, Decoder::u64, e -> e.get(PoolSnap.CODEC));
+        p.snaps = SortedCollections.map(d, 30, Decoder::u64, e -> e.get(PoolSnap.CODEC));
         p.removedSnaps = d.get(IntervalSet.CODEC);
         p.auid = d.u64();
         p.flags = d.u64();
@@ -126,12 +126,12 @@ final class PgPoolCodec {
         p.minSize = d.u8();
         p.quotaMaxBytes = d.u64();
         p.quotaMaxObjects = d.u64();
-        p.tiers = Sorted.set(d, 8, Decoder::u64);
+        p.tiers = SortedCollections.set(d, 8, Decoder::u64);
         p.tierOf = d.u64();
         p.cacheMode = d.u8();
         p.readTier = d.u64();
         p.writeTier = d.u64();
-        p.properties = d.get(Sorted.TEXTS);
+        p.properties = d.get(SortedCollections.TEXTS);
         p.hitSetParams = d.get(HitSetParams.CODEC);
         p.hitSetPeriod = d.i32();
         p.hitSetCount = d.i32();
@@ -154,7 +154,7 @@ final class PgPoolCodec {
         p.hitSetSearchLastN = d.i32();
         p.options = d.get(PoolOptions.CODEC);
         p.lastForceOpResendPrenautilus = d.i32();
-        p.applications = Sorted.map(d, 8, Decoder::string, e -> e.get(Sorted.TEXTS));
+        p.applications = SortedCollections.map(d, 8, Decoder::string, e -> e.get(SortedCollections.TEXTS));
         p.createTime = d.time();
         p.pgNumTarget = d.i32();
         p.pgpNumTarget = d.i32();

@@ -1,6 +1,6 @@
 package io.spirula.common.maps.pool;
 
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.types.IntervalSet;
 import java.time.Instant;
 import java.util.NavigableMap;
@@ -30,18 +30,18 @@ abstract sealed class PgPoolFields implements Cloneable permits PgPool {
     int lastForceOpResendPreluminous = 0;
     long snapSeq = 0;
     int snapEpoch = 0;
-    NavigableMap<Long, PoolSnap> snaps = Sorted.none();
+    NavigableMap<Long, PoolSnap> snaps = SortedCollections.none();
     IntervalSet removedSnaps = IntervalSet.EMPTY;
     long auid = 0;
     long flags = 0;
     long quotaMaxBytes = 0;
     long quotaMaxObjects = 0;
-    NavigableSet<Long> tiers = Sorted.noneOf();
+    NavigableSet<Long> tiers = SortedCollections.noneOf();
     long tierOf = -1;
     int cacheMode = 0;
     long readTier = -1;
     long writeTier = -1;
-    NavigableMap<String, String> properties = Sorted.none();
+    NavigableMap<String, String> properties = SortedCollections.none();
     HitSetParams hitSetParams = HitSetParams.NONE;
     /** The time in seconds that one hit set covers. */
     int hitSetPeriod = 0;
@@ -67,7 +67,7 @@ abstract sealed class PgPoolFields implements Cloneable permits PgPool {
     long expectedNumObjects = 0;
     boolean fastRead = false;
     PoolOptions options = PoolOptions.NONE;
-    NavigableMap<String, NavigableMap<String, String>> applications = Sorted.none();
+    NavigableMap<String, NavigableMap<String, String>> applications = SortedCollections.none();
     Instant createTime = Instant.EPOCH;
     /** The number of CRUSH buckets that the acting set of a stretch pool must span, or 0 for other pools. */
     int peeringCrushBucketCount = 0;
@@ -76,7 +76,7 @@ abstract sealed class PgPoolFields implements Cloneable permits PgPool {
     int peeringCrushBucketBarrier = 0;
     int peeringCrushMandatoryMember = 0x7fffffff;
     /** The shards that cannot be primaries, in a pool with {@link PoolFlag#EC_OPTIMIZATIONS}. */
-    NavigableSet<Integer> nonprimaryShards = Sorted.noneOf();
+    NavigableSet<Integer> nonprimaryShards = SortedCollections.noneOf();
     /** The version of the encoding that this pool was decoded from, or 0. */
     int decodedVersion = 0;
     /** Whether the encoded pool used fields of a newer release, which the decoder skipped. */

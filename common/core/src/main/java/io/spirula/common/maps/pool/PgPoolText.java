@@ -1,8 +1,8 @@
 package io.spirula.common.maps.pool;
 
 import io.spirula.common.format.Formatter;
-import io.spirula.common.format.Numbers;
-import io.spirula.common.format.Times;
+import io.spirula.common.format.NumberFormats;
+import io.spirula.common.format.TimeFormats;
 import io.spirula.common.types.IntervalSet;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -64,7 +64,7 @@ public final class PgPoolText {
         put(out, "stripe_width", Integer.toUnsignedString(p.stripeWidth));
         putIf(p.expectedNumObjects != 0, out, "expected_num_objects", p.expectedNumObjects);
         putIf(p.fastRead, out, "fast_read", 1);
-        options(p).forEach((key, value) -> put(out, key, value instanceof Double d ? Numbers.plain(d) : value));
+        options(p).forEach((key, value) -> put(out, key, value instanceof Double d ? NumberFormats.plain(d) : value));
         putIf(!p.applications.isEmpty(), out, "application", String.join(",", p.applications.keySet()));
         return out.toString();
     }
@@ -84,7 +84,7 @@ public final class PgPoolText {
         HitSetParams hits = p.hitSetParams;
         if (hits.kind() != 0) {
             String params = hits.isBloom()
-                    ? hits.name() + "{false_positive_probability: " + Numbers.plain(falsePositives(hits))
+                    ? hits.name() + "{false_positive_probability: " + NumberFormats.plain(falsePositives(hits))
                             + ", target_size: " + hits.targetSize() + ", seed: " + hits.seed() + "}"
                     : hits.name() + "{}";
             put(out, "hit_set", params);
@@ -114,7 +114,7 @@ public final class PgPoolText {
     }
 
     public static void dump(PgPool p, Formatter f) {
-        f.put("create_time", Times.local(p.createTime));
+        f.put("create_time", TimeFormats.local(p.createTime));
         f.putUnsigned("flags", p.flags).put("flags_names", PoolFlag.names(p.flags));
         f.put("type", p.type).put("size", p.size).put("min_size", p.minSize);
         f.put("crush_rule", p.crushRule);
@@ -136,7 +136,9 @@ public final class PgPoolText {
         f.put("snap_mode", p.isPoolSnapsMode() ? "pool" : "selfmanaged");
         f.putUnsigned("snap_seq", p.snapSeq).putUnsigned("snap_epoch", p.snapEpoch);
         f.objects("pool_snaps", "pool_snap_info", p.snaps.values(), s -> {
-            f.putUnsigned("snapid", s.id()).put("stamp", Times.local(s.stamp())).put("name", s.name());
+            f.putUnsigned("snapid", s.id())
+                    .put("stamp", TimeFormats.local(s.stamp()))
+                    .put("name", s.name());
         });
         f.put("removed_snaps", p.removedSnaps.toString());
         f.putUnsigned("quota_max_bytes", p.quotaMaxBytes).putUnsigned("quota_max_objects", p.quotaMaxObjects);
@@ -209,7 +211,7 @@ public final class PgPoolText {
             long id, String name, PgPool p, Map<Long, IntervalSet> removedSnapsQueue, StringBuilder out) {
         out.append("pool " + id + " '" + name + "' " + line(p) + "\n");
         for (PoolSnap snap : p.snaps.values()) {
-            String stamp = Times.local(snap.stamp());
+            String stamp = TimeFormats.local(snap.stamp());
             out.append("\tsnap " + Long.toHexString(snap.id()) + " '" + snap.name() + "' " + stamp + "\n");
         }
         if (!p.removedSnaps.isEmpty()) {

@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import java.util.List;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     numbers
  */
 public record PoolOptions(NavigableMap<Integer, Object> values) {
-    public static final PoolOptions NONE = new PoolOptions(Sorted.none());
+    public static final PoolOptions NONE = new PoolOptions(SortedCollections.none());
     public static final Codec<PoolOptions> CODEC = Codec.struct(2, 1, PoolOptions::encode, PoolOptions::decode);
 
     /** The names of the options, in the order of their numbers. */
@@ -63,7 +63,7 @@ public record PoolOptions(NavigableMap<Integer, Object> values) {
         if (number < 0) {
             throw new IllegalArgumentException("no pool option '" + key + "'");
         }
-        return new PoolOptions(Sorted.changed(values, true, all -> all.compute(number, (n, old) -> value)));
+        return new PoolOptions(SortedCollections.changed(values, true, all -> all.compute(number, (n, old) -> value)));
     }
 
     private void encode(Encoder out) {
@@ -80,7 +80,7 @@ public record PoolOptions(NavigableMap<Integer, Object> values) {
     }
 
     private static PoolOptions decode(Decoder in, int version) {
-        return new PoolOptions(Sorted.map(in, 8, Decoder::i32, b -> decodeValue(b, version)));
+        return new PoolOptions(SortedCollections.map(in, 8, Decoder::i32, b -> decodeValue(b, version)));
     }
 
     private static Object decodeValue(Decoder in, int version) {

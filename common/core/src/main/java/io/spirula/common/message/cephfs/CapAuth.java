@@ -15,12 +15,12 @@ import java.util.List;
  * @param gids the POSIX groups of which that user needs one; empty for any
  * @param path the subtree that the rule matches, without a leading slash; empty for all
  */
-public record CapAuth(long uid, List<Long> gids, Bytes path, Writers writers) {
+public record CapAuth(long uid, List<Long> gids, Bytes path, AllowedWriters writers) {
     /** Encodes every rule with an empty file system name and with read access. Decoding skips these two fields. */
     public static final Codec<CapAuth> CODEC = Codec.struct(1, 1, CapAuth::encode, CapAuth::decode);
 
     /** The users that a rule allows to write, among the users that it matches. {@code ALL_BUT_ROOT} is root_squash. */
-    public enum Writers {
+    public enum AllowedWriters {
         NOBODY,
         ALL_BUT_ROOT,
         ALL
@@ -29,9 +29,9 @@ public record CapAuth(long uid, List<Long> gids, Bytes path, Writers writers) {
     private void encode(Encoder out) {
         out.struct(1, 1, match -> {
             match.u64(uid).list(gids, (gid, o) -> o.u32(gid));
-            match.bytes(path).string("").bool(writers == Writers.ALL_BUT_ROOT);
+            match.bytes(path).string("").bool(writers == AllowedWriters.ALL_BUT_ROOT);
         });
-        out.bool(true).bool(writers != Writers.NOBODY);
+        out.bool(true).bool(writers != AllowedWriters.NOBODY);
     }
 
     private static CapAuth decode(Decoder in) {
@@ -40,8 +40,8 @@ public record CapAuth(long uid, List<Long> gids, Bytes path, Writers writers) {
             List<Long> gids = fields.list(Decoder::u32);
             Bytes path = fields.bytes();
             fields.string();
-            return new CapAuth(uid, gids, path, fields.bool() ? Writers.ALL_BUT_ROOT : Writers.ALL);
+            return new CapAuth(uid, gids, path, fields.bool() ? AllowedWriters.ALL_BUT_ROOT : AllowedWriters.ALL);
         });
-        return in.skip(1).bool() ? match : new CapAuth(match.uid, match.gids, match.path, Writers.NOBODY);
+        return in.skip(1).bool() ? match : new CapAuth(match.uid, match.gids, match.path, AllowedWriters.NOBODY);
     }
 }

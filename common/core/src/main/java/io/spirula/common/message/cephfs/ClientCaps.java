@@ -21,15 +21,15 @@ import java.util.List;
 public record ClientCaps(
         long tid,
         int op,
-        State cap,
+        CapState cap,
         long follows,
-        Attributes inode,
+        CapInodeAttributes inode,
         long maxSize,
         int epochBarrier,
         long oldestFlushTid,
-        Caller caller,
+        CallerCredentials caller,
         int flags,
-        Move move)
+        CapPeer move)
         implements Message {
     public static final MessageType<ClientCaps> TYPE =
             new MessageType<>(0x310, "MClientCaps", 11, 1, ClientCaps::encode, ClientCaps::decode);
@@ -56,15 +56,15 @@ public record ClientCaps(
     public ClientCaps(
             long tid,
             int op,
-            State cap,
+            CapState cap,
             long follows,
-            Attributes inode,
+            CapInodeAttributes inode,
             long maxSize,
             int epochBarrier,
             long oldestFlushTid,
-            Caller caller,
+            CallerCredentials caller,
             int flags) {
-        this(tid, op, cap, follows, inode, maxSize, epochBarrier, oldestFlushTid, caller, flags, Move.NONE);
+        this(tid, op, cap, follows, inode, maxSize, epochBarrier, oldestFlushTid, caller, flags, CapPeer.NONE);
     }
 
     /**
@@ -76,17 +76,17 @@ public record ClientCaps(
      * @param migrateSeq of a client's capabilities on an inode, the one with the highest number is authoritative
      * @param snapTrace the {@link SnapRealm realms} of an imported inode
      */
-    public record Move(int rank, long id, int migrateSeq, Bytes snapTrace) {
-        public static final Move NONE = new Move(-1, 0, 0, Bytes.EMPTY);
+    public record CapPeer(int rank, long id, int migrateSeq, Bytes snapTrace) {
+        public static final CapPeer NONE = new CapPeer(-1, 0, 0, Bytes.EMPTY);
 
         private void encodePeer(Encoder out) {
             out.u64(id).u32(1).u32(migrateSeq).u32(rank).u8(0);
         }
 
-        private static Move decodePeer(Decoder in, Bytes snapTrace) {
+        private static CapPeer decodePeer(Decoder in, Bytes snapTrace) {
             long id = in.u64();
             int migrateSeq = in.skip(4).i32();
-            return new Move(in.i32(), id, migrateSeq, snapTrace);
+            return new CapPeer(in.i32(), id, migrateSeq, snapTrace);
         }
     }
 
@@ -96,7 +96,7 @@ public record ClientCaps(
      * @param issueSeq the sequence number of the last reply that carried the capability
      * @param dirty the bits whose attributes are flushed
      */
-    public record State(long ino, long realm, long id, int seq, int issueSeq, int caps, int wanted, int dirty) {}
+    public record CapState(long ino, long realm, long id, int seq, int issueSeq, int caps, int wanted, int dirty) {}
 
     /**
      * The sender's view of the inode's attributes.
@@ -104,8 +104,8 @@ public record ClientCaps(
      * @param xattrs an encoded map of names and values, or nothing
      * @param files the number of a directory's entries that are not directories
      */
-    public record Attributes(
-            Ownership owner,
+    public record CapInodeAttributes(
+            ModeAndOwner owner,
             int links,
             long xattrVersion,
             Bytes xattrs,
@@ -116,8 +116,8 @@ public record ClientCaps(
             long changeAttr,
             long files,
             long subdirectories) {
-        public static final Attributes NONE = new Attributes(
-                new Ownership(0, 0, 0),
+        public static final CapInodeAttributes NONE = new CapInodeAttributes(
+                new ModeAndOwner(0, 0, 0),
                 0,
                 0,
                 Bytes.EMPTY,
@@ -131,7 +131,7 @@ public record ClientCaps(
     }
 
     private void encode(Payload.Out out) {
-        Attributes a = inode;
+        CapInodeAttributes a = inode;
         out.u32(op).u64(cap.ino).u64(cap.realm).u64(cap.id).u32(cap.seq).u32(cap.issueSeq);
         out.u32(cap.caps)
                 .u32(cap.wanted)
@@ -170,15 +170,15 @@ public record ClientCaps(
 
     private static ClientCaps decode(Payload.In in) {
         int op = in.i32();
-        var cap = new State(in.u64(), in.u64(), in.u64(), in.i32(), in.i32(), in.i32(), in.i32(), in.i32());
+        var cap = new CapState(in.u64(), in.u64(), in.u64(), in.i32(), in.i32(), in.i32(), in.i32(), in.i32());
         long follows = in.skip(4).u64();
         int snapTraceBytes = in.i32();
         int uid = in.i32();
         int gid = in.i32();
-        var owner = new Ownership(in.i32(), uid, gid);
+        var owner = new ModeAndOwner(in.i32(), uid, gid);
         int links = in.i32();
         long xattrVersion = in.skip(4).u64();
-        Move move = op == EXPORT ? Move.decodePeer(new Decoder(in.raw(FILE_BYTES)), Bytes.EMPTY) : Move.NONE;
+        CapPeer move = op == EXPORT ? CapPeer.decodePeer(new Decoder(in.raw(FILE_BYTES)), Bytes.EMPTY) : CapPeer.NONE;
         Decoder file = op == EXPORT ? new Decoder(Bytes.zeros(FILE_BYTES)) : in;
         long bytes = file.u64();
         long maxSize = file.u64();
@@ -191,18 +191,18 @@ public record ClientCaps(
         Bytes snapTrace = in.raw(snapTraceBytes);
         in.bytes();
         if (op == IMPORT) {
-            move = Move.decodePeer(new Decoder(in.raw(PEER_BYTES)), snapTrace.compact());
+            move = CapPeer.decodePeer(new Decoder(in.raw(PEER_BYTES)), snapTrace.compact());
         }
         InlineData inline = in.get(InlineData.CODEC);
         int barrier = in.i32();
         long oldestFlushTid = in.u64();
-        var caller = new Caller(in.i32(), in.i32(), List.of());
+        var caller = new CallerCredentials(in.i32(), in.i32(), List.of());
         layout = layout.withNamespace(in.name());
         var times = new FileTimes(ctime, mtime, atime, in.time(), warpSeq);
         long changeAttr = in.u64();
         int flags = in.i32();
         boolean counted = in.version() >= 11;
-        var inode = new Attributes(
+        var inode = new CapInodeAttributes(
                 owner,
                 links,
                 xattrVersion,

@@ -6,7 +6,7 @@ import io.spirula.common.message.Payload;
 import java.time.Instant;
 
 /** The quota and the usage of a directory, which clients enforce. Ceph: MClientQuota. */
-public record ClientQuota(long ino, TreeStats tree, Quota quota) implements Message {
+public record ClientQuota(long ino, RecursiveStats tree, Quota quota) implements Message {
     public static final MessageType<ClientQuota> TYPE =
             new MessageType<>(0x314, "MClientQuota", 1, 1, ClientQuota::encode, ClientQuota::decode);
 
@@ -18,6 +18,6 @@ public record ClientQuota(long ino, TreeStats tree, Quota quota) implements Mess
     private static ClientQuota decode(Payload.In in) {
         long ino = in.u64();
         Instant ctime = in.time();
-        return new ClientQuota(ino, new TreeStats(in.u64(), in.u64(), in.u64(), 0, ctime), in.get(Quota.CODEC));
+        return new ClientQuota(ino, new RecursiveStats(in.u64(), in.u64(), in.u64(), 0, ctime), in.get(Quota.CODEC));
     }
 }

@@ -13,7 +13,7 @@ import java.util.List;
  *
  * @param more whether another such message follows
  */
-public record ClientReconnect(List<Held> caps, boolean more) implements Message {
+public record ClientReconnect(List<ReconnectedCap> caps, boolean more) implements Message {
     public static final MessageType<ClientReconnect> TYPE =
             new MessageType<>(23, "MClientReconnect", 5, 4, ClientReconnect::encode, ClientReconnect::decode);
 
@@ -22,7 +22,7 @@ public record ClientReconnect(List<Held> caps, boolean more) implements Message 
      *
      * @param follows the snapshot that the client's oldest unflushed snapshot of the inode follows, or 0
      */
-    public record Held(
+    public record ReconnectedCap(
             long ino,
             FilePath path,
             long capId,
@@ -45,7 +45,7 @@ public record ClientReconnect(List<Held> caps, boolean more) implements Message 
             });
         }
 
-        private static Held decode(Decoder whole) {
+        private static ReconnectedCap decode(Decoder whole) {
             long ino = whole.u64();
             return whole.struct(2, (in, version) -> {
                 Bytes path = in.name();
@@ -55,7 +55,7 @@ public record ClientReconnect(List<Held> caps, boolean more) implements Message 
                 long realm = in.u64();
                 long base = in.u64();
                 Decoder locks = new Decoder(in.bytes());
-                return new Held(
+                return new ReconnectedCap(
                         ino,
                         new FilePath(base, path),
                         capId,
@@ -74,7 +74,11 @@ public record ClientReconnect(List<Held> caps, boolean more) implements Message 
     }
 
     private void encode(Payload.Out out) {
-        out.data(new Encoder().list(caps, Held::encode).u32(0).bool(more).toBytes());
+        out.data(new Encoder()
+                .list(caps, ReconnectedCap::encode)
+                .u32(0)
+                .bool(more)
+                .toBytes());
     }
 
     /**
@@ -82,7 +86,7 @@ public record ClientReconnect(List<Held> caps, boolean more) implements Message 
      */
     private static ClientReconnect decode(Payload.In in) {
         Decoder data = new Decoder(in.data());
-        List<Held> caps = data.list(14, Held::decode);
+        List<ReconnectedCap> caps = data.list(14, ReconnectedCap::decode);
         if (in.version() < 5) {
             return new ClientReconnect(caps, false);
         }

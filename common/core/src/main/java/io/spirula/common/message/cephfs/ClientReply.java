@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param result a negative errno, or a number that is not negative
  * @param safe whether the change is durable; otherwise a second reply follows
- * @param extra a {@link Listing}, the number of a created inode, a {@link FileLock} or an attribute's value
+ * @param extra a {@link ReaddirPage}, the number of a created inode, a {@link FileLock} or an attribute's value
  * @param snapTrace the {@link SnapRealm realms} of the inodes
  */
 public record ClientReply(

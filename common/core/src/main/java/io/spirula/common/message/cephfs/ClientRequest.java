@@ -32,12 +32,12 @@ public record ClientRequest(
         int retries,
         int forwards,
         int code,
-        Caller caller,
+        CallerCredentials caller,
         long ino,
         RequestArgs args,
         FilePath path,
         FilePath path2,
-        List<Release> releases,
+        List<CapRelease> releases,
         Instant stamp,
         Bytes data,
         Encryption encryption)
@@ -62,7 +62,8 @@ public record ClientRequest(
      *
      * @param caps the capabilities that the client keeps
      */
-    public record Release(long ino, long capId, int caps, int wanted, int seq, int issueSeq, int nameSeq, Bytes name) {
+    public record CapRelease(
+            long ino, long capId, int caps, int wanted, int seq, int issueSeq, int nameSeq, Bytes name) {
         private void encode(Encoder out) {
             out.u64(ino)
                     .u64(capId)
@@ -75,8 +76,8 @@ public record ClientRequest(
                     .bytes(name);
         }
 
-        private static Release decode(Decoder in) {
-            return new Release(
+        private static CapRelease decode(Decoder in) {
+            return new CapRelease(
                     in.u64(),
                     in.u64(),
                     in.i32(),
@@ -119,7 +120,7 @@ public record ClientRequest(
     public static ClientRequest of(
             long tid,
             MdsOp op,
-            Caller caller,
+            CallerCredentials caller,
             RequestArgs args,
             FilePath path,
             FilePath path2,
@@ -179,12 +180,12 @@ public record ClientRequest(
         RequestArgs args = RequestArgs.decode(MdsOp.of(code), in);
         FilePath path = in.get(FilePath.CODEC);
         FilePath path2 = in.get(FilePath.CODEC);
-        List<Release> releases = new ArrayList<>();
+        List<CapRelease> releases = new ArrayList<>();
         for (int i = 0; i < releaseCount; i++) {
-            releases.add(Release.decode(in));
+            releases.add(CapRelease.decode(in));
         }
         Instant stamp = in.time();
-        var caller = new Caller(uid, gid, in.list(8, Decoder::u64));
+        var caller = new CallerCredentials(uid, gid, in.list(8, Decoder::u64));
         return new ClientRequest(
                 in.tid(),
                 oldestTid,

@@ -3,7 +3,7 @@ package io.spirula.common.message.cephfs;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
 import io.spirula.common.message.Payload;
@@ -66,7 +66,7 @@ public record ClientSession(
     private static final int MAX_BYTES = 256 << 10;
 
     public ClientSession {
-        metadata = Sorted.copy(metadata);
+        metadata = SortedCollections.copy(metadata);
         capAuths = List.copyOf(capAuths);
     }
 

@@ -23,16 +23,16 @@ public record InodeStat(
         int rdev,
         long version,
         long xattrVersion,
-        Grant cap,
+        CapGrant cap,
         FileLayout layout,
         FileTimes times,
         FileSize size,
         long maxSize,
-        Ownership owner,
+        ModeAndOwner owner,
         int links,
         long files,
         long subdirectories,
-        TreeStats tree,
+        RecursiveStats tree,
         Bytes symlink,
         Bytes xattrs,
         InlineData inline,
@@ -56,8 +56,8 @@ public record InodeStat(
      * @param migrateSeq of a client's capabilities on an inode, the one with the highest number is authoritative
      * @param authoritative whether the client may use the capability to write. Ceph: CEPH_CAP_FLAG_AUTH
      */
-    public record Grant(int caps, int wanted, long id, int seq, int migrateSeq, long realm, boolean authoritative) {
-        public static final Grant NONE = new Grant(0, 0, 0, 0, 0, 0, false);
+    public record CapGrant(int caps, int wanted, long id, int seq, int migrateSeq, long realm, boolean authoritative) {
+        public static final CapGrant NONE = new CapGrant(0, 0, 0, 0, 0, 0, false);
     }
 
     private void encode(Encoder out) {
@@ -100,17 +100,17 @@ public record InodeStat(
         int rdev = in.i32();
         long version = in.u64();
         long xattrVersion = in.u64();
-        var cap = new Grant(in.i32(), in.i32(), in.u64(), in.i32(), in.i32(), in.u64(), (in.u8() & 1) != 0);
+        var cap = new CapGrant(in.i32(), in.i32(), in.u64(), in.i32(), in.i32(), in.u64(), (in.u8() & 1) != 0);
         FileLayout layout = FileLayout.decodeLegacy(in);
         var times = new FileTimes(in.time(), in.time(), in.time(), Instant.EPOCH, in.i32());
         long bytes = in.u64();
         long maxSize = in.u64();
         var size = new FileSize(bytes, in.u64(), in.i32());
-        var owner = new Ownership(in.i32(), in.i32(), in.i32());
+        var owner = new ModeAndOwner(in.i32(), in.i32(), in.i32());
         int links = in.i32();
         long files = in.u64();
         long subdirectories = in.u64();
-        var tree = new TreeStats(in.u64(), in.u64(), in.u64(), 0, in.time());
+        var tree = new RecursiveStats(in.u64(), in.u64(), in.u64(), 0, in.time());
         Bytes symlink = in.skip(8 * in.count(8)).name();
         Bytes xattrs = in.skip(8).name();
         InlineData inline = in.get(InlineData.CODEC);
@@ -120,7 +120,7 @@ public record InodeStat(
         long changeAttr = in.u64();
         int pin = structVersion >= 2 ? in.i32() : -1;
         Instant snapTime = structVersion >= 3 ? in.time() : Instant.EPOCH;
-        tree = tree.plus(new TreeStats(0, 0, 0, structVersion >= 4 ? in.u64() : 0, Instant.EPOCH));
+        tree = tree.plus(new RecursiveStats(0, 0, 0, structVersion >= 4 ? in.u64() : 0, Instant.EPOCH));
         Map<Bytes, Bytes> metadata = structVersion >= 5 ? in.map(Decoder::name, Decoder::name) : Map.of();
         return new InodeStat(
                 ino,
@@ -149,6 +149,6 @@ public record InodeStat(
     }
 
     public boolean isDirectory() {
-        return owner.type() == Ownership.DIRECTORY;
+        return owner.type() == ModeAndOwner.DIRECTORY;
     }
 }

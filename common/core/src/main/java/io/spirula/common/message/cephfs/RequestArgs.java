@@ -34,7 +34,7 @@ public sealed interface RequestArgs {
      *
      * @param mask the attributes to set, from this record's constants
      */
-    record Setattr(int mask, Ownership owner, Instant mtime, Instant atime, Instant btime, long size, long oldSize)
+    record Setattr(int mask, ModeAndOwner owner, Instant mtime, Instant atime, Instant btime, long size, long oldSize)
             implements RequestArgs {
         public static final int MODE = 1;
         public static final int UID = 1 << 1;
@@ -73,7 +73,7 @@ public sealed interface RequestArgs {
     record BlockDiff(long firstObject, long maxObjects) implements RequestArgs {}
 
     /** The arguments of mknod and mkdir. */
-    record Make(int mode, int rdev) implements RequestArgs {}
+    record MknodMkdir(int mode, int rdev) implements RequestArgs {}
 
     /**
      * The arguments of open and create.
@@ -141,7 +141,7 @@ public sealed interface RequestArgs {
             case Readdir a -> encodePage(a, out);
             case SnapshotDiff a -> encodePage(a.page, out).u64(a.other);
             case BlockDiff a -> out.u64(a.firstObject).u64(a.maxObjects);
-            case Make a -> out.u32(a.mode).u32(a.rdev);
+            case MknodMkdir a -> out.u32(a.mode).u32(a.rdev);
             case Open a -> {
                 out.u32(a.flags).u32(a.mode).u32(a.layout.stripeUnit()).u32(a.layout.stripeCount());
                 out.u32(a.layout.objectSize()).u32(a.layout.pool()).u32(a.mask);
@@ -165,7 +165,7 @@ public sealed interface RequestArgs {
             case READDIR, LSSNAP -> page(in);
             case READDIR_SNAPDIFF -> new SnapshotDiff(page(in), in.u64());
             case FILE_BLOCKDIFF -> new BlockDiff(in.u64(), in.u64());
-            case MKNOD, MKDIR -> new Make(in.i32(), in.i32());
+            case MKNOD, MKDIR -> new MknodMkdir(in.i32(), in.i32());
             case OPEN, CREATE ->
                 new Open(
                         in.i32(),
@@ -189,7 +189,7 @@ public sealed interface RequestArgs {
     }
 
     private static Setattr setattr(Decoder in) {
-        var owner = new Ownership(in.i32(), in.i32(), in.i32());
+        var owner = new ModeAndOwner(in.i32(), in.i32(), in.i32());
         Instant mtime = in.time();
         Instant atime = in.time();
         long size = in.u64();

@@ -3,7 +3,7 @@ package io.spirula.common.message.mgr;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.message.RawStruct;
 import io.spirula.common.message.mon.MonCommandDescription;
@@ -48,7 +48,7 @@ public record MgrBeacon(
     }
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out);
+        PaxosServiceHeader.encode(version, out);
         out.put(EntityAddrs.CODEC, addrs)
                 .u64(gid)
                 .bool(available)
@@ -66,7 +66,7 @@ public record MgrBeacon(
 
     private static MgrBeacon decode(Payload.In in) {
         return new MgrBeacon(
-                PaxosPrefix.decode(in),
+                PaxosServiceHeader.decode(in),
                 in.get(EntityAddrs.CODEC),
                 in.u64(),
                 in.bool(),

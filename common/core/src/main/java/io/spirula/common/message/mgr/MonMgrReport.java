@@ -5,7 +5,7 @@ import io.spirula.common.encoding.Decoder;
 import io.spirula.common.message.HealthChecks;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -31,7 +31,7 @@ public record MonMgrReport(
     }
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out);
+        PaxosServiceHeader.encode(version, out);
         out.put(HealthChecks.CODEC, healthChecks)
                 .bytes(serviceMap)
                 .map(progressEvents, (k, o) -> o.string(k), (v, o) -> o.put(ProgressEvent.CODEC, v))
@@ -41,7 +41,7 @@ public record MonMgrReport(
 
     private static MonMgrReport decode(Payload.In in) {
         return new MonMgrReport(
-                PaxosPrefix.decode(in),
+                PaxosServiceHeader.decode(in),
                 in.get(HealthChecks.CODEC),
                 in.bytes(),
                 in.map(Decoder::string, d -> d.get(ProgressEvent.CODEC)),

@@ -3,7 +3,7 @@ package io.spirula.common.message.mon;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 
 /** Renews tickets or requests rotating keys within a session. Ceph: MAuth. */
@@ -11,10 +11,10 @@ public record Auth(long version, int protocol, Bytes payload, int monMapEpoch) i
     public static final MessageType<Auth> TYPE = new MessageType<>(17, "MAuth", 1, 1, Auth::encode, Auth::decode);
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out).u32(protocol).bytes(payload).u32(monMapEpoch);
+        PaxosServiceHeader.encode(version, out).u32(protocol).bytes(payload).u32(monMapEpoch);
     }
 
     private static Auth decode(Payload.In in) {
-        return new Auth(PaxosPrefix.decode(in), in.i32(), in.bytes(), in.hasRemaining() ? in.i32() : 0);
+        return new Auth(PaxosServiceHeader.decode(in), in.i32(), in.bytes(), in.hasRemaining() ? in.i32() : 0);
     }
 }

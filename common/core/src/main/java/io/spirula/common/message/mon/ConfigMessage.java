@@ -1,7 +1,7 @@
 package io.spirula.common.message.mon;
 
 import io.spirula.common.encoding.Decoder;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
 import io.spirula.common.message.Payload;
@@ -13,7 +13,7 @@ public record ConfigMessage(Map<String, String> options) implements Message {
             new MessageType<>(62, "MConfig", 1, 1, ConfigMessage::encode, ConfigMessage::decode);
 
     public ConfigMessage {
-        options = Sorted.copy(options);
+        options = SortedCollections.copy(options);
     }
 
     private void encode(Payload.Out out) {

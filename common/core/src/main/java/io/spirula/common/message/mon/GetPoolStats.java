@@ -3,7 +3,7 @@ package io.spirula.common.message.mon;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.Uuid;
 import java.util.List;
@@ -18,10 +18,10 @@ public record GetPoolStats(long tid, long version, Uuid fsid, List<String> pools
     }
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out).put(Uuid.CODEC, fsid).list(pools, (s, o) -> o.string(s));
+        PaxosServiceHeader.encode(version, out).put(Uuid.CODEC, fsid).list(pools, (s, o) -> o.string(s));
     }
 
     private static GetPoolStats decode(Payload.In in) {
-        return new GetPoolStats(in.tid(), PaxosPrefix.decode(in), in.get(Uuid.CODEC), in.list(Decoder::string));
+        return new GetPoolStats(in.tid(), PaxosServiceHeader.decode(in), in.get(Uuid.CODEC), in.list(Decoder::string));
     }
 }

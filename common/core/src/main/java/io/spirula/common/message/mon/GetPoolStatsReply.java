@@ -3,7 +3,7 @@ package io.spirula.common.message.mon;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.pg.stats.PoolStats;
 import io.spirula.common.types.Uuid;
@@ -25,7 +25,7 @@ public record GetPoolStatsReply(long tid, long version, Uuid fsid, Map<String, P
     }
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out);
+        PaxosServiceHeader.encode(version, out);
         out.put(Uuid.CODEC, fsid)
                 .map(stats, (k, o) -> o.string(k), (v, o) -> o.put(PoolStats.CODEC, v))
                 .bool(perPool);
@@ -34,7 +34,7 @@ public record GetPoolStatsReply(long tid, long version, Uuid fsid, Map<String, P
     private static GetPoolStatsReply decode(Payload.In in) {
         return new GetPoolStatsReply(
                 in.tid(),
-                PaxosPrefix.decode(in),
+                PaxosServiceHeader.decode(in),
                 in.get(Uuid.CODEC),
                 in.map(Decoder::string, d -> d.get(PoolStats.CODEC)),
                 in.version() >= 2 && in.bool());

@@ -2,7 +2,7 @@ package io.spirula.common.message.mon;
 
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.Uuid;
 import java.util.List;
@@ -17,10 +17,10 @@ public record LogMessage(long version, Uuid fsid, List<LogEntry> entries) implem
     }
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out).put(Uuid.CODEC, fsid).list(entries, (e, o) -> o.put(LogEntry.CODEC, e));
+        PaxosServiceHeader.encode(version, out).put(Uuid.CODEC, fsid).list(entries, (e, o) -> o.put(LogEntry.CODEC, e));
     }
 
     private static LogMessage decode(Payload.In in) {
-        return new LogMessage(PaxosPrefix.decode(in), in.get(Uuid.CODEC), in.list(d -> d.get(LogEntry.CODEC)));
+        return new LogMessage(PaxosServiceHeader.decode(in), in.get(Uuid.CODEC), in.list(d -> d.get(LogEntry.CODEC)));
     }
 }

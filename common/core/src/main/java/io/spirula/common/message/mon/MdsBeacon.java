@@ -1,11 +1,11 @@
 package io.spirula.common.message.mon;
 
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.maps.fs.MdsState;
 import io.spirula.common.message.CompatSet;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.Uuid;
 import java.util.List;
@@ -38,13 +38,13 @@ public record MdsBeacon(
         Map<String, String> metadata,
         long features,
         String fileSystem)
-        implements Message.Urgent {
+        implements Message.HighPriority {
     public static final MessageType<MdsBeacon> TYPE =
             new MessageType<>(100, "MMDSBeacon", 8, 6, MdsBeacon::encode, MdsBeacon::decode);
 
     public MdsBeacon {
         health = List.copyOf(health);
-        metadata = Sorted.copy(metadata);
+        metadata = SortedCollections.copy(metadata);
     }
 
     /** Returns the monitors' acknowledgement of this beacon. */
@@ -54,18 +54,18 @@ public record MdsBeacon(
     }
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(epochSeen, out);
+        PaxosServiceHeader.encode(epochSeen, out);
         out.put(Uuid.CODEC, fsid).u64(gid).u32(state.code()).u64(seq).string(name);
         out.u32(-1).string("").put(CompatSet.CODEC, compat);
         out.struct(1, 1, o -> o.list(health, MdsHealthMetric.CODEC::encode));
         if (state == MdsState.BOOT) {
-            out.put(Sorted.TEXTS, new TreeMap<>(metadata));
+            out.put(SortedCollections.TEXTS, new TreeMap<>(metadata));
         }
         out.u64(features).u32(-1).bool(false).string(fileSystem);
     }
 
     private static MdsBeacon decode(Payload.In in) {
-        long epochSeen = PaxosPrefix.decode(in);
+        long epochSeen = PaxosServiceHeader.decode(in);
         Uuid fsid = in.get(Uuid.CODEC);
         long gid = in.u64();
         MdsState state = MdsState.of(in.i32());
@@ -78,7 +78,7 @@ public record MdsBeacon(
                 in.string(),
                 in.skip(4).skip(in.count(1)).get(CompatSet.CODEC),
                 in.struct(1, (d, version) -> d.list(MdsHealthMetric.CODEC::decode)),
-                state == MdsState.BOOT ? in.get(Sorted.TEXTS) : Map.of(),
+                state == MdsState.BOOT ? in.get(SortedCollections.TEXTS) : Map.of(),
                 in.u64(),
                 in.skip(5).string());
     }

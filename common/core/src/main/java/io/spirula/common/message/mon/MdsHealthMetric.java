@@ -3,7 +3,7 @@ package io.spirula.common.message.mon;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.message.HealthChecks;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,14 +32,15 @@ public record MdsHealthMetric(int kind, HealthChecks.Severity severity, String m
             Codec.struct(1, 1, MdsHealthMetric::encode, MdsHealthMetric::decode);
 
     public MdsHealthMetric {
-        metadata = Sorted.copy(metadata);
+        metadata = SortedCollections.copy(metadata);
     }
 
     private void encode(Encoder out) {
-        out.u16(kind).u8(severity.code()).string(message).put(Sorted.TEXTS, new TreeMap<>(metadata));
+        out.u16(kind).u8(severity.code()).string(message).put(SortedCollections.TEXTS, new TreeMap<>(metadata));
     }
 
     private static MdsHealthMetric decode(Decoder in) {
-        return new MdsHealthMetric(in.u16(), HealthChecks.Severity.of(in.u8()), in.string(), in.get(Sorted.TEXTS));
+        return new MdsHealthMetric(
+                in.u16(), HealthChecks.Severity.of(in.u8()), in.string(), in.get(SortedCollections.TEXTS));
     }
 }

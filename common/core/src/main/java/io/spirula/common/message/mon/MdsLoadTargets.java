@@ -3,7 +3,7 @@ package io.spirula.common.message.mon;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import java.util.List;
 
@@ -20,11 +20,11 @@ public record MdsLoadTargets(long gid, List<Integer> targets) implements Message
     }
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(0, out).u64(gid).list(targets, (rank, o) -> o.u32((int) rank));
+        PaxosServiceHeader.encode(0, out).u64(gid).list(targets, (rank, o) -> o.u32((int) rank));
     }
 
     private static MdsLoadTargets decode(Payload.In in) {
-        PaxosPrefix.decode(in);
+        PaxosServiceHeader.decode(in);
         return new MdsLoadTargets(in.u64(), in.list(4, Decoder::i32));
     }
 }

@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.EscapedUtf8;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.Uuid;
 import java.util.List;
@@ -22,14 +22,16 @@ public record MonCommand(long tid, long version, Uuid fsid, List<String> command
     }
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out).put(Uuid.CODEC, fsid).list(command, (s, o) -> o.bytes(EscapedUtf8.encode(s)));
+        PaxosServiceHeader.encode(version, out)
+                .put(Uuid.CODEC, fsid)
+                .list(command, (s, o) -> o.bytes(EscapedUtf8.encode(s)));
         out.data(input);
     }
 
     private static MonCommand decode(Payload.In in) {
         return new MonCommand(
                 in.tid(),
-                PaxosPrefix.decode(in),
+                PaxosServiceHeader.decode(in),
                 in.get(Uuid.CODEC),
                 in.list(d -> EscapedUtf8.decode(d.bytes())),
                 in.data());

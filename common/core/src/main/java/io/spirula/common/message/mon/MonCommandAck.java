@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import java.util.List;
 
@@ -22,12 +22,12 @@ public record MonCommandAck(long tid, long version, int result, String text, Lis
     }
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out).u32(result).string(text).list(command, (s, o) -> o.string(s));
+        PaxosServiceHeader.encode(version, out).u32(result).string(text).list(command, (s, o) -> o.string(s));
         out.data(output);
     }
 
     private static MonCommandAck decode(Payload.In in) {
         return new MonCommandAck(
-                in.tid(), PaxosPrefix.decode(in), in.i32(), in.string(), in.list(Decoder::string), in.data());
+                in.tid(), PaxosServiceHeader.decode(in), in.i32(), in.string(), in.list(Decoder::string), in.data());
     }
 }

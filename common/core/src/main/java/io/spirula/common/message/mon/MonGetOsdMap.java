@@ -2,7 +2,7 @@ package io.spirula.common.message.mon;
 
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 
 /** Requests full and incremental OSD maps by ranges of epochs. A range from 0 to 0 is empty. Ceph: MMonGetOSDMap. */
@@ -12,7 +12,7 @@ public record MonGetOsdMap(long version, int fullFirst, int fullLast, int increm
             new MessageType<>(6, "MMonGetOSDMap", 1, 1, MonGetOsdMap::encode, MonGetOsdMap::decode);
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out)
+        PaxosServiceHeader.encode(version, out)
                 .u32(fullFirst)
                 .u32(fullLast)
                 .u32(incrementalFirst)
@@ -20,6 +20,6 @@ public record MonGetOsdMap(long version, int fullFirst, int fullLast, int increm
     }
 
     private static MonGetOsdMap decode(Payload.In in) {
-        return new MonGetOsdMap(PaxosPrefix.decode(in), in.i32(), in.i32(), in.i32(), in.i32());
+        return new MonGetOsdMap(PaxosServiceHeader.decode(in), in.i32(), in.i32(), in.i32(), in.i32());
     }
 }

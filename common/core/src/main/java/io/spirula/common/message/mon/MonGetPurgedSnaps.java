@@ -2,7 +2,7 @@ package io.spirula.common.message.mon;
 
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 
 /**
  * Requests the snapshots whose removal was completed after epoch {@code start} and not after epoch {@code last}. Ceph:
@@ -14,6 +14,6 @@ public record MonGetPurgedSnaps(long version, int start, int last) implements Me
             "MMonGetPurgedSnaps",
             1,
             1,
-            (m, out) -> PaxosPrefix.encode(m.version, out).u32(m.start).u32(m.last),
-            in -> new MonGetPurgedSnaps(PaxosPrefix.decode(in), in.i32(), in.i32()));
+            (m, out) -> PaxosServiceHeader.encode(m.version, out).u32(m.start).u32(m.last),
+            in -> new MonGetPurgedSnaps(PaxosServiceHeader.decode(in), in.i32(), in.i32()));
 }

@@ -1,10 +1,10 @@
 package io.spirula.common.message.mon;
 
 import io.spirula.common.encoding.Decoder;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.IntervalSet;
 import java.util.Map;
@@ -20,11 +20,11 @@ public record MonGetPurgedSnapsReply(long version, int start, int last, Map<Inte
             77, "MMonGetPurgedSnapsReply", 1, 1, MonGetPurgedSnapsReply::encode, MonGetPurgedSnapsReply::decode);
 
     public MonGetPurgedSnapsReply {
-        snaps = Sorted.copy(snaps);
+        snaps = SortedCollections.copy(snaps);
     }
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out)
+        PaxosServiceHeader.encode(version, out)
                 .u32(start)
                 .u32(last)
                 .map(
@@ -35,7 +35,7 @@ public record MonGetPurgedSnapsReply(long version, int start, int last, Map<Inte
 
     private static MonGetPurgedSnapsReply decode(Payload.In in) {
         return new MonGetPurgedSnapsReply(
-                PaxosPrefix.decode(in),
+                PaxosServiceHeader.decode(in),
                 in.i32(),
                 in.i32(),
                 in.map(Decoder::i32, d -> d.map(Decoder::u64, m -> m.get(IntervalSet.CODEC))));

@@ -2,7 +2,7 @@ package io.spirula.common.message.mon;
 
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
 import io.spirula.common.message.Payload;
@@ -28,9 +28,9 @@ public record OsdMapMessage(
             new MessageType<>(41, "MOSDMap", 4, 3, OsdMapMessage::encode, OsdMapMessage::decode);
 
     public OsdMapMessage {
-        incrementals = Sorted.copy(incrementals);
-        fulls = Sorted.copy(fulls);
-        gapRemovedSnaps = Sorted.copy(gapRemovedSnaps);
+        incrementals = SortedCollections.copy(incrementals);
+        fulls = SortedCollections.copy(fulls);
+        gapRemovedSnaps = SortedCollections.copy(gapRemovedSnaps);
     }
 
     private void encode(Payload.Out out) {

@@ -2,7 +2,7 @@ package io.spirula.common.message.mon;
 
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.Uuid;
 
@@ -23,7 +23,7 @@ public record PoolOp(
             new MessageType<>(49, "MPoolOp", 4, 2, PoolOp::encode, PoolOp::decode);
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out)
+        PaxosServiceHeader.encode(version, out)
                 .put(Uuid.CODEC, fsid)
                 .u32(pool)
                 .u32(op)
@@ -37,7 +37,7 @@ public record PoolOp(
     private static PoolOp decode(Payload.In in) {
         return new PoolOp(
                 in.tid(),
-                PaxosPrefix.decode(in),
+                PaxosServiceHeader.decode(in),
                 in.get(Uuid.CODEC),
                 in.i32(),
                 in.i32(),

@@ -3,7 +3,7 @@ package io.spirula.common.message.mon;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ public record PoolOpReply(
             new MessageType<>(48, "MPoolOpReply", 1, 1, PoolOpReply::encode, PoolOpReply::decode);
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out)
+        PaxosServiceHeader.encode(version, out)
                 .put(Uuid.CODEC, fsid)
                 .u32(result)
                 .u32(epoch)
@@ -36,7 +36,7 @@ public record PoolOpReply(
     private static PoolOpReply decode(Payload.In in) {
         return new PoolOpReply(
                 in.tid(),
-                PaxosPrefix.decode(in),
+                PaxosServiceHeader.decode(in),
                 in.get(Uuid.CODEC),
                 in.i32(),
                 in.i32(),

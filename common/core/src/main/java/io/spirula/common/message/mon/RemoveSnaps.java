@@ -1,10 +1,10 @@
 package io.spirula.common.message.mon;
 
 import io.spirula.common.encoding.Decoder;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import java.util.List;
 import java.util.Map;
@@ -20,16 +20,16 @@ public record RemoveSnaps(Map<Integer, List<Long>> snaps) implements Message {
             new MessageType<>(90, "MRemoveSnaps", 1, 1, RemoveSnaps::encode, RemoveSnaps::decode);
 
     public RemoveSnaps {
-        snaps = Sorted.copy(snaps);
+        snaps = SortedCollections.copy(snaps);
     }
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(0, out)
+        PaxosServiceHeader.encode(0, out)
                 .map(snaps, (pool, o) -> o.u32((int) pool), (ids, o) -> o.list(ids, (id, e) -> e.u64(id)));
     }
 
     private static RemoveSnaps decode(Payload.In in) {
-        PaxosPrefix.decode(in);
+        PaxosServiceHeader.decode(in);
         return new RemoveSnaps(in.map(Decoder::i32, d -> d.list(8, Decoder::u64)));
     }
 }

@@ -2,7 +2,7 @@ package io.spirula.common.message.mon;
 
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.Uuid;
 import java.util.OptionalLong;
@@ -13,14 +13,14 @@ public record Statfs(long tid, long version, Uuid fsid, OptionalLong dataPool) i
             new MessageType<>(13, "MStatfs", 2, 1, Statfs::encode, Statfs::decode);
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out).put(Uuid.CODEC, fsid).bool(dataPool.isPresent());
+        PaxosServiceHeader.encode(version, out).put(Uuid.CODEC, fsid).bool(dataPool.isPresent());
         dataPool.ifPresent(pool -> out.u64(pool));
     }
 
     private static Statfs decode(Payload.In in) {
         return new Statfs(
                 in.tid(),
-                PaxosPrefix.decode(in),
+                PaxosServiceHeader.decode(in),
                 in.get(Uuid.CODEC),
                 in.version() >= 2 && in.bool() ? OptionalLong.of(in.u64()) : OptionalLong.empty());
     }

@@ -9,7 +9,7 @@ import io.spirula.common.types.ShardPgId;
 
 /** Tells a client to hold back requests for a range of objects, acknowledges this, or ends it. Ceph: MOSDBackoff. */
 public record OsdBackoff(ShardPgId pg, int epoch, Op op, long id, ObjectId begin, ObjectId end)
-        implements Message.Urgent {
+        implements Message.HighPriority {
     /** The purpose of a backoff message. Ceph: CEPH_OSD_BACKOFF_OP_*. */
     public enum Op {
         BLOCK(1),

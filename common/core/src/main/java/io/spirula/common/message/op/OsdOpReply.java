@@ -33,7 +33,7 @@ public record OsdOpReply(
         int retryAttempt,
         EVersion replayVersion,
         long userVersion,
-        @Nullable Redirect redirect)
+        @Nullable RequestRedirect redirect)
         implements Message {
     public static final MessageType<OsdOpReply> TYPE =
             new MessageType<>(43, "MOSDOpReply", 8, 2, OsdOpReply::encode, OsdOpReply::decode);
@@ -60,7 +60,7 @@ public record OsdOpReply(
         }
         out.put(EVersion.CODEC, replayVersion).u64(userVersion).bool(redirect != null);
         if (redirect != null) {
-            out.put(Redirect.CODEC, redirect);
+            out.put(RequestRedirect.CODEC, redirect);
         }
         TraceInfo.encode(out);
     }
@@ -89,7 +89,7 @@ public record OsdOpReply(
         }
         EVersion replayVersion = in.get(EVersion.CODEC);
         long userVersion = in.u64();
-        Redirect redirect = in.bool() ? in.get(Redirect.CODEC) : null;
+        RequestRedirect redirect = in.bool() ? in.get(RequestRedirect.CODEC) : null;
         return new OsdOpReply(
                 in.tid(),
                 object,

@@ -16,7 +16,7 @@ import io.spirula.common.message.Payload;
  */
 public record WatchNotify(
         long cookie, long version, long notifyId, Op op, Bytes payload, int result, long notifierId, Bytes data)
-        implements Message.Urgent {
+        implements Message.HighPriority {
     /** The event that the message reports. Ceph: CEPH_WATCH_EVENT_*. */
     public enum Op {
         NOTIFY(1),

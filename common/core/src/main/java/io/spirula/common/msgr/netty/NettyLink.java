@@ -9,7 +9,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.encoding.ScatteredBytes;
 import io.spirula.common.msgr.Transport;
 import io.spirula.common.types.EntityAddr;
@@ -31,7 +31,7 @@ final class NettyLink extends ChannelInboundHandlerAdapter implements Transport.
     /** The largest buffer that Netty's pool caches for a thread. */
     private static final int CHUNK_BYTES = 32 << 10;
     /** The number of bytes after which a long message is flushed, while its copied bytes are still in the CPU cache. */
-    private static final int SENT_AT_ONCE_BYTES = 256 << 10;
+    private static final int FLUSH_INTERVAL_BYTES = 256 << 10;
 
     /**
      * The maximum number of ranges in one composite Netty buffer. Netty copies a buffer with more ranges than one
@@ -71,20 +71,20 @@ final class NettyLink extends ChannelInboundHandlerAdapter implements Transport.
         int at = from;
         int left = length;
         while (left > 0) {
-            ByteBuf room = chunk;
-            if (room == null) {
-                room = to.alloc().directBuffer(CHUNK_BYTES, CHUNK_BYTES);
-                chunk = room;
+            ByteBuf buffer = chunk;
+            if (buffer == null) {
+                buffer = to.alloc().directBuffer(CHUNK_BYTES, CHUNK_BYTES);
+                chunk = buffer;
             }
-            int count = Math.min(left, room.writableBytes());
-            room.writeBytes(source, at, count);
+            int count = Math.min(left, buffer.writableBytes());
+            buffer.writeBytes(source, at, count);
             at += count;
             left -= count;
-            if (!room.isWritable()) {
+            if (!buffer.isWritable()) {
                 chunk = null;
-                to.write(room, to.voidPromise());
+                to.write(buffer, to.voidPromise());
                 unsent += CHUNK_BYTES;
-                if (unsent >= SENT_AT_ONCE_BYTES) {
+                if (unsent >= FLUSH_INTERVAL_BYTES) {
                     unsent = 0;
                     to.flush();
                 }
@@ -123,9 +123,9 @@ final class NettyLink extends ChannelInboundHandlerAdapter implements Transport.
                 to.write(chunk, to.voidPromise());
                 chunk = null;
             }
-            LentBuffer.retain(bytes);
+            PooledBuffer.retain(bytes);
             to.write(Unpooled.wrappedBuffer(pieces.toArray(ByteBuffer[]::new)))
-                    .addListener(sent -> LentBuffer.release(bytes));
+                    .addListener(sent -> PooledBuffer.release(bytes));
         }
         pieces.clear();
     }
@@ -288,7 +288,7 @@ final class NettyLink extends ChannelInboundHandlerAdapter implements Transport.
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (!isTheNetworks(cause)) {
+        if (!isNetworkError(cause)) {
             reactor.failed(cause);
         }
         if (!closed) {
@@ -302,7 +302,7 @@ final class NettyLink extends ChannelInboundHandlerAdapter implements Transport.
      * Returns whether an exception means that the connection ended. Netty throws a NotYetConnectedException, which is
      * not an IOException, if a socket is reset before it is connected.
      */
-    private static boolean isTheNetworks(Throwable cause) {
+    private static boolean isNetworkError(Throwable cause) {
         return cause instanceof IOException
                 || cause instanceof NotYetConnectedException
                 || cause instanceof ChannelException;

@@ -9,7 +9,7 @@ import io.spirula.common.msgr.MessageRegistry;
 import io.spirula.common.msgr.Messenger;
 import io.spirula.common.msgr.MessengerFactory;
 import io.spirula.common.msgr.MessengerOptions;
-import io.spirula.common.msgr.Traffic;
+import io.spirula.common.msgr.TrafficCounters;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -77,7 +77,7 @@ public final class NettyMessenger implements Messenger {
     }
 
     @Override
-    public void countIn(Traffic traffic) {
+    public void countIn(TrafficCounters traffic) {
         messenger.countIn(traffic);
     }
 

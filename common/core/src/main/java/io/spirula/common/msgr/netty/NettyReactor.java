@@ -84,7 +84,7 @@ public final class NettyReactor implements Reactor, AutoCloseable {
      * Runs a task and passes its exceptions to the failure handler, so that they do not only appear in the event loop's
      * own log.
      */
-    private record Guarded(Runnable task, NettyReactor reactor) implements Runnable {
+    private record GuardedTask(Runnable task, NettyReactor reactor) implements Runnable {
         @Override
         public void run() {
             try {
@@ -110,12 +110,12 @@ public final class NettyReactor implements Reactor, AutoCloseable {
 
     @Override
     public void execute(Runnable task) {
-        loop.execute(new Guarded(task, this));
+        loop.execute(new GuardedTask(task, this));
     }
 
     @Override
     public Timer schedule(Duration delay, Runnable task) {
-        Future<?> future = loop.schedule((Runnable) new Guarded(task, this), delay.toNanos(), TimeUnit.NANOSECONDS);
+        Future<?> future = loop.schedule((Runnable) new GuardedTask(task, this), delay.toNanos(), TimeUnit.NANOSECONDS);
         return () -> future.cancel(false);
     }
 

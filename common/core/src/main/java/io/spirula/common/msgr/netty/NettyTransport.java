@@ -13,7 +13,7 @@ import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.spirula.common.encoding.DataBuffers;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.msgr.MessengerOptions;
 import io.spirula.common.msgr.PortRange;
 import io.spirula.common.msgr.Transport;
@@ -53,7 +53,7 @@ public final class NettyTransport implements Transport {
         connectTimeoutMs = Math.toIntExact(options.handshakeTimeout().toMillis());
         ports = options.ports();
         // Reads are short if large data has buffers of its own, so that little of that is copied.
-        buffers = new ReceiveBuffers(options.dataBuffers() == DataBuffers.NONE ? 256 << 10 : 64 << 10);
+        buffers = new ReceiveBuffers(options.dataBuffers() == DataBufferPool.NONE ? 256 << 10 : 64 << 10);
     }
 
     @Override
@@ -108,7 +108,7 @@ public final class NettyTransport implements Transport {
         ServerChannel server = reactor.usesEpoll() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
         server.config().setOption(ChannelOption.SO_REUSEADDR, true);
         server.config().setOption(ChannelOption.SO_BACKLOG, 512);
-        server.pipeline().addLast(new Accepting(acceptor));
+        server.pipeline().addLast(new AcceptHandler(acceptor));
         // Both calls run on their own event loop, so they have completed when they return.
         ChannelFuture registering = reactor.loop().register(server);
         ChannelFuture binding = server.bind(address.toSocketAddress());
@@ -128,10 +128,10 @@ public final class NettyTransport implements Transport {
     }
 
     /** Creates a link for each accepted socket. */
-    private final class Accepting extends ChannelInboundHandlerAdapter {
+    private final class AcceptHandler extends ChannelInboundHandlerAdapter {
         private final Acceptor acceptor;
 
-        Accepting(Acceptor acceptor) {
+        AcceptHandler(Acceptor acceptor) {
             this.acceptor = acceptor;
         }
 

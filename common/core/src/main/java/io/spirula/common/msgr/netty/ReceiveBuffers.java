@@ -19,10 +19,10 @@ final class ReceiveBuffers {
      * The maximum size of one read into a link's own buffer, so that the bytes stay in the CPU cache until their
      * checksums are computed.
      */
-    private static final int FILLED_AT_ONCE_BYTES = 256 << 10;
+    private static final int MAX_DIRECT_READ_BYTES = 256 << 10;
 
     /** The maximum number of consecutive reads from one socket before the event loop serves the others. */
-    private static final int READS_AT_ONCE = 16;
+    private static final int MAX_CONSECUTIVE_READS = 16;
 
     private final int readBytes;
 
@@ -40,7 +40,7 @@ final class ReceiveBuffers {
 
     /** Returns the allocator for one socket. Its handler must release each buffer before it returns. */
     RecvByteBufAllocator forLink(Supplier<@Nullable ByteBuffer> filling) {
-        return new DefaultMaxMessagesRecvByteBufAllocator(READS_AT_ONCE) {
+        return new DefaultMaxMessagesRecvByteBufAllocator(MAX_CONSECUTIVE_READS) {
             @Override
             public Handle newHandle() {
                 return new MaxMessageHandle() {
@@ -67,7 +67,7 @@ final class ReceiveBuffers {
     }
 
     private static ByteBuf rest(ByteBuffer target) {
-        int length = Math.min(target.remaining(), FILLED_AT_ONCE_BYTES);
+        int length = Math.min(target.remaining(), MAX_DIRECT_READ_BYTES);
         return Unpooled.wrappedBuffer(target.slice(target.position(), length)).clear();
     }
 }

@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.common.encoding.MalformedInput;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import java.util.List;
 import java.util.Map;
 
@@ -38,14 +38,14 @@ public record OsdStat(
      * Round trips of heartbeats to one peer on the back and the front network, in microseconds. Ceph:
      * osd_stat_t::Interfaces.
      */
-    public record PingTimes(int lastUpdate, Network back, Network front) {}
+    public record PingTimes(int lastUpdate, NetworkPingTimes back, NetworkPingTimes front) {}
 
     /**
      * The heartbeat round-trip times on one network, in microseconds: averages, minima and maxima over 1, 5 and 15
      * minutes, and the last value.
      */
-    public record Network(List<Integer> average, List<Integer> minimum, List<Integer> maximum, int last) {
-        public Network {
+    public record NetworkPingTimes(List<Integer> average, List<Integer> minimum, List<Integer> maximum, int last) {
+        public NetworkPingTimes {
             average = List.copyOf(average);
             minimum = List.copyOf(minimum);
             maximum = List.copyOf(maximum);
@@ -58,8 +58,8 @@ public record OsdStat(
             out.u32(last);
         }
 
-        private static Network decode(Decoder in) {
-            return new Network(three(in), three(in), three(in), in.i32());
+        private static NetworkPingTimes decode(Decoder in) {
+            return new NetworkPingTimes(three(in), three(in), three(in), in.i32());
         }
 
         private static List<Integer> three(Decoder in) {
@@ -74,8 +74,8 @@ public record OsdStat(
     public OsdStat {
         heartbeatPeers = List.copyOf(heartbeatPeers);
         opQueueAges = List.copyOf(opQueueAges);
-        alerts = Sorted.copy(alerts);
-        pingTimes = Sorted.copy(pingTimes);
+        alerts = SortedCollections.copy(alerts);
+        pingTimes = SortedCollections.copy(pingTimes);
     }
 
     private void encode(Encoder out) {
@@ -133,6 +133,8 @@ public record OsdStat(
                 in.i32(),
                 in.i32(),
                 in.i32(),
-                in.map(Decoder::i32, d -> new PingTimes(d.i32(), Network.decode(d), Network.decode(d))));
+                in.map(
+                        Decoder::i32,
+                        d -> new PingTimes(d.i32(), NetworkPingTimes.decode(d), NetworkPingTimes.decode(d))));
     }
 }

@@ -18,7 +18,7 @@ class OversizedMessagesTest {
         var request = ClientRequest.of(
                 1,
                 MdsOp.UNLINK,
-                Caller.ROOT,
+                CallerCredentials.ROOT,
                 RequestArgs.NONE,
                 FilePath.of(1, text),
                 FilePath.NONE,

@@ -14,9 +14,9 @@ import io.spirula.common.message.MessageType;
 import io.spirula.common.message.Payload;
 import io.spirula.common.msgr.AsyncMessenger;
 import io.spirula.common.msgr.Connection;
+import io.spirula.common.msgr.ConnectionPolicy;
 import io.spirula.common.msgr.Dispatcher;
 import io.spirula.common.msgr.MessengerOptions;
-import io.spirula.common.msgr.Policy;
 import io.spirula.common.types.EntityAddr;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.EntityId;
@@ -56,8 +56,8 @@ final class MessengerLoad {
         int size = Integer.parseInt(args[1]);
         int inFlight = Integer.parseInt(args[2]);
         int count = Integer.parseInt(args[3]);
-        MessengerOptions options =
-                MessengerOptions.of(args.length > 4 ? Policy.LOSSLESS_PEER : Policy.STATELESS_SERVER);
+        MessengerOptions options = MessengerOptions.of(
+                args.length > 4 ? ConnectionPolicy.LOSSLESS_PEER : ConnectionPolicy.STATELESS_SERVER);
         AuthSettings settings = AuthSettings.of(EntityType.MON, "cephx", "cephx", "cephx")
                 .withMonModes(List.of(mode), List.of(mode), List.of(mode));
         SecureRandom random = new SecureRandom();
@@ -85,7 +85,9 @@ final class MessengerLoad {
                 AsyncMessenger client = messenger(
                         here,
                         number,
-                        options.equals(MessengerOptions.of(Policy.LOSSLESS_PEER)) ? options : MessengerOptions.client(),
+                        options.equals(MessengerOptions.of(ConnectionPolicy.LOSSLESS_PEER))
+                                ? options
+                                : MessengerOptions.client(),
                         settings,
                         keys,
                         random);

@@ -10,9 +10,9 @@ import io.spirula.common.auth.KeyServer;
 import io.spirula.common.auth.MonAuthClient;
 import io.spirula.common.auth.MonAuthServer;
 import io.spirula.common.encoding.Bytes;
-import io.spirula.common.encoding.DataBuffers;
+import io.spirula.common.encoding.DataBufferPool;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.encoding.LentBuffer;
+import io.spirula.common.encoding.PooledBuffer;
 import io.spirula.common.message.Message;
 import io.spirula.common.msgr.AsyncMessenger;
 import io.spirula.common.msgr.Connection;
@@ -64,7 +64,7 @@ class NettyMessengerTest {
     private AsyncMessenger messenger(NettyReactor reactor, ConnectionMode mode, Dispatcher dispatcher) {
         AuthSettings settings = AuthSettings.of(EntityType.MON, "cephx", "cephx", "cephx")
                 .withMonModes(List.of(mode), List.of(mode), List.of(mode));
-        MessengerOptions options = MessengerOptions.mon().withLentData(DataBuffers.of(128 << 20));
+        MessengerOptions options = MessengerOptions.mon().withLentData(DataBufferPool.of(128 << 20));
         AsyncMessenger messenger = new AsyncMessenger(
                 reactor,
                 new NettyTransport(reactor, options),
@@ -108,7 +108,7 @@ class NettyMessengerTest {
         done.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
         long lent = back.stream()
                 .filter(one ->
-                        LentBuffer.view(((RawMessage) one).payload().data()).isDirect())
+                        PooledBuffer.view(((RawMessage) one).payload().data()).isDirect())
                 .count();
         assertThat(lent)
                 .as("16 buffers of 4 MiB, two of 64 KiB, and one of each other size")

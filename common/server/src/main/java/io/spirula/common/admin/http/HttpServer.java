@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class HttpServer implements AutoCloseable {
     /** Handles the server's HTTP requests. Any number of threads may call it concurrently, and it may block. */
     public interface Handler {
-        PageResponse handle(PageRequest request);
+        HttpServerResponse handle(HttpServerRequest request);
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
@@ -51,8 +51,8 @@ public final class HttpServer implements AutoCloseable {
     private final InetSocketAddress address;
     private final @Nullable SSLContext tls;
     private final Handler handler;
-    private final RequestSlots connections = new RequestSlots(MAX_CONNECTIONS);
-    private final RequestSlots requests = new RequestSlots(MAX_REQUESTS);
+    private final PerAddressLimiter connections = new PerAddressLimiter(MAX_CONNECTIONS);
+    private final PerAddressLimiter requests = new PerAddressLimiter(MAX_REQUESTS);
     private final ExecutorService handlerThreads = Executors.newVirtualThreadPerTaskExecutor();
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("http", true), NioIoHandler.newFactory());

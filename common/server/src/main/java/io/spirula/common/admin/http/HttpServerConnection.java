@@ -28,7 +28,7 @@ import io.netty.handler.stream.ChunkedStream;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.spirula.common.command.Json;
-import io.spirula.common.env.LogLimit;
+import io.spirula.common.env.LogRateLimiter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
@@ -77,17 +77,17 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** An HTTP request whose headers have arrived and whose body is being received. */
-    private record Incoming(HttpRequest head, URI target, ByteArrayOutputStream body) {}
+    private record IncomingRequest(HttpRequest head, URI target, ByteArrayOutputStream body) {}
 
     private final Channel channel;
     private final InetAddress client;
-    private final RequestSlots requests;
+    private final PerAddressLimiter requests;
     private final HttpServer.Handler handler;
     private final Executor handlerThreads;
     private final Queue<HttpObject> waiting = new ArrayDeque<>();
     private Phase phase = Phase.HEAD;
     private @Nullable Future<?> deadline;
-    private @Nullable Incoming incoming;
+    private @Nullable IncomingRequest incoming;
     private boolean holdsSlot;
     private boolean inputEnded;
     /**
@@ -98,7 +98,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
     private HttpServerConnection(
             Channel channel,
             InetAddress client,
-            RequestSlots requests,
+            PerAddressLimiter requests,
             HttpServer.Handler handler,
             Executor handlerThreads) {
         this.channel = channel;
@@ -112,7 +112,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
     static void addTo(
             ChannelPipeline pipeline,
             InetAddress client,
-            RequestSlots requests,
+            PerAddressLimiter requests,
             HttpServer.Handler handler,
             Executor handlerThreads) {
         var connection = new HttpServerConnection(pipeline.channel(), client, requests, handler, handlerThreads);
@@ -179,7 +179,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void begin(HttpRequest head) throws ProtocolException {
-        incoming = new Incoming(head, StrictRequestDecoder.checkHead(head), new ByteArrayOutputStream());
+        incoming = new IncomingRequest(head, StrictRequestDecoder.checkHead(head), new ByteArrayOutputStream());
         holdsSlot = requests.tryAcquire(client);
         if (!holdsSlot) {
             refuse(503, "unavailable", "too many requests at a time");
@@ -194,25 +194,25 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void append(Incoming request, HttpContent part) {
+    private void append(IncomingRequest request, HttpContent part) {
         if (part.content().readableBytes() > MAX_BODY_BYTES - request.body.size()) {
             refuseLargeBody();
             return;
         }
         request.body.writeBytes(ByteBufUtil.getBytes(part.content()));
         if (part instanceof LastHttpContent) {
-            PageRequest whole = whole(request);
+            HttpServerRequest whole = whole(request);
             enter(Phase.HANDLING);
             handlerThreads.execute(() -> handle(whole));
         }
     }
 
-    private PageRequest whole(Incoming request) {
+    private HttpServerRequest whole(IncomingRequest request) {
         Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         for (Map.Entry<String, String> header : request.head.headers()) {
             headers.computeIfAbsent(header.getKey(), name -> new ArrayList<>()).add(header.getValue());
         }
-        return new PageRequest(
+        return new HttpServerRequest(
                 request.head.method().name(),
                 request.target.getPath(),
                 Objects.requireNonNullElse(request.target.getRawQuery(), ""),
@@ -222,18 +222,18 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Calls the handler on a thread that may block. The client gets a response whatever the handler throws. */
-    private void handle(PageRequest request) {
-        PageResponse response = refusal(500, "internal_error", "internal error, see the daemon's log");
+    private void handle(HttpServerRequest request) {
+        HttpServerResponse response = refusal(500, "internal_error", "internal error, see the daemon's log");
         try {
             response = handler.handle(request);
         } catch (RuntimeException e) {
-            LOG.error("{} {} failed", request.method(), LogLimit.printable(request.path()), e);
+            LOG.error("{} {} failed", request.method(), LogRateLimiter.printable(request.path()), e);
         } finally {
             sendOnEventLoop(response);
         }
     }
 
-    private void sendOnEventLoop(PageResponse response) {
+    private void sendOnEventLoop(HttpServerResponse response) {
         try {
             channel.eventLoop().execute(() -> send(response));
         } catch (RejectedExecutionException e) {
@@ -251,13 +251,13 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Returns an HTTP error response with a JSON body, in the error format of the management API. */
-    private static PageResponse refusal(int status, String code, String why) {
+    private static HttpServerResponse refusal(int status, String code, String why) {
         Json reason = Json.object().put("status", status).put("code", code).put("detail", why);
-        return PageResponse.of(
+        return HttpServerResponse.of(
                 status, "application/json", Json.render(reason, "json").utf8());
     }
 
-    private void send(PageResponse response) {
+    private void send(HttpServerResponse response) {
         enter(Phase.SENDING);
         HttpRequest request = incoming == null ? null : incoming.head;
         incoming = null;

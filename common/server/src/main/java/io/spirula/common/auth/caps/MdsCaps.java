@@ -30,7 +30,7 @@ public final class MdsCaps {
     public record Caller(long uid, long gid, List<Long> groups) {}
 
     /** The user and the group of a file. */
-    public record Owner(long uid, long gid) {}
+    public record FileOwner(long uid, long gid) {}
 
     /** The grants that apply to the client's address and to the file system. */
     private final List<MdsGrant> grants;
@@ -58,7 +58,7 @@ public final class MdsCaps {
     public static MdsCaps of(String text, String fileSystem, @Nullable InetAddress from) {
         try {
             return new MdsCaps(MdsGrant.parseAll(text).stream()
-                    .filter(g -> Network.admits(g.network(), from)
+                    .filter(g -> NetworkRestriction.admits(g.network(), from)
                             && (g.fileSystem().isEmpty() || g.fileSystem().equals(fileSystem)))
                     .toList());
         } catch (CapsSyntaxException e) {
@@ -82,12 +82,12 @@ public final class MdsCaps {
     }
 
     /** Returns whether any of the users for whom the client may act can write to a file. */
-    public boolean allowsWriter(Bytes path, Owner owner, int mode) {
+    public boolean allowsWriter(Bytes path, FileOwner owner, int mode) {
         return allowsAnyUser(path, owner, mode, WRITE);
     }
 
     /** Returns whether any of the users for whom the client may act has an access to a file. */
-    public boolean allowsAnyUser(Bytes path, Owner owner, int mode, int access) {
+    public boolean allowsAnyUser(Bytes path, FileOwner owner, int mode, int access) {
         return grants.stream()
                 .anyMatch(g ->
                         allows(path, owner, mode, new Caller(g.uid(), MdsGrant.ANY_USER, g.gids()), access, owner));
@@ -102,15 +102,16 @@ public final class MdsCaps {
         List<CapAuth> rules = new ArrayList<>();
         for (MdsGrant g : grants) {
             if (!g.has('w') || g.uid() != MdsGrant.ANY_USER) {
-                rules.add(new CapAuth(MdsGrant.ANY_USER, List.of(), g.path(), CapAuth.Writers.NOBODY));
+                rules.add(new CapAuth(MdsGrant.ANY_USER, List.of(), g.path(), CapAuth.AllowedWriters.NOBODY));
             }
             if (g.has('w')) {
-                CapAuth.Writers writers = g.rootSquash() ? CapAuth.Writers.ALL_BUT_ROOT : CapAuth.Writers.ALL;
+                CapAuth.AllowedWriters writers =
+                        g.rootSquash() ? CapAuth.AllowedWriters.ALL_BUT_ROOT : CapAuth.AllowedWriters.ALL;
                 rules.add(new CapAuth(g.uid(), g.gids(), g.path(), writers));
             }
         }
         rules.sort(Comparator.comparing(CapAuth::writers));
-        return rules.stream().allMatch(rule -> rule.writers() == CapAuth.Writers.ALL) ? List.of() : rules;
+        return rules.stream().allMatch(rule -> rule.writers() == CapAuth.AllowedWriters.ALL) ? List.of() : rules;
     }
 
     /** Returns the caller's POSIX groups that some grant names. Only these can affect the result of {@link #allows}. */
@@ -162,7 +163,7 @@ public final class MdsCaps {
      * @param access the sum of constants such as {@link #WRITE}
      * @param wanted the new owner for {@link #CHOWN} and {@link #CHGRP}; otherwise it is ignored
      */
-    public boolean allows(Bytes path, Owner owner, int mode, Caller caller, int access, Owner wanted) {
+    public boolean allows(Bytes path, FileOwner owner, int mode, Caller caller, int access, FileOwner wanted) {
         Bytes relative = relative(path);
         for (MdsGrant grant : grants) {
             if (grant.covers(relative)
@@ -182,7 +183,8 @@ public final class MdsCaps {
                 && ((access & FULL) == 0 || grant.has('f'));
     }
 
-    private static boolean allowsUser(MdsGrant grant, Owner owner, int mode, Caller caller, int access, Owner wanted) {
+    private static boolean allowsUser(
+            MdsGrant grant, FileOwner owner, int mode, Caller caller, int access, FileOwner wanted) {
         List<Long> groups = grant.gids().stream()
                 .filter(g -> g == caller.gid || caller.groups.contains(g))
                 .toList();

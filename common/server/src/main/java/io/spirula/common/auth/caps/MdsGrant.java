@@ -21,7 +21,7 @@ record MdsGrant(
         boolean rootSquash,
         long uid,
         List<Long> gids,
-        @Nullable Network network) {
+        @Nullable NetworkRestriction network) {
     static final long ANY_USER = -1;
 
     /**
@@ -37,10 +37,11 @@ record MdsGrant(
      */
     static List<MdsGrant> parseAll(String text) {
         // The word alone is an old form, which the keys of metadata servers still have.
-        return Grants.parse(Grants.Dialect.MDS, text.equals("allow") ? "allow rwps" : text, List.of(MdsGrant::read));
+        return GrantParser.parse(
+                GrantParser.Dialect.MDS, text.equals("allow") ? "allow rwps" : text, List.of(MdsGrant::read));
     }
 
-    private static @Nullable MdsGrant read(CapText in) {
+    private static @Nullable MdsGrant read(CapsScanner in) {
         if (in.literal("allow") && in.spaces()) {
             for (String spec : SPECS) {
                 if (in.literal(spec)) {
@@ -55,9 +56,9 @@ record MdsGrant(
      * Parses the restrictions that follow a grant's permissions. As in Ceph, {@code uid} cannot be combined with
      * {@code fsname} or {@code root_squash}.
      */
-    private static MdsGrant read(String letters, CapText in) {
-        String fileSystem = value(in, "fsname", CapText::nameOfFileSystem);
-        String path = value(in, "path", CapText::stringOrEmpty);
+    private static MdsGrant read(String letters, CapsScanner in) {
+        String fileSystem = value(in, "fsname", CapsScanner::nameOfFileSystem);
+        String path = value(in, "path", CapsScanner::stringOrEmpty);
         boolean rootSquash = in.keyword("root_squash");
         String uid = fileSystem == null && !rootSquash ? value(in, "uid", MdsGrant::number) : null;
         List<Long> gids = new ArrayList<>();
@@ -73,16 +74,16 @@ record MdsGrant(
                 rootSquash,
                 uid == null ? ANY_USER : Long.parseLong(uid),
                 List.copyOf(gids),
-                Network.read(in));
+                NetworkRestriction.read(in));
     }
 
     /** Consumes {@code " key=value"} and returns the value, or null if there is none. */
-    private static @Nullable String value(CapText in, String key, Function<CapText, @Nullable String> reader) {
+    private static @Nullable String value(CapsScanner in, String key, Function<CapsScanner, @Nullable String> reader) {
         return in.valueAfter(() -> in.keyword(key) && in.literal("="), () -> reader.apply(in));
     }
 
     /** Consumes an unsigned number of 32 bits. */
-    private static @Nullable String number(CapText in) {
+    private static @Nullable String number(CapsScanner in) {
         String digits = in.digits();
         return digits != null && digits.length() <= 10 && Long.parseLong(digits) <= 0xffff_ffffL ? digits : null;
     }

@@ -11,9 +11,9 @@ public final class MgrCaps {
     public static final MgrCaps ALL = of("allow *", null);
 
     /** The grants that apply to the client's address. Profiles have been replaced by their grants. */
-    private final List<Grant> grants;
+    private final List<MonMgrCapGrant> grants;
 
-    private MgrCaps(List<Grant> grants) {
+    private MgrCaps(List<MonMgrCapGrant> grants) {
         this.grants = grants;
     }
 
@@ -46,7 +46,7 @@ public final class MgrCaps {
     public static MgrCaps of(String text, @Nullable InetAddress from) {
         try {
             return new MgrCaps(parse(text).stream()
-                    .filter(g -> Network.admits(g.network(), from))
+                    .filter(g -> NetworkRestriction.admits(g.network(), from))
                     .flatMap(g -> expanded(g).stream())
                     .toList());
         } catch (CapsSyntaxException e) {
@@ -59,11 +59,11 @@ public final class MgrCaps {
      *
      * @throws CapsSyntaxException if the text or one of its profiles is invalid
      */
-    private static List<Grant> parse(String text) {
-        List<Grant> grants = Grant.parseAll(Grants.Dialect.MGR, text);
+    private static List<MonMgrCapGrant> parse(String text) {
+        List<MonMgrCapGrant> grants = MonMgrCapGrant.parseAll(GrantParser.Dialect.MGR, text);
         String wrong = grants.stream()
-                .filter(grant -> grant.scope() == Grant.Scope.PROFILE)
-                .map(MgrCaps::mistake)
+                .filter(grant -> grant.scope() == MonMgrCapGrant.Scope.PROFILE)
+                .map(MgrCaps::profileError)
                 .collect(Collectors.joining());
         if (!wrong.isEmpty()) {
             throw new CapsSyntaxException("mgr capability parse failed during profile evaluation: " + wrong);
@@ -71,7 +71,7 @@ public final class MgrCaps {
         return grants;
     }
 
-    private static String mistake(Grant profile) {
+    private static String profileError(MonMgrCapGrant profile) {
         return switch (profile.name()) {
             case "read-only", "read-write", "crash", "osd", "mds" -> "";
             case "rbd", "rbd-read-only" ->
@@ -85,22 +85,22 @@ public final class MgrCaps {
     }
 
     /** Expands a profile into its grants. Returns a grant that is not a profile unchanged, as a list of one. */
-    private static List<Grant> expanded(Grant grant) {
-        if (grant.scope() != Grant.Scope.PROFILE) {
+    private static List<MonMgrCapGrant> expanded(MonMgrCapGrant grant) {
+        if (grant.scope() != MonMgrCapGrant.Scope.PROFILE) {
             return List.of(grant);
         }
         return switch (grant.name()) {
-            case "read-only" -> List.of(Grant.everything("r"));
-            case "read-write" -> List.of(Grant.everything("rw"));
-            case "crash" -> List.of(Grant.command("crash post"));
-            case "rbd" -> List.of(Grant.module("rbd_support", grant.arguments(), "rw"));
-            case "rbd-read-only" -> List.of(Grant.module("rbd_support", grant.arguments(), "r"));
+            case "read-only" -> List.of(MonMgrCapGrant.everything("r"));
+            case "read-write" -> List.of(MonMgrCapGrant.everything("rw"));
+            case "crash" -> List.of(MonMgrCapGrant.command("crash post"));
+            case "rbd" -> List.of(MonMgrCapGrant.module("rbd_support", grant.arguments(), "rw"));
+            case "rbd-read-only" -> List.of(MonMgrCapGrant.module("rbd_support", grant.arguments(), "r"));
             default -> List.of(); // The profiles osd and mds are valid, but grant nothing.
         };
     }
 
     public boolean allowsAll() {
-        return grants.stream().anyMatch(Grant::isEverything);
+        return grants.stream().anyMatch(MonMgrCapGrant::isEverything);
     }
 
     /**
@@ -112,15 +112,15 @@ public final class MgrCaps {
      */
     public boolean allows(
             String service, String module, String command, Map<String, String> arguments, String letters) {
-        return Grant.allow(grants, letters, grant -> switch (grant.scope()) {
+        return MonMgrCapGrant.allow(grants, letters, grant -> switch (grant.scope()) {
             case EVERYTHING -> true;
             case SERVICE -> grant.name().equals(service);
             // The conditions for rbd_support name pools, which the module derives from the arguments and checks itself.
             case MODULE ->
                 grant.name().equals(module)
                         && (!command.isEmpty() && module.equals("rbd_support")
-                                || ArgumentRule.accept(grant.arguments(), arguments));
-            case COMMAND -> grant.name().equals(command) && ArgumentRule.accept(grant.arguments(), arguments);
+                                || ArgumentConstraint.accept(grant.arguments(), arguments));
+            case COMMAND -> grant.name().equals(command) && ArgumentConstraint.accept(grant.arguments(), arguments);
             case PROFILE -> false;
         });
     }

@@ -14,9 +14,9 @@ public final class MonCaps {
 
     private final String text;
     /** The grants that apply to the client's address. Profiles have been replaced by their grants. */
-    private final List<Grant> grants;
+    private final List<MonMgrCapGrant> grants;
 
-    private MonCaps(String text, List<Grant> grants) {
+    private MonCaps(String text, List<MonMgrCapGrant> grants) {
         this.text = text;
         this.grants = grants;
     }
@@ -27,7 +27,7 @@ public final class MonCaps {
      * @throws CapsSyntaxException with Ceph's message if it is invalid
      */
     public static void check(String text) {
-        Grant.parseAll(Grants.Dialect.MON, text);
+        MonMgrCapGrant.parseAll(GrantParser.Dialect.MON, text);
     }
 
     /**
@@ -36,8 +36,8 @@ public final class MonCaps {
      * @throws CapsSyntaxException if they are invalid
      */
     public static String print(String text) {
-        return Grant.parseAll(Grants.Dialect.MON, text).stream()
-                .map(Grant::toString)
+        return MonMgrCapGrant.parseAll(GrantParser.Dialect.MON, text).stream()
+                .map(MonMgrCapGrant::toString)
                 .collect(Collectors.joining(", "));
     }
 
@@ -49,9 +49,9 @@ public final class MonCaps {
      */
     public static MonCaps of(String text, EntityName holder, @Nullable InetAddress from) {
         try {
-            List<Grant> grants = Grant.parseAll(Grants.Dialect.MON, text).stream()
-                    .filter(g -> Network.admits(g.network(), from))
-                    .flatMap(g -> MonProfiles.expanded(g, holder).stream())
+            List<MonMgrCapGrant> grants = MonMgrCapGrant.parseAll(GrantParser.Dialect.MON, text).stream()
+                    .filter(g -> NetworkRestriction.admits(g.network(), from))
+                    .flatMap(g -> MonCapProfiles.expanded(g, holder).stream())
                     .toList();
             return new MonCaps(text, grants);
         } catch (CapsSyntaxException e) {
@@ -73,11 +73,11 @@ public final class MonCaps {
      * Returns the grants that decide which file systems the client may access: all grants if none has an
      * {@code fsname}, otherwise only the global grants and the grants for {@code fs} or {@code mds}.
      */
-    private Stream<Grant> aboutFileSystems() {
+    private Stream<MonMgrCapGrant> aboutFileSystems() {
         boolean limited = grants.stream().anyMatch(g -> !g.fileSystem().isEmpty());
         return grants.stream()
                 .filter(g -> !limited
-                        || g.scope() == Grant.Scope.EVERYTHING
+                        || g.scope() == MonMgrCapGrant.Scope.EVERYTHING
                         || g.name().matches("(fs|mds)( .*)?"));
     }
 
@@ -90,7 +90,7 @@ public final class MonCaps {
     /** Returns whether a permitted command may change a particular file system. Ceph: MonCap::fs_name_capable. */
     public boolean changesFileSystem(String name) {
         return aboutFileSystems()
-                .anyMatch(g -> g.scope() == Grant.Scope.COMMAND
+                .anyMatch(g -> g.scope() == MonMgrCapGrant.Scope.COMMAND
                         || g.permissions().write()
                                 && (g.fileSystem().isEmpty() || g.fileSystem().equals(name)));
     }
@@ -110,11 +110,11 @@ public final class MonCaps {
      * @param arguments the command's arguments as texts
      */
     public boolean allows(String service, String command, Map<String, String> arguments, String letters) {
-        return Grant.allow(grants, letters, grant -> switch (grant.scope()) {
+        return MonMgrCapGrant.allow(grants, letters, grant -> switch (grant.scope()) {
             // Grants for all services do not include config-key, except for "*".
             case EVERYTHING -> !service.equals("config-key");
             case SERVICE -> grant.name().equals(service);
-            case COMMAND -> grant.name().equals(command) && ArgumentRule.accept(grant.arguments(), arguments);
+            case COMMAND -> grant.name().equals(command) && ArgumentConstraint.accept(grant.arguments(), arguments);
             case MODULE, PROFILE -> throw new IllegalStateException("a profile within a profile: " + grant.name());
         });
     }

@@ -51,7 +51,7 @@ public final class OsdCaps {
     public static OsdCaps of(String text, @Nullable InetAddress from) {
         try {
             return new OsdCaps(OsdGrant.parseAll(text).stream()
-                    .filter(g -> Network.admits(g.network(), from))
+                    .filter(g -> NetworkRestriction.admits(g.network(), from))
                     .flatMap(g -> g.expanded().stream())
                     .toList());
         } catch (CapsSyntaxException e) {
@@ -65,7 +65,7 @@ public final class OsdCaps {
      * @param applications the pool's application metadata
      * @param object the object's locator key, or its name if it has no key
      */
-    public record Target(
+    public record TargetObject(
             String pool, String namespace, Map<String, ? extends Map<String, String>> applications, String object) {}
 
     /**
@@ -73,13 +73,13 @@ public final class OsdCaps {
      *
      * @param listed whether the permission {@code x} includes the class; other classes must be granted by their name
      */
-    public record Call(String className, String method, boolean reads, boolean writes, boolean listed) {}
+    public record ClassMethodCall(String className, String method, boolean reads, boolean writes, boolean listed) {}
 
     /**
      * The permissions that an operation needs. Accesses by the class methods that it calls are not included in
      * {@code read} and {@code write}.
      */
-    public record Needs(boolean read, boolean write, List<Call> calls) {}
+    public record RequiredPermissions(boolean read, boolean write, List<ClassMethodCall> calls) {}
 
     public boolean allowsAll() {
         return allowsAll;
@@ -89,7 +89,7 @@ public final class OsdCaps {
      * Returns whether an operation is permitted. A single grant must permit its reads and writes. That grant and the
      * earlier ones together must permit all of its class method calls.
      */
-    public boolean allows(Target target, Needs needs) {
+    public boolean allows(TargetObject target, RequiredPermissions needs) {
         if (allowsAll) {
             return true;
         }
@@ -104,11 +104,11 @@ public final class OsdCaps {
         return false;
     }
 
-    private static boolean allCalls(OsdGrant.Spec spec, List<Call> calls, boolean[] permitted) {
+    private static boolean allCalls(OsdGrant.AllowedOps spec, List<ClassMethodCall> calls, boolean[] permitted) {
         OsdPermissions may = spec.permissions();
         boolean all = true;
         for (int i = 0; i < permitted.length; i++) {
-            Call call = calls.get(i);
+            ClassMethodCall call = calls.get(i);
             permitted[i] |= may.any()
                     || spec.namesCall(call.className, call.method)
                     || call.listed && (may.classRead() || !call.reads) && (may.classWrite() || !call.writes);
@@ -123,16 +123,16 @@ public final class OsdCaps {
      * @param namespace matches by prefix if it ends with {@code *}
      * @param prefix the prefix of the objects' names
      */
-    public record Part(String namespace, String prefix) {
-        public static final Part WHOLE = new Part("*", "");
+    public record ObjectScope(String namespace, String prefix) {
+        public static final ObjectScope WHOLE = new ObjectScope("*", "");
 
-        public boolean contains(Part other) {
-            return OsdMatch.matchesNamespace(namespace, other.namespace) && other.prefix.startsWith(prefix);
+        public boolean contains(ObjectScope other) {
+            return OsdCapMatch.matchesNamespace(namespace, other.namespace) && other.prefix.startsWith(prefix);
         }
 
-        public boolean overlaps(Part other) {
-            return (OsdMatch.matchesNamespace(namespace, other.namespace)
-                            || OsdMatch.matchesNamespace(other.namespace, namespace))
+        public boolean overlaps(ObjectScope other) {
+            return (OsdCapMatch.matchesNamespace(namespace, other.namespace)
+                            || OsdCapMatch.matchesNamespace(other.namespace, namespace))
                     && (prefix.startsWith(other.prefix) || other.prefix.startsWith(prefix));
         }
     }
@@ -143,8 +143,8 @@ public final class OsdCaps {
      *
      * @param pool the pool's name, or null if the pool does not exist
      */
-    public List<Part> snapshotParts(@Nullable String pool) {
-        return writtenParts(
+    public List<ObjectScope> snapshotScopes(@Nullable String pool) {
+        return scopesWithWriteAccess(
                 m -> m.isEverything() || !m.pool().isEmpty() && m.pool().equals(pool));
     }
 
@@ -152,9 +152,9 @@ public final class OsdCaps {
      * Returns the namespaces and object prefixes of a pool that a caps string could make writable, ignoring its
      * restrictions to networks and pool tags.
      */
-    public static List<Part> reachableParts(String text, @Nullable String pool) {
+    public static List<ObjectScope> reachableScopes(String text, @Nullable String pool) {
         return fromAnyAddress(text)
-                .writtenParts(m -> m.pool().isEmpty() || m.pool().equals(pool));
+                .scopesWithWriteAccess(m -> m.pool().isEmpty() || m.pool().equals(pool));
     }
 
     /** Parses capabilities and ignores their {@code network} restrictions. An invalid text grants nothing. */
@@ -172,17 +172,18 @@ public final class OsdCaps {
      * Returns the namespaces and object prefixes that the client may write in a pool with the given application
      * metadata.
      */
-    public List<Part> writableParts(@Nullable String pool, Map<String, ? extends Map<String, String>> applications) {
-        return writtenParts(m -> (m.pool().isEmpty() || m.pool().equals(pool))
+    public List<ObjectScope> writableScopes(
+            @Nullable String pool, Map<String, ? extends Map<String, String>> applications) {
+        return scopesWithWriteAccess(m -> (m.pool().isEmpty() || m.pool().equals(pool))
                 && (m.tag() == null || m.tag().matches(applications)));
     }
 
-    private List<Part> writtenParts(Predicate<OsdMatch> applies) {
+    private List<ObjectScope> scopesWithWriteAccess(Predicate<OsdCapMatch> applies) {
         return grants.stream()
                 .filter(g -> g.spec().permissions().write())
                 .map(OsdGrant::match)
                 .filter(applies)
-                .map(m -> new Part(Objects.requireNonNullElse(m.namespace(), "*"), m.prefix()))
+                .map(m -> new ObjectScope(Objects.requireNonNullElse(m.namespace(), "*"), m.prefix()))
                 .distinct()
                 .toList();
     }

@@ -10,24 +10,27 @@ import org.jspecify.annotations.Nullable;
  * @param profile the name of a profile, which stands for several grants; empty for a plain grant
  */
 record OsdGrant(
-        String profile, OsdMatch match, Spec spec, @Nullable Network network) {
+        String profile,
+        OsdCapMatch match,
+        AllowedOps spec,
+        @Nullable NetworkRestriction network) {
     /**
      * The permitted operations: {@code permissions}, or calls of one class's methods.
      *
      * @param method empty for every method
      */
-    record Spec(OsdPermissions permissions, String className, String method) {
-        static final Spec NONE = new Spec(OsdPermissions.NONE, "", "");
+    record AllowedOps(OsdPermissions permissions, String className, String method) {
+        static final AllowedOps NONE = new AllowedOps(OsdPermissions.NONE, "", "");
 
-        static Spec of(OsdPermissions permissions) {
-            return new Spec(permissions, "", "");
+        static AllowedOps of(OsdPermissions permissions) {
+            return new AllowedOps(permissions, "", "");
         }
 
-        static Spec ofClass(String className, String method) {
-            return new Spec(OsdPermissions.NONE, className, method);
+        static AllowedOps ofClass(String className, String method) {
+            return new AllowedOps(OsdPermissions.NONE, className, method);
         }
 
-        static @Nullable Spec read(CapText in) {
+        static @Nullable AllowedOps read(CapsScanner in) {
             OsdPermissions permissions = OsdPermissions.parse(in);
             if (permissions != null) {
                 return of(permissions);
@@ -63,30 +66,30 @@ record OsdGrant(
      * @throws CapsSyntaxException if the text is invalid
      */
     static List<OsdGrant> parseAll(String text) {
-        return Grants.parse(
-                Grants.Dialect.OSD, text, List.of(OsdGrant::specFirst, OsdGrant::matchFirst, OsdGrant::profile));
+        return GrantParser.parse(
+                GrantParser.Dialect.OSD, text, List.of(OsdGrant::specFirst, OsdGrant::matchFirst, OsdGrant::profile));
     }
 
-    private static @Nullable OsdGrant specFirst(CapText in) {
-        Spec spec = in.literal("allow") ? Spec.read(in) : null;
-        return spec == null ? null : new OsdGrant("", OsdMatch.read(in), spec, Network.read(in));
+    private static @Nullable OsdGrant specFirst(CapsScanner in) {
+        AllowedOps spec = in.literal("allow") ? AllowedOps.read(in) : null;
+        return spec == null ? null : new OsdGrant("", OsdCapMatch.read(in), spec, NetworkRestriction.read(in));
     }
 
     /** Parses a grant in the old order, in which the objects precede the permissions. */
-    private static @Nullable OsdGrant matchFirst(CapText in) {
-        OsdMatch match = in.literal("allow") ? OsdMatch.read(in) : null;
-        Spec spec = match == null ? null : Spec.read(in);
-        return match == null || spec == null ? null : new OsdGrant("", match, spec, Network.read(in));
+    private static @Nullable OsdGrant matchFirst(CapsScanner in) {
+        OsdCapMatch match = in.literal("allow") ? OsdCapMatch.read(in) : null;
+        AllowedOps spec = match == null ? null : AllowedOps.read(in);
+        return match == null || spec == null ? null : new OsdGrant("", match, spec, NetworkRestriction.read(in));
     }
 
-    private static @Nullable OsdGrant profile(CapText in) {
+    private static @Nullable OsdGrant profile(CapsScanner in) {
         String name = in.literal("profile") && in.equalsOrSpaces() ? in.string() : null;
         if (name == null) {
             return null;
         }
-        String pool = OsdMatch.readPool(in);
-        OsdMatch match = new OsdMatch(pool, OsdMatch.readNamespace(in), null, "");
-        return new OsdGrant(name, match, Spec.NONE, Network.read(in));
+        String pool = OsdCapMatch.readPool(in);
+        OsdCapMatch match = new OsdCapMatch(pool, OsdCapMatch.readNamespace(in), null, "");
+        return new OsdGrant(name, match, AllowedOps.NONE, NetworkRestriction.read(in));
     }
 
     /**
@@ -94,28 +97,30 @@ record OsdGrant(
      * unchanged. Source: OSDCapGrant::expand_profile.
      */
     List<OsdGrant> expanded() {
-        OsdMatch anywhere = OsdMatch.EVERYTHING;
+        OsdCapMatch anywhere = OsdCapMatch.EVERYTHING;
         return switch (profile) {
             case "" -> List.of(this);
-            case "read-only" -> List.of(plain(match, Spec.of(OsdPermissions.READ)));
-            case "read-write" -> List.of(plain(match, Spec.of(OsdPermissions.READ_WRITE)));
+            case "read-only" -> List.of(plain(match, AllowedOps.of(OsdPermissions.READ)));
+            case "read-write" -> List.of(plain(match, AllowedOps.of(OsdPermissions.READ_WRITE)));
             case "rbd" ->
                 List.of(
-                        plain(anywhere.withPrefix("rbd_info"), Spec.of(OsdPermissions.READ)),
-                        plain(anywhere.withPrefix("rbd_children"), Spec.of(OsdPermissions.CLASS_READ)),
-                        plain(anywhere.withPrefix("rbd_mirroring"), Spec.of(OsdPermissions.CLASS_READ)),
-                        plain(new OsdMatch(match.pool(), "", null, "rbd_info"), Spec.ofClass("rbd", "metadata_list")),
-                        plain(match, Spec.of(OsdPermissions.RWX)));
+                        plain(anywhere.withPrefix("rbd_info"), AllowedOps.of(OsdPermissions.READ)),
+                        plain(anywhere.withPrefix("rbd_children"), AllowedOps.of(OsdPermissions.CLASS_READ)),
+                        plain(anywhere.withPrefix("rbd_mirroring"), AllowedOps.of(OsdPermissions.CLASS_READ)),
+                        plain(
+                                new OsdCapMatch(match.pool(), "", null, "rbd_info"),
+                                AllowedOps.ofClass("rbd", "metadata_list")),
+                        plain(match, AllowedOps.of(OsdPermissions.RWX)));
             case "rbd-read-only" ->
                 List.of(
-                        plain(match, Spec.of(OsdPermissions.READ_CLASS_READ)),
-                        plain(match.withPrefix("rbd_header."), Spec.ofClass("rbd", "child_attach")),
-                        plain(match.withPrefix("rbd_header."), Spec.ofClass("rbd", "child_detach")));
+                        plain(match, AllowedOps.of(OsdPermissions.READ_CLASS_READ)),
+                        plain(match.withPrefix("rbd_header."), AllowedOps.ofClass("rbd", "child_attach")),
+                        plain(match.withPrefix("rbd_header."), AllowedOps.ofClass("rbd", "child_detach")));
             default -> List.of();
         };
     }
 
-    private static OsdGrant plain(OsdMatch match, Spec spec) {
+    private static OsdGrant plain(OsdCapMatch match, AllowedOps spec) {
         return new OsdGrant("", match, spec, null);
     }
 
@@ -127,8 +132,8 @@ record OsdGrant(
     public String toString() {
         String what = profile.isEmpty()
                 ? match.toString() + spec
-                : "profile " + profile + match.printPlace() + " ["
+                : "profile " + profile + match.printPoolAndNamespace() + " ["
                         + expanded().stream().map(OsdGrant::toString).collect(Collectors.joining(",")) + "]";
-        return "grant(" + what + Network.print(network) + ")";
+        return "grant(" + what + NetworkRestriction.print(network) + ")";
     }
 }

@@ -16,7 +16,7 @@ record OsdPermissions(boolean read, boolean write, boolean classRead, boolean cl
      * Parses permissions: {@code " *"}, or {@code " rwx"} followed by {@code " class-read"} and {@code " class-write"}.
      * Each part is optional. Returns null if there is none.
      */
-    static @Nullable OsdPermissions parse(CapText in) {
+    static @Nullable OsdPermissions parse(CapsScanner in) {
         if (in.all(in::spaces, () -> wildcard(in))) {
             return ANY;
         }
@@ -34,7 +34,7 @@ record OsdPermissions(boolean read, boolean write, boolean classRead, boolean cl
         return all.equals(NONE) ? null : all;
     }
 
-    static boolean wildcard(CapText in) {
+    static boolean wildcard(CapsScanner in) {
         return in.literal("*") || in.literal("all");
     }
 

@@ -25,8 +25,8 @@ final class PosixToRe2 {
             "xdigit");
 
     /** A subexpression in RE2's syntax, with the number of states that its automaton needs. */
-    private record Part(String re2, int states) {
-        Part {
+    private record Subexpression(String re2, int states) {
+        Subexpression {
             require(states < MAX_STATES, "too many states");
         }
     }
@@ -46,7 +46,7 @@ final class PosixToRe2 {
     static String translate(String expression) {
         require(expression.length() <= MAX_LENGTH, "too long");
         PosixToRe2 translator = new PosixToRe2(expression);
-        Part whole = translator.alternatives(0);
+        Subexpression whole = translator.alternatives(0);
         require(translator.at == expression.length(), "unmatched )");
         return whole.re2;
     }
@@ -68,24 +68,25 @@ final class PosixToRe2 {
         return "\\x{" + Integer.toHexString(codePoint(c)) + "}";
     }
 
-    private Part alternatives(int depth) {
+    private Subexpression alternatives(int depth) {
         require(depth <= MAX_NESTING, "parentheses nested too deeply");
         List<String> branches = new ArrayList<>();
         int states = -1;
         do {
-            Part branch = branch(depth);
+            Subexpression branch = branch(depth);
             branches.add(branch.re2);
             states += branch.states + 1;
         } while (skip('|'));
         // Capturing groups keep RE2/J from merging the branches, so each branch means what it means alone.
-        return new Part(branches.size() == 1 ? branches.getFirst() : "(" + String.join(")|(", branches) + ")", states);
+        return new Subexpression(
+                branches.size() == 1 ? branches.getFirst() : "(" + String.join(")|(", branches) + ")", states);
     }
 
-    private Part branch(int depth) {
+    private Subexpression branch(int depth) {
         StringBuilder re2 = new StringBuilder();
         int states = 0;
         while (at < text.length() && !isAt("|)")) {
-            Part part = atom(depth);
+            Subexpression part = atom(depth);
             for (int stacked = 0; isAt("*+?{"); stacked++) {
                 require(stacked < MAX_STACKED, "too many repetitions of one part");
                 part = repeated(part);
@@ -93,26 +94,26 @@ final class PosixToRe2 {
             re2.append(part.re2);
             states += part.states;
         }
-        return new Part(re2.toString(), Math.max(1, states));
+        return new Subexpression(re2.toString(), Math.max(1, states));
     }
 
-    private Part atom(int depth) {
+    private Subexpression atom(int depth) {
         require(!isAt("*+?{"), "a repetition of nothing");
         char c = take();
         return switch (c) {
             case '(' -> {
-                Part inside = alternatives(depth + 1);
+                Subexpression inside = alternatives(depth + 1);
                 require(skip(')'), "unmatched (");
-                yield new Part("(?:" + inside.re2 + ")", inside.states);
+                yield new Subexpression("(?:" + inside.re2 + ")", inside.states);
             }
-            case '[' -> new Part(bracket(), 1);
-            case '.', '^', '$' -> new Part(String.valueOf(c), 1);
-            case '\\' -> new Part(literal(take()), 1);
-            default -> new Part(literal(c), 1);
+            case '[' -> new Subexpression(bracket(), 1);
+            case '.', '^', '$' -> new Subexpression(String.valueOf(c), 1);
+            case '\\' -> new Subexpression(literal(take()), 1);
+            default -> new Subexpression(literal(c), 1);
         };
     }
 
-    private Part repeated(Part part) {
+    private Subexpression repeated(Subexpression part) {
         return switch (take()) {
             case '*' -> repeated(part, 0, UNLIMITED);
             case '+' -> repeated(part, 1, UNLIMITED);
@@ -126,9 +127,9 @@ final class PosixToRe2 {
         };
     }
 
-    private static Part repeated(Part part, int min, int max) {
+    private static Subexpression repeated(Subexpression part, int min, int max) {
         int states = max == UNLIMITED ? (min + 1) * part.states + 1 : Math.max(1, max) * part.states + max - min;
-        return new Part("(?:" + part.re2 + "){" + min + "," + (max == UNLIMITED ? "" : max) + "}", states);
+        return new Subexpression("(?:" + part.re2 + "){" + min + "," + (max == UNLIMITED ? "" : max) + "}", states);
     }
 
     private int count() {

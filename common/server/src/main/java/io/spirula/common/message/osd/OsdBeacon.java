@@ -2,7 +2,7 @@ package io.spirula.common.message.osd;
 
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.PgId;
 import java.time.Instant;
@@ -23,7 +23,7 @@ public record OsdBeacon(
     }
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out);
+        PaxosServiceHeader.encode(version, out);
         out.list(pgs, (v, o) -> o.put(PgId.CODEC, v))
                 .u32(minLastEpochClean)
                 .time(lastPurgedSnapsScrub)
@@ -32,7 +32,7 @@ public record OsdBeacon(
 
     private static OsdBeacon decode(Payload.In in) {
         return new OsdBeacon(
-                PaxosPrefix.decode(in),
+                PaxosServiceHeader.decode(in),
                 in.list(d -> d.get(PgId.CODEC)),
                 in.i32(),
                 in.version() >= 2 ? in.time() : Instant.EPOCH,

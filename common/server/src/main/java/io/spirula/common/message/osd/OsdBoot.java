@@ -3,7 +3,7 @@ package io.spirula.common.message.osd;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.EntityAddrs;
 import java.util.Collections;
@@ -29,7 +29,7 @@ public record OsdBoot(
     }
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out);
+        PaxosServiceHeader.encode(version, out);
         out.put(OsdSuperblock.CODEC, superblock)
                 .put(EntityAddrs.CODEC, heartbeatBackAddrs)
                 .put(EntityAddrs.CODEC, clusterAddrs)
@@ -41,7 +41,7 @@ public record OsdBoot(
 
     private static OsdBoot decode(Payload.In in) {
         return new OsdBoot(
-                PaxosPrefix.decode(in),
+                PaxosServiceHeader.decode(in),
                 in.get(OsdSuperblock.CODEC),
                 in.get(EntityAddrs.CODEC),
                 in.get(EntityAddrs.CODEC),

@@ -2,7 +2,7 @@ package io.spirula.common.message.osd;
 
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Uuid;
@@ -24,7 +24,7 @@ public record OsdFailure(
             new MessageType<>(72, "MOSDFailure", 4, 4, OsdFailure::encode, OsdFailure::decode);
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out);
+        PaxosServiceHeader.encode(version, out);
         out.put(Uuid.CODEC, fsid)
                 .u32(target)
                 .put(EntityAddrs.CODEC, targetAddrs)
@@ -35,7 +35,7 @@ public record OsdFailure(
 
     private static OsdFailure decode(Payload.In in) {
         return new OsdFailure(
-                PaxosPrefix.decode(in),
+                PaxosServiceHeader.decode(in),
                 in.get(Uuid.CODEC),
                 in.i32(),
                 in.get(EntityAddrs.CODEC),

@@ -2,7 +2,7 @@ package io.spirula.common.message.osd;
 
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.Uuid;
 
@@ -12,10 +12,13 @@ public record OsdMarkMeDead(long version, Uuid fsid, int target, int epoch) impl
             new MessageType<>(123, "MOSDMarkMeDead", 1, 1, OsdMarkMeDead::encode, OsdMarkMeDead::decode);
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out).put(Uuid.CODEC, fsid).u32(target).u32(epoch);
+        PaxosServiceHeader.encode(version, out)
+                .put(Uuid.CODEC, fsid)
+                .u32(target)
+                .u32(epoch);
     }
 
     private static OsdMarkMeDead decode(Payload.In in) {
-        return new OsdMarkMeDead(PaxosPrefix.decode(in), in.get(Uuid.CODEC), in.i32(), in.i32());
+        return new OsdMarkMeDead(PaxosServiceHeader.decode(in), in.get(Uuid.CODEC), in.i32(), in.i32());
     }
 }

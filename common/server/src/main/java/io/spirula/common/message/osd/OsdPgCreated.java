@@ -2,7 +2,7 @@ package io.spirula.common.message.osd;
 
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.types.PgId;
 
 /** Reports that a primary has created its placement group. Ceph: MOSDPGCreated. */
@@ -12,6 +12,6 @@ public record OsdPgCreated(long version, PgId pg) implements Message {
             "MOSDPGCreated",
             1,
             1,
-            (m, out) -> PaxosPrefix.encode(m.version, out).put(PgId.CODEC, m.pg),
-            in -> new OsdPgCreated(PaxosPrefix.decode(in), in.get(PgId.CODEC)));
+            (m, out) -> PaxosServiceHeader.encode(m.version, out).put(PgId.CODEC, m.pg),
+            in -> new OsdPgCreated(PaxosServiceHeader.decode(in), in.get(PgId.CODEC)));
 }

@@ -2,7 +2,7 @@ package io.spirula.common.message.osd;
 
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.PgId;
@@ -23,7 +23,7 @@ public record OsdPgReadyToMerge(
             new MessageType<>(122, "MOSDPGReadyToMerge", 1, 1, OsdPgReadyToMerge::encode, OsdPgReadyToMerge::decode);
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out);
+        PaxosServiceHeader.encode(version, out);
         out.put(PgId.CODEC, pg)
                 .put(EVersion.CODEC, sourceVersion)
                 .put(EVersion.CODEC, targetVersion)
@@ -34,7 +34,7 @@ public record OsdPgReadyToMerge(
 
     private static OsdPgReadyToMerge decode(Payload.In in) {
         return new OsdPgReadyToMerge(
-                PaxosPrefix.decode(in),
+                PaxosServiceHeader.decode(in),
                 in.get(PgId.CODEC),
                 in.get(EVersion.CODEC),
                 in.get(EVersion.CODEC),

@@ -3,7 +3,7 @@ package io.spirula.common.message.osd;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.PgId;
 import java.util.Collections;
@@ -24,7 +24,7 @@ public record OsdPgTemp(long version, int epoch, Map<PgId, List<Integer>> pgTemp
     }
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out);
+        PaxosServiceHeader.encode(version, out);
         out.u32(epoch)
                 .map(pgTemp, (k, o) -> o.put(PgId.CODEC, k), (v, o) -> o.list(v, (i, l) -> l.u32(i)))
                 .bool(forced);
@@ -32,7 +32,7 @@ public record OsdPgTemp(long version, int epoch, Map<PgId, List<Integer>> pgTemp
 
     private static OsdPgTemp decode(Payload.In in) {
         return new OsdPgTemp(
-                PaxosPrefix.decode(in),
+                PaxosServiceHeader.decode(in),
                 in.i32(),
                 in.map(d -> d.get(PgId.CODEC), d -> d.list(Decoder::i32)),
                 in.version() >= 2 && in.bool());

@@ -2,7 +2,7 @@ package io.spirula.common.message.osd;
 
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.EVersion;
 import io.spirula.common.types.PgId;
@@ -23,12 +23,12 @@ public record PgStatsAck(long tid, long version, Map<PgId, EVersion> pgStats) im
     }
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out)
+        PaxosServiceHeader.encode(version, out)
                 .map(pgStats, (k, o) -> o.put(PgId.CODEC, k), (v, o) -> o.put(EVersion.CODEC, v));
     }
 
     private static PgStatsAck decode(Payload.In in) {
         return new PgStatsAck(
-                in.tid(), PaxosPrefix.decode(in), in.map(d -> d.get(PgId.CODEC), d -> d.get(EVersion.CODEC)));
+                in.tid(), PaxosServiceHeader.decode(in), in.map(d -> d.get(PgId.CODEC), d -> d.get(EVersion.CODEC)));
     }
 }

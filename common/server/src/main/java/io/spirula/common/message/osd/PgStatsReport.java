@@ -3,7 +3,7 @@ package io.spirula.common.message.osd;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.pg.PgStats;
 import io.spirula.common.pg.stats.OsdStat;
@@ -35,7 +35,7 @@ public record PgStatsReport(
     }
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(version, out);
+        PaxosServiceHeader.encode(version, out);
         out.put(Uuid.CODEC, fsid)
                 .put(OsdStat.CODEC, osdStat)
                 .map(pgStats, (k, o) -> o.put(PgId.CODEC, k), (v, o) -> o.put(PgStats.CODEC, v))
@@ -45,7 +45,7 @@ public record PgStatsReport(
     }
 
     private static PgStatsReport decode(Payload.In in) {
-        long version = PaxosPrefix.decode(in);
+        long version = PaxosServiceHeader.decode(in);
         Uuid fsid = in.get(Uuid.CODEC);
         OsdStat osdStat = in.get(OsdStat.CODEC);
         Map<PgId, PgStats> pgStats = in.map(d -> d.get(PgId.CODEC), d -> d.get(PgStats.CODEC));

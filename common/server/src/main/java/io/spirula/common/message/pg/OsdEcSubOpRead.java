@@ -33,7 +33,7 @@ public record OsdEcSubOpRead(
         long offset,
         long length,
         List<SubChunks> subChunks,
-        Expected expected,
+        ExpectedShardState expected,
         boolean attributes)
         implements Message {
     public static final MessageType<OsdEcSubOpRead> TYPE =
@@ -49,9 +49,9 @@ public record OsdEcSubOpRead(
      * @param newest the object's version
      * @param size the size of the shard
      */
-    public record Expected(EVersion oldest, EVersion newest, long size) {
+    public record ExpectedShardState(EVersion oldest, EVersion newest, long size) {
         /** The placeholder for requests that read no data, and so expect no particular shard version or size. */
-        public static final Expected NOTHING = new Expected(EVersion.ZERO, EVersion.ZERO, 0);
+        public static final ExpectedShardState NOTHING = new ExpectedShardState(EVersion.ZERO, EVersion.ZERO, 0);
     }
 
     private record Range(long offset, long length, int flags) {}
@@ -93,7 +93,8 @@ public record OsdEcSubOpRead(
             boolean attributes = !body.list(d -> d.get(ObjectId.CODEC)).isEmpty();
             Map<ObjectId, List<SubChunks>> subChunks =
                     body.map(d -> d.get(ObjectId.CODEC), d -> d.list(one -> new SubChunks(one.i32(), one.i32())));
-            Expected expected = new Expected(body.get(EVersion.CODEC), body.get(EVersion.CODEC), body.u64());
+            ExpectedShardState expected =
+                    new ExpectedShardState(body.get(EVersion.CODEC), body.get(EVersion.CODEC), body.u64());
             if (ranges.size() != 1 || ranges.values().iterator().next().size() != 1) {
                 throw new MalformedInput("a read of a shard is for " + ranges.size() + " objects instead of one range");
             }

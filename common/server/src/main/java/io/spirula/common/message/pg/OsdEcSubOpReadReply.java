@@ -39,7 +39,7 @@ public record OsdEcSubOpReadReply(
     public static final MessageType<OsdEcSubOpReadReply> TYPE = new MessageType<>(
             111, "MOSDECSubOpReadReply", 2, 1, OsdEcSubOpReadReply::encode, OsdEcSubOpReadReply::decode);
 
-    private record Piece(long offset, Bytes data) {}
+    private record ShardExtent(long offset, Bytes data) {}
 
     /** Returns the error reply to an EC shard read, with a positive {@code errno} from the OSD {@code osd}. */
     public static OsdEcSubOpReadReply failed(OsdEcSubOpRead read, int errno, int osd) {
@@ -61,7 +61,7 @@ public record OsdEcSubOpReadReply(
         out.struct(1, 1, body -> {
             body.put(PgShard.CODEC, from).u64(tid);
             body.map(
-                    result < 0 ? Map.of() : Map.of(object, List.of(new Piece(offset, Bytes.EMPTY))),
+                    result < 0 ? Map.of() : Map.of(object, List.of(new ShardExtent(offset, Bytes.EMPTY))),
                     (key, o) -> o.put(ObjectId.CODEC, key),
                     (pieces, o) -> o.list(pieces, (p, one) -> one.u64(p.offset).bytes(p.data)));
             body.map(
@@ -87,8 +87,8 @@ public record OsdEcSubOpReadReply(
         return reply.struct(1, (body, version) -> {
             PgShard from = body.get(PgShard.CODEC);
             long tid = body.u64();
-            Map<ObjectId, List<Piece>> pieces =
-                    body.map(d -> d.get(ObjectId.CODEC), d -> d.list(one -> new Piece(one.u64(), one.bytes())));
+            Map<ObjectId, List<ShardExtent>> pieces =
+                    body.map(d -> d.get(ObjectId.CODEC), d -> d.list(one -> new ShardExtent(one.u64(), one.bytes())));
             Map<ObjectId, Map<Bytes, Bytes>> attributes =
                     body.map(d -> d.get(ObjectId.CODEC), d -> d.map(Decoder::name, Decoder::bytes));
             Map<ObjectId, Integer> errors = body.map(d -> d.get(ObjectId.CODEC), Decoder::i32);
@@ -100,8 +100,9 @@ public record OsdEcSubOpReadReply(
                 return new OsdEcSubOpReadReply(
                         pg, epoch, minEpoch, from, tid, e.getKey(), 0, e.getValue(), Bytes.EMPTY, new TreeMap<>());
             }
-            Map.Entry<ObjectId, List<Piece>> e = pieces.entrySet().iterator().next();
-            Piece piece = e.getValue().getFirst();
+            Map.Entry<ObjectId, List<ShardExtent>> e =
+                    pieces.entrySet().iterator().next();
+            ShardExtent piece = e.getValue().getFirst();
             return new OsdEcSubOpReadReply(
                     pg,
                     epoch,

@@ -1,6 +1,6 @@
 package io.spirula.common.message.pg;
 
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
 import io.spirula.common.message.Payload;
@@ -14,19 +14,20 @@ import java.util.Map;
  * Tells an OSD to create placement groups. Each has the epoch and time of its creation, and its history as far as it is
  * known. Ceph: MOSDPGCreate2.
  */
-public record OsdPgCreate2(int epoch, Map<ShardPgId, Created> pgs, Map<ShardPgId, Past> pasts) implements Message {
+public record OsdPgCreate2(int epoch, Map<ShardPgId, CreationStamp> pgs, Map<ShardPgId, HistoryAndIntervals> pasts)
+        implements Message {
     /** The epoch and time of a placement group's creation. */
-    public record Created(int epoch, Instant stamp) {}
+    public record CreationStamp(int epoch, Instant stamp) {}
 
     /** The known history of a placement group. */
-    public record Past(PgHistory history, PastIntervals intervals) {}
+    public record HistoryAndIntervals(PgHistory history, PastIntervals intervals) {}
 
     public static final MessageType<OsdPgCreate2> TYPE =
             new MessageType<>(120, "MOSDPGCreate2", 2, 1, OsdPgCreate2::encode, OsdPgCreate2::decode);
 
     public OsdPgCreate2 {
-        pgs = Sorted.copy(pgs);
-        pasts = Sorted.copy(pasts);
+        pgs = SortedCollections.copy(pgs);
+        pasts = SortedCollections.copy(pasts);
     }
 
     private void encode(Payload.Out out) {
@@ -44,11 +45,11 @@ public record OsdPgCreate2(int epoch, Map<ShardPgId, Created> pgs, Map<ShardPgId
     private static OsdPgCreate2 decode(Payload.In in) {
         return new OsdPgCreate2(
                 in.i32(),
-                in.map(d -> d.get(ShardPgId.CODEC), d -> new Created(d.i32(), d.time())),
+                in.map(d -> d.get(ShardPgId.CODEC), d -> new CreationStamp(d.i32(), d.time())),
                 in.version() >= 2
                         ? in.map(
                                 d -> d.get(ShardPgId.CODEC),
-                                d -> new Past(d.get(PgHistory.CODEC), d.get(PastIntervals.CODEC)))
+                                d -> new HistoryAndIntervals(d.get(PgHistory.CODEC), d.get(PastIntervals.CODEC)))
                         : Map.of());
     }
 }

@@ -19,7 +19,7 @@ public record OsdPgInfo2(
         int minEpoch,
         PgInfo info,
         @Nullable PgLease lease,
-        @Nullable PgLeaseAck leaseAck) implements Message.Urgent {
+        @Nullable PgLeaseAck leaseAck) implements Message.HighPriority {
     public static final MessageType<OsdPgInfo2> TYPE =
             new MessageType<>(132, "MOSDPGInfo2", 1, 1, OsdPgInfo2::encode, OsdPgInfo2::decode);
 

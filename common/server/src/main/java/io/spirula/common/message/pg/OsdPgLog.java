@@ -6,7 +6,7 @@ import io.spirula.common.message.Payload;
 import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgInfo;
 import io.spirula.common.pg.PgLease;
-import io.spirula.common.pg.PgLogRecord;
+import io.spirula.common.pg.PgLogSlice;
 import io.spirula.common.pg.PgMissing;
 import org.jspecify.annotations.Nullable;
 
@@ -17,21 +17,21 @@ import org.jspecify.annotations.Nullable;
 public record OsdPgLog(
         int epoch,
         PgInfo info,
-        PgLogRecord log,
+        PgLogSlice log,
         PgMissing missing,
         int queryEpoch,
         PastIntervals pastIntervals,
         int to,
         int from,
         @Nullable PgLease lease)
-        implements Message.Urgent {
+        implements Message.HighPriority {
     public static final MessageType<OsdPgLog> TYPE =
             new MessageType<>(83, "MOSDPGLog", 6, 5, OsdPgLog::encode, OsdPgLog::decode);
 
     private void encode(Payload.Out out) {
         out.u32(epoch)
                 .put(PgInfo.CODEC, info)
-                .put(PgLogRecord.CODEC, log)
+                .put(PgLogSlice.CODEC, log)
                 .put(PgMissing.CODEC, missing)
                 .u32(queryEpoch)
                 .put(PastIntervals.CODEC, pastIntervals)
@@ -47,7 +47,7 @@ public record OsdPgLog(
         return new OsdPgLog(
                 in.i32(),
                 in.get(PgInfo.CODEC),
-                in.get(PgLogRecord.CODEC),
+                in.get(PgLogSlice.CODEC),
                 in.get(PgMissing.CODEC),
                 in.i32(),
                 in.get(PastIntervals.CODEC),

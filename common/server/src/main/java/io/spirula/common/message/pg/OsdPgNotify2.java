@@ -6,7 +6,7 @@ import io.spirula.common.pg.PgNotify;
 import io.spirula.common.types.ShardPgId;
 
 /** Sends the PG info of a replica or stray to the primary during peering. Ceph: MOSDPGNotify2. */
-public record OsdPgNotify2(ShardPgId pg, PgNotify peerInfo) implements Message.Urgent {
+public record OsdPgNotify2(ShardPgId pg, PgNotify peerInfo) implements Message.HighPriority {
     public static final MessageType<OsdPgNotify2> TYPE = new MessageType<>(
             130,
             "MOSDPGNotify2",

@@ -17,8 +17,8 @@ import java.util.List;
  * Copies parts of objects to an OSD that lacks them. Ceph: MOSDPGPush.
  *
  * <p>Ceph has all data in the front segment. Here the data of large pushes is in the data segment, in the order of the
- * pushes, so that it can stay in {@linkplain io.spirula.common.encoding.LentBuffer lent buffers}. In the front segment,
- * such a push has ranges but no data.
+ * pushes, so that it can stay in {@linkplain io.spirula.common.encoding.PooledBuffer lent buffers}. In the front
+ * segment, such a push has ranges but no data.
  *
  * @param priority the priority of recovery, or that of the client that waits for the objects
  */

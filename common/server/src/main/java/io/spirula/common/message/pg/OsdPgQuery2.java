@@ -6,7 +6,7 @@ import io.spirula.common.pg.PgQuery;
 import io.spirula.common.types.ShardPgId;
 
 /** Requests a peer's info, log or missing objects. Sent by the primary. Ceph: MOSDPGQuery2. */
-public record OsdPgQuery2(ShardPgId pg, PgQuery query) implements Message.Urgent {
+public record OsdPgQuery2(ShardPgId pg, PgQuery query) implements Message.HighPriority {
     public static final MessageType<OsdPgQuery2> TYPE = new MessageType<>(
             131,
             "MOSDPGQuery2",

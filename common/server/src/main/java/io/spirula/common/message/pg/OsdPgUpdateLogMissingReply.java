@@ -9,7 +9,7 @@ import io.spirula.common.types.ShardPgId;
 /** A replica's reply that it has added log entries. Ceph: MOSDPGUpdateLogMissingReply. */
 public record OsdPgUpdateLogMissingReply(
         int epoch, ShardPgId pg, int from, long repTid, int minEpoch, EVersion lastCompleteOndisk)
-        implements Message.Urgent {
+        implements Message.HighPriority {
     public static final MessageType<OsdPgUpdateLogMissingReply> TYPE = new MessageType<>(
             115,
             "MOSDPGUpdateLogMissingReply",

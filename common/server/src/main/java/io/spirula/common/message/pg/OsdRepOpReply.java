@@ -29,7 +29,7 @@ public record OsdRepOpReply(
         EVersion lastCompleteOndisk,
         PgShard from,
         List<OsdRepOpReply> further)
-        implements Message.Urgent {
+        implements Message.HighPriority {
     public static final MessageType<OsdRepOpReply> TYPE =
             new MessageType<>(113, "MOSDRepOpReply", 2, 1, OsdRepOpReply::encode, OsdRepOpReply::decode);
 

@@ -2,7 +2,7 @@ package io.spirula.common.message.quorum;
 
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 
 /** A peon's request for more global ids, which it assigns to clients. Ceph: MMonGlobalID. */
@@ -11,11 +11,11 @@ public record MonGlobalId(long lastId) implements Message {
             new MessageType<>(60, "MMonGlobalID", 1, 1, MonGlobalId::encode, MonGlobalId::decode);
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(0, out).u64(lastId);
+        PaxosServiceHeader.encode(0, out).u64(lastId);
     }
 
     private static MonGlobalId decode(Payload.In in) {
-        PaxosPrefix.decode(in);
+        PaxosServiceHeader.decode(in);
         return new MonGlobalId(in.u64());
     }
 }

@@ -3,7 +3,7 @@ package io.spirula.common.message.quorum;
 import io.spirula.common.message.HealthChecks;
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 
 /** Reports a monitor's own health checks to the leader. Ceph: MMonHealthChecks. */
 public record MonHealthChecks(long version, HealthChecks healthChecks) implements Message {
@@ -12,6 +12,6 @@ public record MonHealthChecks(long version, HealthChecks healthChecks) implement
             "MMonHealthChecks",
             1,
             1,
-            (m, out) -> PaxosPrefix.encode(m.version, out).put(HealthChecks.CODEC, m.healthChecks),
-            in -> new MonHealthChecks(PaxosPrefix.decode(in), in.get(HealthChecks.CODEC)));
+            (m, out) -> PaxosServiceHeader.encode(m.version, out).put(HealthChecks.CODEC, m.healthChecks),
+            in -> new MonHealthChecks(PaxosServiceHeader.decode(in), in.get(HealthChecks.CODEC)));
 }

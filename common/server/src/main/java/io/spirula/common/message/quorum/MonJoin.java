@@ -2,7 +2,7 @@ package io.spirula.common.message.quorum;
 
 import io.spirula.common.message.Message;
 import io.spirula.common.message.MessageType;
-import io.spirula.common.message.PaxosPrefix;
+import io.spirula.common.message.PaxosServiceHeader;
 import io.spirula.common.message.Payload;
 import io.spirula.common.types.EntityAddrs;
 import io.spirula.common.types.Uuid;
@@ -13,7 +13,7 @@ public record MonJoin(Uuid fsid, String name, EntityAddrs addrs) implements Mess
             new MessageType<>(68, "MMonJoin", 3, 2, MonJoin::encode, MonJoin::decode);
 
     private void encode(Payload.Out out) {
-        PaxosPrefix.encode(0, out)
+        PaxosServiceHeader.encode(0, out)
                 .put(Uuid.CODEC, fsid)
                 .string(name)
                 .put(EntityAddrs.CODEC, addrs)
@@ -22,7 +22,7 @@ public record MonJoin(Uuid fsid, String name, EntityAddrs addrs) implements Mess
     }
 
     private static MonJoin decode(Payload.In in) {
-        PaxosPrefix.decode(in);
+        PaxosServiceHeader.decode(in);
         return new MonJoin(in.get(Uuid.CODEC), in.string(), in.get(EntityAddrs.CODEC));
     }
 }

@@ -28,7 +28,7 @@ public record MonPaxos(
         Bytes latestValue,
         Map<Long, Bytes> values,
         Bytes featureMap)
-        implements Message.Urgent {
+        implements Message.HighPriority {
     /** The op by which a new leader starts Paxos recovery after an election. Ceph: OP_COLLECT. */
     public static final int COLLECT = 1;
 

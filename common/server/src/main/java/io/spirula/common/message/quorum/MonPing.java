@@ -14,7 +14,7 @@ import java.time.Instant;
  * @param scores an encoded connection tracker
  * @param padding zeros at the end, to find out whether large frames pass
  */
-public record MonPing(Op op, Instant stamp, Bytes scores, int padding) implements Message.Urgent {
+public record MonPing(Op op, Instant stamp, Bytes scores, int padding) implements Message.HighPriority {
     /** The two kinds of messages: a ping and its reply. */
     public enum Op {
         PING(1),

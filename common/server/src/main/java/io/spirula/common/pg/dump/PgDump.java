@@ -1,13 +1,13 @@
 package io.spirula.common.pg.dump;
 
 import io.spirula.common.command.Json;
-import io.spirula.common.format.Times;
+import io.spirula.common.format.TimeFormats;
 import io.spirula.common.pg.ObjectStats;
 import io.spirula.common.pg.ObjectStats.Counter;
 import io.spirula.common.pg.PastIntervals;
-import io.spirula.common.pg.PgActivity;
 import io.spirula.common.pg.PgHistory;
 import io.spirula.common.pg.PgInfo;
+import io.spirula.common.pg.PgScrubTrimStats;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.pg.PgState;
 import io.spirula.common.pg.PgStats;
@@ -76,23 +76,23 @@ public final class PgDump {
 
     /** Returns the statistics of a placement group. Ceph: pg_stat_t::dump. */
     public static Json stats(PgStats s) {
-        PgStats.Stamps st = s.stamps();
-        PgActivity activity = s.activity();
+        PgStats.StateTimestamps st = s.stamps();
+        PgScrubTrimStats activity = s.activity();
         Json json = Json.object()
                 .put("version", s.version().toString())
                 .put("reported_seq", s.reportedSequence())
                 .put("reported_epoch", Integer.toUnsignedLong(s.reportedEpoch()))
                 .put("state", PgState.names(s.state()))
-                .put("last_fresh", Times.local(st.fresh()))
-                .put("last_change", Times.local(st.change()))
-                .put("last_active", Times.local(st.active()))
-                .put("last_peered", Times.local(st.peered()))
-                .put("last_clean", Times.local(st.clean()))
-                .put("last_became_active", Times.local(st.becameActive()))
-                .put("last_became_peered", Times.local(st.becamePeered()))
-                .put("last_unstale", Times.local(st.unstale()))
-                .put("last_undegraded", Times.local(st.undegraded()))
-                .put("last_fullsized", Times.local(st.fullsized()))
+                .put("last_fresh", TimeFormats.local(st.fresh()))
+                .put("last_change", TimeFormats.local(st.change()))
+                .put("last_active", TimeFormats.local(st.active()))
+                .put("last_peered", TimeFormats.local(st.peered()))
+                .put("last_clean", TimeFormats.local(st.clean()))
+                .put("last_became_active", TimeFormats.local(st.becameActive()))
+                .put("last_became_peered", TimeFormats.local(st.becamePeered()))
+                .put("last_unstale", TimeFormats.local(st.unstale()))
+                .put("last_undegraded", TimeFormats.local(st.undegraded()))
+                .put("last_fullsized", TimeFormats.local(st.fullsized()))
                 .put("mapping_epoch", Integer.toUnsignedLong(s.mapping().epoch()))
                 .put("log_start", s.logStart().toString())
                 .put("ondisk_log_start", s.ondiskLogStart().toString())
@@ -129,13 +129,13 @@ public final class PgDump {
                 .put("purged_snaps", snaps(s.purgedSnaps()));
     }
 
-    private static String schedule(PgActivity.NextScrub next) {
+    private static String schedule(PgScrubTrimStats.NextScrub next) {
         String kind = next.deep() ? "deep scrub" : "scrub";
         return switch (next.status()) {
             case UNKNOWN -> "--";
             case NOT_QUEUED -> "no scrub is scheduled";
             case ACTIVE -> kind + "bing for " + next.seconds() + "s";
-            case SCHEDULED -> "periodic " + kind + " scheduled @ " + Times.local(next.at());
+            case SCHEDULED -> "periodic " + kind + " scheduled @ " + TimeFormats.local(next.at());
             case QUEUED -> "queued for " + kind;
         };
     }
@@ -150,10 +150,10 @@ public final class PgDump {
 
     private static Json scrub(Json json, ScrubHistory s) {
         return json.put("last_scrub", s.lastScrub().toString())
-                .put("last_scrub_stamp", Times.local(s.lastScrubStamp()))
+                .put("last_scrub_stamp", TimeFormats.local(s.lastScrubStamp()))
                 .put("last_deep_scrub", s.lastDeepScrub().toString())
-                .put("last_deep_scrub_stamp", Times.local(s.lastDeepScrubStamp()))
-                .put("last_clean_scrub_stamp", Times.local(s.lastCleanScrubStamp()));
+                .put("last_deep_scrub_stamp", TimeFormats.local(s.lastDeepScrubStamp()))
+                .put("last_clean_scrub_stamp", TimeFormats.local(s.lastCleanScrubStamp()));
     }
 
     private static List<Object> locations(PgStats s) {

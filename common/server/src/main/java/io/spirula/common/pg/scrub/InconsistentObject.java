@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Codec;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
-import io.spirula.common.encoding.Sorted;
+import io.spirula.common.encoding.SortedCollections;
 import io.spirula.common.pg.PgShard;
 import io.spirula.common.types.ObjectId;
 import java.util.Collections;
@@ -136,6 +136,10 @@ public record InconsistentObject(
 
     private static InconsistentObject decode(Decoder in) {
         return new InconsistentObject(
-                in.u64(), in.get(NAME), in.u64(), Sorted.map(in, 1, PgShard.CODEC::decode, Shard::decode), in.u64());
+                in.u64(),
+                in.get(NAME),
+                in.u64(),
+                SortedCollections.map(in, 1, PgShard.CODEC::decode, Shard::decode),
+                in.u64());
     }
 }

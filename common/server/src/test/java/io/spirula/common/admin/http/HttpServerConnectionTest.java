@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class HttpServerConnectionTest {
     private static final String GET = "GET / HTTP/1.1||";
 
-    private final RequestSlots oneSlot = new RequestSlots(1);
+    private final PerAddressLimiter oneSlot = new PerAddressLimiter(1);
     private final Queue<Runnable> handlerCalls = new ArrayDeque<>();
     private final EmbeddedChannel channel = connect();
 
@@ -29,7 +29,7 @@ class HttpServerConnectionTest {
                 opened.pipeline(),
                 InetAddress.getLoopbackAddress(),
                 oneSlot,
-                request -> PageResponse.of(200, "text/plain", "hello").with("X-Echo", request.path()),
+                request -> HttpServerResponse.of(200, "text/plain", "hello").with("X-Echo", request.path()),
                 handlerCalls::add);
         return opened;
     }

@@ -38,16 +38,16 @@ class HttpServerTest {
         client.close();
     }
 
-    private static PageResponse answer(PageRequest request) {
+    private static HttpServerResponse answer(HttpServerRequest request) {
         if (request.path().equals("/broken")) {
             throw new IllegalStateException("as the test wants it");
         }
         if (request.path().equals("/large")) {
-            return PageResponse.of(200, "text/plain", "x".repeat(6 << 20)); // more than the sockets' buffers take
+            return HttpServerResponse.of(200, "text/plain", "x".repeat(6 << 20)); // more than the sockets' buffers take
         }
         String text = request.method() + " " + request.path() + " " + request.query() + " " + request.header("x-word")
                 + " " + request.body().length;
-        return PageResponse.of(200, "text/plain", text).with("X-More", "yes");
+        return HttpServerResponse.of(200, "text/plain", text).with("X-More", "yes");
     }
 
     private HttpResponse<String> send(String method, String target, byte[] body)

@@ -72,7 +72,7 @@ class ServerCertificateTest {
         try (HttpServer server = HttpServer.listen(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         valid.context(),
-                        request -> PageResponse.of(200, "text/plain", "x".repeat(1 << 20)));
+                        request -> HttpServerResponse.of(200, "text/plain", "x".repeat(1 << 20)));
                 HttpClient client =
                         HttpClient.newBuilder().sslContext(trusting(valid)).build()) {
             HttpRequest.Builder request = HttpRequest.newBuilder(
@@ -189,7 +189,7 @@ class ServerCertificateTest {
         HttpServer server = HttpServer.listen(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 valid.context(),
-                request -> new PageResponse(200, Map.of(), large));
+                request -> new HttpServerResponse(200, Map.of(), large));
         try (Socket client = trusting(valid)
                 .getSocketFactory()
                 .createSocket(server.address().getAddress(), server.address().getPort())) {

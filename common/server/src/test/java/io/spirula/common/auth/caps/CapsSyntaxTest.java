@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CapsSyntaxTest {
     /** Compares with upstream Ceph's results, which interop/record_caps_syntax.py recorded. */
     @Test
-    void everyTextIsTakenOrRefusedInStocksWords() throws IOException {
+    void everyTextIsAcceptedOrRejectedWithUpstreamsMessage() throws IOException {
         ObjectMapper json = new ObjectMapper();
         List<String> differences = new ArrayList<>();
         int count = 0;
@@ -28,11 +28,11 @@ class CapsSyntaxTest {
                 String[] fields = line.split("\t");
                 String service = json.readValue(fields[0], String.class);
                 String text = json.readValue(fields[1], String.class);
-                String stock = json.readValue(fields[2], String.class);
+                String upstream = json.readValue(fields[2], String.class);
                 String ours = answer(service, text);
                 count++;
-                if (!ours.equals(stock)) {
-                    differences.add(service + " <" + text + ">\n  Ceph:  " + stock + "\n  ours:  " + ours);
+                if (!ours.equals(upstream)) {
+                    differences.add(service + " <" + text + ">\n  Ceph:  " + upstream + "\n  ours:  " + ours);
                 }
             }
         }
@@ -42,7 +42,7 @@ class CapsSyntaxTest {
 
     private static String answer(String service, String text) {
         try {
-            Caps.check(service, text);
+            CapsValidator.check(service, text);
             return "ok";
         } catch (CapsSyntaxException e) {
             return e.text();

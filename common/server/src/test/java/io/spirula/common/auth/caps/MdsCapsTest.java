@@ -58,7 +58,12 @@ class MdsCapsTest {
         int access = letters.chars().map(c -> ACCESS.getOrDefault((char) c, 0)).sum();
         MdsCaps.Caller caller = new MdsCaps.Caller(uid, uid + 10, List.of());
         assertThat(caps.allows(
-                        Bytes.of(path), new MdsCaps.Owner(10, 20), 0640, caller, access, new MdsCaps.Owner(0, 20)))
+                        Bytes.of(path),
+                        new MdsCaps.FileOwner(10, 20),
+                        0640,
+                        caller,
+                        access,
+                        new MdsCaps.FileOwner(0, 20)))
                 .isEqualTo(permitted);
     }
 }

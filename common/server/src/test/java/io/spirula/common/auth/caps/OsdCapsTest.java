@@ -20,12 +20,12 @@ class OsdCapsTest {
      *     that the permission {@code x} does not include
      */
     private static boolean allows(String caps, String pool, String namespace, String object, String needs) {
-        List<OsdCaps.Call> calls = new ArrayList<>();
+        List<OsdCaps.ClassMethodCall> calls = new ArrayList<>();
         String letters = "";
         for (String need : needs.split(" ")) {
             if (need.contains(".")) {
                 String[] parts = need.replace("!", "").split("[.:]");
-                calls.add(new OsdCaps.Call(
+                calls.add(new OsdCaps.ClassMethodCall(
                         parts[0], parts[1], parts[2].contains("r"), parts[2].contains("w"), !need.startsWith("!")));
             } else {
                 letters = need;
@@ -33,8 +33,8 @@ class OsdCapsTest {
         }
         return OsdCaps.of(caps, null)
                 .allows(
-                        new OsdCaps.Target(pool, namespace, APPLICATIONS, object),
-                        new OsdCaps.Needs(letters.contains("r"), letters.contains("w"), calls));
+                        new OsdCaps.TargetObject(pool, namespace, APPLICATIONS, object),
+                        new OsdCaps.RequiredPermissions(letters.contains("r"), letters.contains("w"), calls));
     }
 
     @ParameterizedTest
@@ -111,15 +111,16 @@ class OsdCapsTest {
 
     @Test
     void whoWritesAWholePoolManagesItsSnapshots() {
-        assertThat(OsdCaps.of("allow rw pool=a", null).snapshotParts("a")).containsExactly(OsdCaps.Part.WHOLE);
-        assertThat(OsdCaps.of("allow rw pool=a", null).snapshotParts("b")).isEmpty();
-        assertThat(OsdCaps.of("allow rw pool=a", null).snapshotParts(null)).isEmpty();
-        assertThat(OsdCaps.of("allow rw", null).snapshotParts(null)).containsExactly(OsdCaps.Part.WHOLE);
-        assertThat(OsdCaps.of("profile rbd pool=a", null).snapshotParts("a")).containsExactly(OsdCaps.Part.WHOLE);
-        assertThat(OsdCaps.of("allow r", null).snapshotParts("a")).isEmpty();
-        assertThat(OsdCaps.of("allow rw network 10.0.0.0/8", null).snapshotParts("a"))
+        assertThat(OsdCaps.of("allow rw pool=a", null).snapshotScopes("a")).containsExactly(OsdCaps.ObjectScope.WHOLE);
+        assertThat(OsdCaps.of("allow rw pool=a", null).snapshotScopes("b")).isEmpty();
+        assertThat(OsdCaps.of("allow rw pool=a", null).snapshotScopes(null)).isEmpty();
+        assertThat(OsdCaps.of("allow rw", null).snapshotScopes(null)).containsExactly(OsdCaps.ObjectScope.WHOLE);
+        assertThat(OsdCaps.of("profile rbd pool=a", null).snapshotScopes("a"))
+                .containsExactly(OsdCaps.ObjectScope.WHOLE);
+        assertThat(OsdCaps.of("allow r", null).snapshotScopes("a")).isEmpty();
+        assertThat(OsdCaps.of("allow rw network 10.0.0.0/8", null).snapshotScopes("a"))
                 .isEmpty();
-        assertThat(OsdCaps.of("nonsense", null).snapshotParts("a")).isEmpty();
-        assertThat(OsdCaps.of("allow rw tag rbd *=*", null).snapshotParts("a")).isEmpty();
+        assertThat(OsdCaps.of("nonsense", null).snapshotScopes("a")).isEmpty();
+        assertThat(OsdCaps.of("allow rw tag rbd *=*", null).snapshotScopes("a")).isEmpty();
     }
 }

@@ -3,7 +3,7 @@ package io.spirula.it.interop.cephfs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import java.io.IOException;
@@ -21,7 +21,7 @@ class FileSystemErrnoTest {
 
     @Test
     void eachCaseHasTheRecordedResultOrAReasonToDiffer() throws IOException {
-        StockCeph.require(List.of("/usr/lib/python3/dist-packages/ceph_volume_client.py"), "python3-cephfs");
+        UpstreamCeph.require(List.of("/usr/lib/python3/dist-packages/ceph_volume_client.py"), "python3-cephfs");
         List<String> ours;
         try (VstartCluster cluster = VstartCluster.start("--osds", "1", "--mds", "1", "--objectstore", "memory")) {
             Shell shell = cluster.shell();

@@ -3,7 +3,7 @@ package io.spirula.it.interop.cephfs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import java.io.IOException;
@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 @SystemTier
 class FileSystemTest {
     @Test
-    void stockClientsShareAFileSystemThroughFailoversAndMigrations() throws IOException {
-        StockCeph.require(List.of("/usr/lib/python3/dist-packages/ceph_volume_client.py"), "python3-cephfs");
+    void upstreamClientsShareAFileSystemThroughFailoversAndMigrations() throws IOException {
+        UpstreamCeph.require(List.of("/usr/lib/python3/dist-packages/ceph_volume_client.py"), "python3-cephfs");
         try (VstartCluster cluster = VstartCluster.start("--osds", "1", "--mds", "2", "--objectstore", "memory")) {
             Shell shell = cluster.shell();
             shell.run(VstartCluster.BIN.resolve("ceph").toString(), "fs", "volume", "create", "a")

@@ -3,7 +3,7 @@ package io.spirula.it.interop.cephfs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import java.io.IOException;
@@ -27,8 +27,8 @@ class SubvolumesTest {
     }
 
     @BeforeEach
-    void requireStock() {
-        StockCeph.require(
+    void requireUpstream() {
+        UpstreamCeph.require(
                 List.of("/usr/bin/ceph-mds", "/usr/lib/python3/dist-packages/ceph_volume_client.py"),
                 "ceph-mds python3-cephfs");
     }
@@ -54,14 +54,14 @@ class SubvolumesTest {
     }
 
     @Test
-    void stockDaemonsServeSubvolumesThroughAFailover() throws IOException {
+    void upstreamDaemonsServeSubvolumesThroughAFailover() throws IOException {
 
         List<Process> daemons = new ArrayList<>();
         try (VstartCluster cluster = VstartCluster.start("--osds", "1", "--objectstore", "memory")) {
             Shell shell = cluster.shell();
 
             for (String name : List.of("m", "n")) {
-                Path keyring = cluster.folder().resolve(name + ".keyring");
+                Path keyring = cluster.directory().resolve(name + ".keyring");
                 shell.run(
                                 CEPH,
                                 "auth",
@@ -94,9 +94,10 @@ class SubvolumesTest {
                                 "--log-file",
                                 "",
                                 "--admin-socket",
-                                cluster.folder().resolve(name + ".asok").toString())
+                                cluster.directory().resolve(name + ".asok").toString())
                         .redirectErrorStream(true)
-                        .redirectOutput(cluster.folder().resolve(name + ".out").toFile())
+                        .redirectOutput(
+                                cluster.directory().resolve(name + ".out").toFile())
                         .start());
             }
             useSubvolumes(shell);

@@ -3,7 +3,7 @@ package io.spirula.it.interop.rbd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.testing.InProcessCluster;
 import java.io.IOException;
@@ -22,18 +22,18 @@ class RbdClassTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/interop");
 
     @BeforeAll
-    static void stock() {
-        StockCeph.require();
+    static void upstream() {
+        UpstreamCeph.require();
     }
 
     @Test
-    void methodsReturnWhatTheyReturnOnStock(@TempDir Path folder) throws IOException {
+    void methodsReturnWhatTheyReturnOnUpstream(@TempDir Path directory) throws IOException {
         try (InProcessCluster cluster = InProcessCluster.builder().osds(1).start()) {
             Shell.Result result = new Shell(Map.of())
                     .run(
                             "/usr/bin/python3",
                             SCRIPTS.resolve("rbd_class.py").toString(),
-                            cluster.writeConf(folder).toString())
+                            cluster.writeConf(directory).toString())
                     .ok();
             assertThat(result.out().lines())
                     .containsExactlyElementsOf(Files.readAllLines(SCRIPTS.resolve("rbd_class.txt")));
@@ -41,14 +41,14 @@ class RbdClassTest {
     }
 
     @Test
-    void stockProgramsKeepDataInImages(@TempDir Path folder) throws IOException {
+    void upstreamProgramsKeepDataInImages(@TempDir Path directory) throws IOException {
         byte[] data = new byte[9 << 20];
         new Random(1).nextBytes(data);
         Arrays.fill(data, 4 << 20, 8 << 20, (byte) 0); // This makes a data object that does not exist.
-        Path source = Files.write(folder.resolve("source"), data);
-        Path copy = folder.resolve("copy");
+        Path source = Files.write(directory.resolve("source"), data);
+        Path copy = directory.resolve("copy");
         try (InProcessCluster cluster = InProcessCluster.builder().osds(1).start()) {
-            String conf = cluster.writeConf(folder).toString();
+            String conf = cluster.writeConf(directory).toString();
             Shell shell = new Shell(Map.of("CEPH_CONF", conf));
             shell.run("ceph", "osd", "pool", "create", "rbd", "4").ok();
             shell.run("rbd", "pool", "init", "rbd").ok();

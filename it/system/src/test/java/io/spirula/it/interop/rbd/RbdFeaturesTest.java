@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spirula.it.interop.Await;
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import java.io.IOException;
@@ -44,11 +44,11 @@ class RbdFeaturesTest {
     private final Random random = new Random(1);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeAll
     static void start() throws IOException {
-        StockCeph.require();
+        UpstreamCeph.require();
         cluster = VstartCluster.start("--osds", "1");
         for (String pool : List.of("rbd", "data", "space", "mirrored")) {
             run("ceph osd pool create " + pool + " 4");
@@ -122,7 +122,7 @@ class RbdFeaturesTest {
     void anExportInFormat2HasSnapshotsAndMetadata() throws IOException {
         History history = createWithSnapshot("exported");
         run("rbd image-meta set exported owner ann");
-        Path file = folder.resolve("format2");
+        Path file = directory.resolve("format2");
         run("rbd export --export-format 2 exported " + file);
         run("rbd import --export-format 2 " + file + " imported");
         assertHas("imported", history);
@@ -188,7 +188,7 @@ class RbdFeaturesTest {
     void aStaleObjectMapIsFoundAndRebuilt() throws IOException {
         run("rbd create --size 1M --object-size 256K mapped");
         String map = "rbd_object_map." + json("rbd info mapped").path("id").asText();
-        Path withoutObjects = folder.resolve("map");
+        Path withoutObjects = directory.resolve("map");
         run("rados -p rbd get " + map + " " + withoutObjects);
         byte[] data = write("mapped", new byte[MIB], OBJECT, 5000);
         run("rbd object-map check mapped");
@@ -238,7 +238,7 @@ class RbdFeaturesTest {
         run("rbd namespace create rbd/tenant");
         byte[] outside = create("twin");
         byte[] inside = create("rbd/tenant/twin");
-        Path keyring = folder.resolve("keyring");
+        Path keyring = directory.resolve("keyring");
         cluster.shell()
                 .run(
                         "ceph",
@@ -287,7 +287,7 @@ class RbdFeaturesTest {
     void qemuImgConvertsComparesAndTakesSnapshots() throws IOException {
         requireQemu();
         byte[] data = sparseData();
-        Path raw = Files.write(folder.resolve("raw"), data);
+        Path raw = Files.write(directory.resolve("raw"), data);
         run("qemu-img convert -f raw -O raw " + raw + " rbd:rbd/guest");
         assertHas("guest", data);
         run("qemu-img snapshot -c installed rbd:rbd/guest");
@@ -296,20 +296,20 @@ class RbdFeaturesTest {
         String compare = "qemu-img compare " + raw + " rbd:rbd/guest";
         assertThat(attempt(compare).out()).startsWith("Content mismatch");
 
-        Path qcow2 = folder.resolve("qcow2");
+        Path qcow2 = directory.resolve("qcow2");
         run("qemu-img convert -O qcow2 rbd:rbd/guest " + qcow2);
-        run("qemu-img compare " + Files.write(folder.resolve("changed"), changed) + " " + qcow2);
+        run("qemu-img compare " + Files.write(directory.resolve("changed"), changed) + " " + qcow2);
         run("qemu-img snapshot -a installed rbd:rbd/guest");
         assertThat(run(compare)).isEqualTo("Images are identical.");
     }
 
     @Test
     void fioVerifiesItsRandomWrites() throws IOException {
-        StockCeph.require(List.of("/usr/bin/fio"), "fio");
+        UpstreamCeph.require(List.of("/usr/bin/fio"), "fio");
         run("rbd create --size 8M --object-size 256K exercised");
         String job = "fio --name=job --ioengine=rbd --pool=rbd --rbdname=exercised --rw=randwrite --bsrange=4k-64k"
                 + " --iodepth=16 --verify=crc32c --verify_state_save=0 --output-format=json --output=";
-        Path report = folder.resolve("report");
+        Path report = directory.resolve("report");
         run(job + report);
         run(job + report + " --verify_only"); // A new client has nothing in its cache.
         JsonNode result = parse(Files.readString(report)).at("/jobs/0");
@@ -322,7 +322,7 @@ class RbdFeaturesTest {
     void discardedSpaceComesBackAndIsAHoleInAnExport() throws IOException {
         requireQemu();
         byte[] data = bytes(32 * MIB);
-        run("rbd import " + Files.write(folder.resolve("full"), data) + " space/disk");
+        run("rbd import " + Files.write(directory.resolve("full"), data) + " space/disk");
         awaitUsage("df", RbdFeaturesTest::usedByPool, 32, 32);
         awaitUsage("osd df", RbdFeaturesTest::usedByStore, 32, 33);
 
@@ -364,7 +364,7 @@ class RbdFeaturesTest {
     }
 
     private static void requireQemu() {
-        StockCeph.require(
+        UpstreamCeph.require(
                 List.of("/usr/bin/qemu-img", "/usr/share/doc/qemu-block-extra"), "qemu-utils qemu-block-extra");
     }
 
@@ -387,7 +387,7 @@ class RbdFeaturesTest {
     /** Imports an image whose third object does not exist, and returns its contents. */
     private byte[] create(String image) throws IOException {
         byte[] data = sparseData();
-        run("rbd import --object-size 256K " + Files.write(folder.resolve("import"), data) + " " + image);
+        run("rbd import --object-size 256K " + Files.write(directory.resolve("import"), data) + " " + image);
         return data;
     }
 
@@ -404,7 +404,7 @@ class RbdFeaturesTest {
         ByteBuffer diff = ByteBuffer.allocate(start.length + 2 * Long.BYTES + data.length + 1)
                 .order(ByteOrder.LITTLE_ENDIAN);
         diff.put(start).putLong(offset).putLong(data.length).put(data).put((byte) 'e');
-        Path file = Files.write(folder.resolve("diff"), diff.array());
+        Path file = Files.write(directory.resolve("diff"), diff.array());
         run("rbd import-diff " + file + " " + image);
         byte[] after = before.clone();
         System.arraycopy(data, 0, after, offset, data.length);
@@ -418,7 +418,7 @@ class RbdFeaturesTest {
 
     /** Compares an export of an image with the expected contents, and returns the export. */
     private Path assertHas(String image, byte[] expected) throws IOException {
-        Path file = folder.resolve("export");
+        Path file = directory.resolve("export");
         Files.deleteIfExists(file);
         run("rbd export " + image + " " + file);
         assertThat(Arrays.mismatch(Files.readAllBytes(file), expected))

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Encoder;
 import io.spirula.it.interop.Shell;
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.tier.SystemTier;
 import io.spirula.it.tier.UpstreamRelease;
 import io.spirula.librados.Rados;
@@ -34,18 +34,18 @@ class RbdImagesTest {
     private static final int STEPS = 80;
 
     @BeforeAll
-    static void stock() {
-        StockCeph.require();
+    static void upstream() {
+        UpstreamCeph.require();
     }
 
     @Test
-    void aClientThatStandsStillLosesItsLockAndItsLateWrites(@TempDir Path folder) throws IOException {
+    void aClientThatStandsStillLosesItsLockAndItsLateWrites(@TempDir Path directory) throws IOException {
         try (InProcessCluster cluster = InProcessCluster.builder()
                 .osds(1)
                 .auth("cephx")
                 .option("osd client watch timeout", "5")
                 .start()) {
-            String conf = cluster.writeConf(folder).toString();
+            String conf = cluster.writeConf(directory).toString();
             Shell shell = new Shell(Map.of("CEPH_CONF", conf));
             shell.run("ceph", "osd", "pool", "create", "images", "8").ok();
             shell.run("rbd", "pool", "init", "images").ok();
@@ -72,13 +72,13 @@ class RbdImagesTest {
     }
 
     @Test
-    void anOperatorSeesWhoHoldsAnImageAndTakesItOver(@TempDir Path folder) throws IOException, InterruptedException {
+    void anOperatorSeesWhoHoldsAnImageAndTakesItOver(@TempDir Path directory) throws IOException, InterruptedException {
         try (InProcessCluster cluster = InProcessCluster.builder()
                 .osds(1)
                 .auth("cephx")
                 .option("osd client watch timeout", "7")
                 .start()) {
-            String conf = cluster.writeConf(folder).toString();
+            String conf = cluster.writeConf(directory).toString();
             Shell shell = new Shell(Map.of("CEPH_CONF", conf));
             shell.run("ceph", "osd", "pool", "create", "rbd", "8").ok();
             shell.run("rbd", "pool", "init", "rbd").ok();
@@ -113,9 +113,9 @@ class RbdImagesTest {
     }
 
     @Test
-    void imagesHaveExactlyWhatWasWritten(@TempDir Path folder) throws IOException {
+    void imagesHaveExactlyWhatWasWritten(@TempDir Path directory) throws IOException {
         try (InProcessCluster cluster = InProcessCluster.builder().osds(3).start()) {
-            String conf = cluster.writeConf(folder).toString();
+            String conf = cluster.writeConf(directory).toString();
             Shell shell = new Shell(Map.of("CEPH_CONF", conf));
             shell.run("ceph", "osd", "pool", "create", "images", "8").ok();
             shell.run("rbd", "pool", "init", "images").ok();
@@ -133,11 +133,11 @@ class RbdImagesTest {
     }
 
     @Test
-    void aJournalReplaysTheWritesOfAnotherImage(@TempDir Path folder) throws IOException {
+    void aJournalReplaysTheWritesOfAnotherImage(@TempDir Path directory) throws IOException {
         try (InProcessCluster cluster = InProcessCluster.builder().osds(1).start();
                 Rados rados = cluster.connect()) {
             Shell shell =
-                    new Shell(Map.of("CEPH_CONF", cluster.writeConf(folder).toString()));
+                    new Shell(Map.of("CEPH_CONF", cluster.writeConf(directory).toString()));
             shell.run("ceph", "osd", "pool", "create", "rbd", "8").ok();
             shell.run("rbd", "pool", "init", "rbd").ok();
             for (String image : List.of("source", "copy")) {
@@ -154,7 +154,7 @@ class RbdImagesTest {
             rados.ioCtx("rbd").exec(Bytes.of(header.group(1)), "journal", "client_register", mirror);
             shell.run("rbd", "bench", "--io-type", "write", "--io-size", "4K", "--io-total", "256K", "source")
                     .ok();
-            String entries = folder.resolve("entries").toString();
+            String entries = directory.resolve("entries").toString();
             assertThat(shell.run("rbd", "journal", "export", "--image", "source", "--path", entries)
                             .ok()
                             .out())
@@ -168,10 +168,10 @@ class RbdImagesTest {
                                 "export",
                                 "--no-progress",
                                 image,
-                                folder.resolve(image).toString())
+                                directory.resolve(image).toString())
                         .ok();
             }
-            assertThat(folder.resolve("copy")).hasSameBinaryContentAs(folder.resolve("source"));
+            assertThat(directory.resolve("copy")).hasSameBinaryContentAs(directory.resolve("source"));
             shell.run("rbd", "rm", "--no-progress", "source").ok();
         }
     }

@@ -1,6 +1,6 @@
 package io.spirula.it.interop.rbd;
 
-import io.spirula.it.interop.StockCeph;
+import io.spirula.it.interop.UpstreamCeph;
 import io.spirula.it.interop.VstartCluster;
 import io.spirula.it.tier.SystemTier;
 import java.io.IOException;
@@ -23,7 +23,7 @@ class RbdTasksTest {
 
     @BeforeAll
     static void start() throws IOException {
-        StockCeph.require();
+        UpstreamCeph.require();
         cluster = VstartCluster.start("--mons", "3", "--osds", "1");
         cluster.shell()
                 .run("ceph", "config", "set", "osd", "osd_client_watch_timeout", "7")

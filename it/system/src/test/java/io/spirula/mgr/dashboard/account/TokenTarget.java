@@ -9,10 +9,10 @@ public final class TokenTarget {
     private TokenTarget() {}
 
     public static FuzzTarget create() {
-        Tokens tokens = new Tokens(new byte[32]);
-        Tokens.Claims signed = new Tokens.Claims("1", "anna", 0, 60);
+        JwtSigner tokens = new JwtSigner(new byte[32]);
+        JwtSigner.Claims signed = new JwtSigner.Claims("1", "anna", 0, 60);
         return FuzzTarget.ofText(List.of(), List.of(tokens.sign(signed)), text -> {
-            Tokens.Claims claims = tokens.verify(text, Instant.EPOCH);
+            JwtSigner.Claims claims = tokens.verify(text, Instant.EPOCH);
             if (claims != null && !claims.equals(signed)) {
                 throw new AssertionError("nobody has signed " + claims);
             }

@@ -5,19 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.auth.AuthSettings;
 import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
 import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
-import io.spirula.common.command.Refusal;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.GlobalConf;
-import io.spirula.common.config.SystemNames;
+import io.spirula.common.config.SystemNameService;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Clock;
 import io.spirula.common.maps.fs.FsMap;
 import io.spirula.common.message.cephfs.FilePath;
 import io.spirula.common.message.cephfs.MdsOp;
-import io.spirula.common.message.cephfs.Ownership;
+import io.spirula.common.message.cephfs.ModeAndOwner;
 import io.spirula.common.message.cephfs.RequestArgs;
 import io.spirula.common.monclient.InitialMonitors;
 import io.spirula.common.msgr.MessageRegistry;
@@ -35,7 +35,7 @@ import io.spirula.librados.WriteOperation;
 import io.spirula.mds.daemon.MdsDaemon;
 import io.spirula.mds.state.Inode;
 import io.spirula.mds.store.OmapTable;
-import io.spirula.mgr.volumes.Subvolumes;
+import io.spirula.mgr.volumes.SubvolumeBackend;
 import io.spirula.testing.InProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,7 +71,7 @@ class ClonesTest {
     private static final int SLICES_MAX = 100;
 
     /** A clock that advances by a second at each reading, so that each time slice of the manager does a single step. */
-    private static final class HastyClock implements Clock {
+    private static final class SteppingClock implements Clock {
         final AtomicLong nanos = new AtomicLong();
 
         @Override
@@ -85,7 +85,7 @@ class ClonesTest {
         }
     }
 
-    private final HastyClock clock = new HastyClock();
+    private final SteppingClock clock = new SteppingClock();
     private final List<Rados> connections = new CopyOnWriteArrayList<>();
     private volatile boolean osdsAnswer;
     private InProcessCluster cluster;
@@ -93,8 +93,8 @@ class ClonesTest {
     private MdsDaemon daemon;
     private Config config;
     private MdsClient client;
-    private Subvolumes.Volume volume;
-    private MdsSubvolumes manager;
+    private SubvolumeBackend.Volume volume;
+    private CephFsSubvolumeBackend manager;
 
     /** The group of the current test. It has the subvolume {@code source}. */
     private String group;
@@ -117,7 +117,7 @@ class ClonesTest {
         }
         startDaemon(config.as(EntityName.parse("mds.a")).with(Map.of("keyring", keyring.toString())));
         try (MdsClient maps = MdsClient.connect(config, FsMap.NONE)) {
-            volume = new Subvolumes.Volume(maps.map().idOf("a"), Map.of(), List.of());
+            volume = new SubvolumeBackend.Volume(maps.map().idOf("a"), Map.of(), List.of());
         }
         client = MdsClient.connect(config, volume.id());
     }
@@ -132,7 +132,7 @@ class ClonesTest {
                 random,
                 NettyMessenger.factory(reactor, random, MessageRegistry.CLIENTS),
                 EntityAddr.msgr2("127.0.0.1", 0, 0),
-                InitialMonitors.find(own, new SystemNames(Duration.ofSeconds(30))),
+                InitialMonitors.find(own, new SystemNameService(Duration.ofSeconds(30))),
                 AuthSettings.configured(EntityType.MDS, own),
                 RadosInternals.keyring(own),
                 List.of(),
@@ -222,7 +222,7 @@ class ClonesTest {
         snapshotWithFile(20 * MIB);
         beginClone("copy");
         workUntilData();
-        MdsSubvolumes other = newManager();
+        CephFsSubvolumeBackend other = newManager();
         await(other.work(volume));
         other.close();
         finish();
@@ -259,11 +259,11 @@ class ClonesTest {
     void aCloneWithoutRoomForItsFailureDoesNotHoldUpOthers() {
         subvolume("source").makeSnapshot("s");
         beginClone("full");
-        Directory full = subvolume("full");
+        CephFsDirectory full = subvolume("full");
         for (int bytes = 1 << 16; bytes > 0; bytes /= 2) {
             try {
                 full.setAttribute("user." + bytes, "x".repeat(bytes));
-            } catch (Refusal r) {
+            } catch (CommandException r) {
                 assertThat(r.errno()).isEqualTo(Errno.ENOSPC);
             }
         }
@@ -279,8 +279,8 @@ class ClonesTest {
     @Test
     void aClientCannotGiveAPendingCloneAnotherSource() {
         run("fs subvolume create", "sub_name", "other");
-        Directory other = subvolume("other");
-        other.existing(other.directories().getFirst()).make("private", VolumeTree.MODE);
+        CephFsDirectory other = subvolume("other");
+        other.existing(other.directories().getFirst()).make("private", VolumeDirectoryTree.MODE);
         other.makeSnapshot("s");
         subvolume("source").makeSnapshot("s");
         beginClone("copy");
@@ -291,29 +291,31 @@ class ClonesTest {
 
     @Test
     void aSliceOfWorkDoesNotListTheWholeTrash() {
-        Directory trash = Directory.root(client).existing(VolumeTree.VOLUMES).make(Trash.NAME, VolumeTree.MODE);
-        var file = new RequestArgs.Make(Ownership.FILE | 0644, 0);
+        CephFsDirectory trash = CephFsDirectory.root(client)
+                .existing(VolumeDirectoryTree.VOLUMES)
+                .make(SubvolumeTrash.NAME, VolumeDirectoryTree.MODE);
+        var file = new RequestArgs.MknodMkdir(ModeAndOwner.FILE | 0644, 0);
         client.callAll(
                 IntStream.range(0, 1500).boxed().toList(),
                 n -> client.request(MdsOp.MKNOD, file, FilePath.of(trash.stat().ino(), "f" + n)));
-        var volumes = Directory.root(client).existing(VolumeTree.VOLUMES);
+        var volumes = CephFsDirectory.root(client).existing(VolumeDirectoryTree.VOLUMES);
         long before = nextRequestId();
-        assertThat(new Trash(volumes).purge(() -> true)).isFalse();
+        assertThat(new SubvolumeTrash(volumes).purge(() -> true)).isFalse();
         assertThat(nextRequestId() - before).isLessThan(7);
-        assertThat(new Trash(volumes).size()).isEqualTo(1499);
+        assertThat(new SubvolumeTrash(volumes).size()).isEqualTo(1499);
         trash.unlink(trash.entries(2000).keySet());
     }
 
     private long nextRequestId() {
-        return client.request(MdsOp.GETATTR, Directory.EVERYTHING, FilePath.of(FilePath.ROOT_INO))
+        return client.request(MdsOp.GETATTR, CephFsDirectory.EVERYTHING, FilePath.of(FilePath.ROOT_INO))
                 .tid();
     }
 
     @Test
     void aCloneFailsAtAPathThatIsTooLong() {
-        Directory at = sourceData();
+        CephFsDirectory at = sourceData();
         for (int depth = 0; depth < 16; depth++) {
-            at = at.make("d".repeat(255), VolumeTree.MODE);
+            at = at.make("d".repeat(255), VolumeDirectoryTree.MODE);
         }
         subvolume("source").makeSnapshot("s");
         beginClone("copy");
@@ -362,8 +364,8 @@ class ClonesTest {
         assertThat(await(outcome).result()).isZero();
     }
 
-    private MdsSubvolumes newManager() {
-        return new MdsSubvolumes(config, clock, () -> {
+    private CephFsSubvolumeBackend newManager() {
+        return new CephFsSubvolumeBackend(config, clock, () -> {
             if (!osdsAnswer) {
                 throw new RadosException(Errno.ETIMEDOUT, "no answer");
             }
@@ -376,30 +378,31 @@ class ClonesTest {
      * Takes the snapshot of a sparse file. The file is in a subdirectory, so the first step of a copy takes no room.
      */
     private void snapshotWithFile(long bytes) {
-        var file = FilePath.of(sourceData().make("d", VolumeTree.MODE).stat().ino(), "f");
-        var owner = new Ownership(Ownership.FILE | 0644, 0, 0);
+        var file = FilePath.of(
+                sourceData().make("d", VolumeDirectoryTree.MODE).stat().ino(), "f");
+        var owner = new ModeAndOwner(ModeAndOwner.FILE | 0644, 0, 0);
         var size = new RequestArgs.Setattr(
                 RequestArgs.Setattr.LENGTH, owner, Instant.EPOCH, Instant.EPOCH, Instant.EPOCH, bytes, 0);
-        client.call(client.request(MdsOp.MKNOD, new RequestArgs.Make(owner.mode(), 0), file));
+        client.call(client.request(MdsOp.MKNOD, new RequestArgs.MknodMkdir(owner.mode(), 0), file));
         client.call(client.request(MdsOp.SETATTR, size, file));
         subvolume("source").makeSnapshot("s");
     }
 
-    private Directory subvolume(String name) {
-        return Directory.root(client)
-                .existing(VolumeTree.VOLUMES)
+    private CephFsDirectory subvolume(String name) {
+        return CephFsDirectory.root(client)
+                .existing(VolumeDirectoryTree.VOLUMES)
                 .existing(group)
                 .existing(name);
     }
 
-    private Directory sourceData() {
-        Directory base = subvolume("source");
+    private CephFsDirectory sourceData() {
+        CephFsDirectory base = subvolume("source");
         return base.existing(base.directories().getFirst());
     }
 
     private List<String> copies() {
         return subvolume("copy").directories().stream()
-                .filter(name -> name.startsWith(Clone.STAGING))
+                .filter(name -> name.startsWith(SubvolumeClone.STAGING))
                 .toList();
     }
 

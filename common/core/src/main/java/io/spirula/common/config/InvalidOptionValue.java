@@ -1,0 +1,27 @@
+package io.spirula.common.config;
+
+import io.spirula.common.types.Errno;
+
+/** Thrown if a value is invalid for an option. The message is the same as Ceph's. */
+public final class InvalidOptionValue extends RuntimeException {
+    private final int errno;
+
+    InvalidOptionValue(String text) {
+        this(Errno.EINVAL, text);
+    }
+
+    InvalidOptionValue(int errno, String text) {
+        super(text, null, false, false);
+        this.errno = errno;
+    }
+
+    /** Returns the positive errno. */
+    public int errno() {
+        return errno;
+    }
+
+    public String text() {
+        String message = getMessage();
+        return message == null ? "" : message;
+    }
+}

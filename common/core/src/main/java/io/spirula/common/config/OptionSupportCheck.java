@@ -1,0 +1,124 @@
+package io.spirula.common.config;
+
+import io.spirula.common.types.EntityType;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Produces the warnings and errors for an administrator who sets an option. Rejects values that request a guarantee
+ * which Spirula does not provide; {@code promises.tsv} lists them. No message contains a value, because some values are
+ * secret keys.
+ */
+public final class OptionSupportCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(OptionSupportCheck.class);
+    private static final Map<String, Guarantee> PROMISES = load();
+
+    private record Guarantee(String daemon, String keptValues, String advice) {}
+
+    private OptionSupportCheck() {}
+
+    private static Map<String, Guarantee> load() {
+        Map<String, Guarantee> all = new HashMap<>();
+        for (String line : OptionTable.read("promises.tsv").lines().toList()) {
+            if (!line.startsWith("#")) {
+                String[] columns = line.split("\t", -1);
+                all.put(columns[0], new Guarantee(columns[1], columns[2], columns[3]));
+            }
+        }
+        return all;
+    }
+
+    /** Returns the error message for an unsupported value of an option, or null if the value is supported. */
+    public static @Nullable String refusal(String name, String value) {
+        Option option = OptionTable.find(name);
+        if (option != null && option.cannotUse(value)) {
+            return "Spirula does not support this value of " + name + ": give a finite number";
+        }
+        Guarantee promise = PROMISES.get(name);
+        return promise == null || normalized(name, value).matches(promise.keptValues)
+                ? null
+                : "Spirula does not support this value of " + name + ": " + promise.advice;
+    }
+
+    private static String normalized(String name, String value) {
+        Option option = OptionTable.find(name);
+        try {
+            return option == null ? value : option.normalized(value);
+        } catch (InvalidOptionValue e) {
+            return value;
+        }
+    }
+
+    /**
+     * Returns a warning if a change of an option in the monitors' configuration does not take effect immediately, else
+     * an empty string.
+     */
+    public static String remark(String name) {
+        Option option = OptionTable.find(name);
+        if (option == null || option.effect() == Option.Effect.TUNING) {
+            return name + " has no effect on Spirula's programs";
+        }
+        if (option.isLocal()) {
+            boolean once = option.flags().contains("create") || option.flags().contains("cluster_create");
+            return "Spirula's programs read " + name + " only from ceph.conf or the command line, "
+                    + (once ? "when they create a cluster or a store" : "at their start");
+        }
+        return option.needsRestart() ? name + " takes effect when a daemon restarts" : "";
+    }
+
+    /**
+     * Returns a warning if a runtime change of an option in one daemon has no effect, else an empty string. Unlike the
+     * changes for {@link #remark}, such a change is lost at a restart.
+     */
+    public static String remarkAtRuntime(Option option) {
+        if (option.effect() == Option.Effect.CLIENT) {
+            return option.name() + " is an option of clients, not of this daemon";
+        }
+        return option.needsRestart()
+                ? option.name() + " needs a restart: set it with 'ceph config set' or in ceph.conf"
+                : remark(option.name());
+    }
+
+    /**
+     * Checks the options of a starting daemon, and logs those without effect.
+     *
+     * @throws ConfigException if an option requests a guarantee that this type of daemon does not provide
+     */
+    public static void atStart(EntityType daemon, Map<String, String> values) {
+        values.forEach((name, value) -> {
+            Guarantee promise = PROMISES.get(name);
+            String refusal = refusal(name, value);
+            if (promise != null
+                    && refusal != null
+                    && List.of("any", daemon.toString()).contains(promise.daemon)) {
+                throw new ConfigException(refusal);
+            }
+        });
+        logIneffective(values);
+    }
+
+    /** Logs the names of the options that have no effect. */
+    public static void logIneffective(Map<String, String> values) {
+        Set<String> idle = new TreeSet<>();
+        values.forEach((name, value) -> {
+            if (hasNoEffect(name) || refusal(name, value) != null) {
+                idle.add(name);
+            }
+        });
+        if (!idle.isEmpty()) {
+            LOG.warn("these options have no effect on Spirula's programs: {}", String.join(", ", idle));
+        }
+    }
+
+    /** Returns whether an option has no effect, whatever its value. */
+    public static boolean hasNoEffect(String name) {
+        Option option = OptionTable.find(name);
+        return option == null ? !ConfLinter.UNLISTED.contains(name) : option.effect() == Option.Effect.TUNING;
+    }
+}

@@ -1,0 +1,197 @@
+package io.spirula.common.encoding;
+
+import java.lang.ref.Cleaner;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A reference-counted off-heap buffer from a pool, which moves large data from a socket or a disk to other sockets and
+ * disks without a copy. Its {@link Bytes} and their slices are used like any others: every access except to their size,
+ * their checksums and a {@link #view} copies the buffer to the heap once.
+ *
+ * <p>The buffer returns to its pool when the last reference is {@linkplain #release released}, when it has been copied
+ * and is not retained, or when it is garbage collected. So a missing release costs only speed. Messengers and stores
+ * retain the bytes while they send or write them. A caller that still needs the bytes afterwards must
+ * {@linkplain #retain retain} them first; otherwise an access throws IllegalStateException.
+ */
+public final class PooledBuffer extends IndirectBytes {
+    /** The usual stripe unit of erasure-coded pools in bytes. */
+    private static final int PAGE = 4096;
+
+    private static final Cleaner CLEANER = Cleaner.create();
+
+    private final Cleaner.Cleanable giveBack;
+    private @Nullable ByteBuffer buffer;
+    private byte @Nullable [] copy;
+    private int users;
+
+    /** The CRC32C of the first {@link #summedPages} pages, with seed -1; null until it is first needed. */
+    private int @Nullable [] pageSums;
+
+    private int summedPages;
+
+    private PooledBuffer(ByteBuffer buffer, Runnable giveBack) {
+        this.buffer = buffer;
+        this.giveBack = CLEANER.register(this, giveBack);
+    }
+
+    /**
+     * Wraps the remaining bytes of a buffer outside the heap.
+     *
+     * @param sums as for {@link Bytes#wrap(byte[], int[])}; null if they are not known
+     * @param giveBack runs once, on any thread, when the buffer is no longer used
+     */
+    public static Bytes wrap(ByteBuffer buffer, int @Nullable [] sums, Runnable giveBack) {
+        return new Bytes(new PooledBuffer(buffer.slice(), giveBack), 0, buffer.remaining(), sums);
+    }
+
+    /**
+     * Increments the reference count of the pooled buffers that back {@code bytes}, if any, until {@link #release} is
+     * called.
+     */
+    public static void retain(Bytes bytes) {
+        IndirectBytes indirect = bytes.indirect();
+        if (indirect != null) {
+            indirect.addUsers(1);
+        }
+    }
+
+    /** Decrements the reference count that {@link #retain} incremented. A buffer returns to its pool at zero. */
+    public static void release(Bytes bytes) {
+        IndirectBytes indirect = bytes.indirect();
+        if (indirect != null) {
+            indirect.addUsers(-1);
+        }
+    }
+
+    /**
+     * Copies pooled or scattered bytes to the heap, so that they stay valid without being retained. Returns
+     * {@code bytes}.
+     */
+    public static Bytes keep(Bytes bytes) {
+        IndirectBytes indirect = bytes.indirect();
+        if (indirect != null) {
+            indirect.toArray();
+        }
+        return bytes;
+    }
+
+    /**
+     * Returns a ByteBuffer over {@code bytes}, which the caller must not modify. It is valid while the bytes are
+     * retained, and otherwise until they are next accessed.
+     */
+    public static ByteBuffer view(Bytes bytes) {
+        ByteBuffer lent = adjacent(List.of(bytes));
+        return lent != null
+                ? lent
+                : ByteBuffer.wrap(bytes.backingArray(), bytes.backingOffset(), bytes.size())
+                        .slice();
+    }
+
+    /** Returns whether two sequences are the same bytes in memory, and not only equal ones. Copies neither. */
+    public static boolean areSame(Bytes one, Bytes other) {
+        return one.size() == other.size()
+                && one.backingOffset() == other.backingOffset()
+                && one.indirect() == other.indirect()
+                && (one.indirect() != null || one.backingArray() == other.backingArray());
+    }
+
+    /** Returns one {@link #view} of all parts, or null unless they are contiguous in one pooled buffer. */
+    public static @Nullable ByteBuffer adjacent(List<Bytes> parts) {
+        if (!(parts.get(0).indirect() instanceof PooledBuffer lent)) {
+            return null;
+        }
+        int start = parts.get(0).backingOffset();
+        int end = start;
+        for (Bytes part : parts) {
+            if (part.indirect() != lent || part.backingOffset() != end) {
+                return null;
+            }
+            end += part.size();
+        }
+        return lent.slice(start, end - start);
+    }
+
+    /**
+     * Computes the checksums of the first {@code length} bytes, which have been written into their {@link #view} and do
+     * not change any more. That is three times as fast while they are still in the CPU cache.
+     */
+    public static void filled(Bytes bytes, int length) {
+        if (bytes.indirect() instanceof PooledBuffer lent) {
+            lent.pageSums(bytes.backingOffset() + length);
+        }
+    }
+
+    /**
+     * Returns the CRC32C of a range from seed -1. The checksums of whole pages are cached, so data that is checked when
+     * it arrives is not read again when its pages are sent in another order.
+     *
+     * @param view a view of {@code bytes}, whose position and limit may be changed
+     */
+    static int crc32c(Bytes bytes, ByteBuffer view, int from, int length) {
+        int at = bytes.backingOffset() + from;
+        int[] pages = bytes.indirect() instanceof PooledBuffer lent && (at | length) % PAGE == 0
+                ? lent.pageSums(at + length)
+                : null;
+        if (pages == null) {
+            return crc32c(view, from, length);
+        }
+        int crc = -1;
+        for (int page = at / PAGE; page < (at + length) / PAGE; page++) {
+            crc = Crc32c.zeros(crc ^ -1, PAGE) ^ pages[page];
+        }
+        return crc;
+    }
+
+    private static int crc32c(ByteBuffer view, int from, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(view.limit(from + length).position(from));
+        return ~(int) crc.getValue();
+    }
+
+    /**
+     * Returns the CRC32Cs of at least the pages in the first {@code length} bytes, or null if the buffer was released
+     * before they were computed.
+     */
+    private synchronized int @Nullable [] pageSums(int length) {
+        if (summedPages < length / PAGE && buffer != null) {
+            ByteBuffer view = buffer.duplicate();
+            int[] sums = pageSums != null ? pageSums : new int[view.remaining() / PAGE];
+            for (; summedPages < length / PAGE; summedPages++) {
+                sums[summedPages] = crc32c(view, summedPages * PAGE, PAGE);
+            }
+            pageSums = sums;
+        }
+        return summedPages < length / PAGE ? null : pageSums;
+    }
+
+    private synchronized @Nullable ByteBuffer slice(int from, int length) {
+        return buffer == null || copy != null ? null : buffer.slice(from, length);
+    }
+
+    @Override
+    synchronized byte[] toArray() {
+        byte[] all = copy;
+        if (all == null) {
+            if (buffer == null) {
+                throw new IllegalStateException("a pooled buffer is used after its last release");
+            }
+            all = new byte[buffer.remaining()];
+            buffer.get(0, all);
+            copy = all;
+            addUsers(0);
+        }
+        return all;
+    }
+
+    @Override
+    synchronized void addUsers(int count) {
+        users += count;
+        if (users == 0) {
+            buffer = null;
+            giveBack.clean();
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.spirula.common.msgr;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Throttles one client connection by its memory use: its requests in flight, and the replies that it has not read yet.
+ * If it uses more than its share, an eighth of the memory that is free for all clients, its requests are not read until
+ * it uses less. So slow readers leave memory to the other clients: the more there are, the smaller the share.
+ */
+final class ClientMemoryThrottle {
+    private static final int SHARES = 8;
+
+    final EntityThrottle key;
+    private long heldBytes;
+    private long unreadBytes;
+    /** The bytes of unread replies that have already been written to the link's send buffer. */
+    private long bytesInLink;
+
+    private @Nullable ProtocolV2 heldBack;
+
+    ClientMemoryThrottle(EntityThrottle key) {
+        this.key = key;
+        key.sessions++;
+    }
+
+    void hold(int bytes) {
+        heldBytes += bytes;
+        key.held(bytes);
+    }
+
+    void release(int bytes) {
+        heldBytes -= bytes;
+        key.held(-bytes);
+        resume();
+    }
+
+    long unreadBytes() {
+        return unreadBytes;
+    }
+
+    /** Adds a queued reply to the client's unread bytes. */
+    void add(int bytes) {
+        unreadBytes += bytes;
+        key.unread(bytes);
+    }
+
+    /**
+     * Records that a queued reply was written to the link's send buffer.
+     *
+     * @param taken whether the peer reads fast enough, so that all bytes in the link count as read
+     */
+    void written(int bytes, boolean taken) {
+        bytesInLink += bytes;
+        if (taken) {
+            read(bytesInLink);
+        }
+    }
+
+    private void read(long bytes) {
+        bytesInLink -= bytes;
+        unreadBytes -= bytes;
+        key.unread(-bytes);
+        resume();
+    }
+
+    /** Clears the client's unread bytes when the session ends. */
+    void clear() {
+        key.sessions--;
+        heldBack = null;
+        bytesInLink = unreadBytes;
+        read(unreadBytes);
+    }
+
+    /**
+     * Returns whether the client is throttled. If so, reading from {@code link} resumes when the client uses less
+     * memory.
+     */
+    boolean holdsBack(ProtocolV2 link) {
+        if (!hasUsedShare()) {
+            return false;
+        }
+        heldBack = link;
+
+        return true;
+    }
+
+    /**
+     * Returns whether the client has used up its share of the messenger's memory. A client that uses no memory may
+     * always send a request.
+     */
+    private boolean hasUsedShare() {
+        long used = heldBytes + unreadBytes;
+        return used > 0 && used >= key.all.freeBytes() / SHARES && !key.isWithinGuarantee();
+    }
+
+    private void resume() {
+        ProtocolV2 link = heldBack;
+        if (link != null && !hasUsedShare()) {
+            heldBack = null;
+            key.all.reactor.execute(link::resume);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.spirula.common.pg;
+
+import io.spirula.common.encoding.Codec;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import java.time.Instant;
+
+/**
+ * The parts of a placement group's last statistics report that the next report depends on. PG infos and replicated
+ * writes contain them, so that a new primary knows since when the PG has been in each state. Ceph: these members of
+ * pg_stat_t, and pg_fast_info_t.
+ *
+ * @param sequence the number of reports so far
+ * @param epoch the map's epoch at the time of the report
+ * @param state the placement group's state, bits of {@link PgState}
+ */
+public record LastPgStatsReport(long sequence, int epoch, long state, PgStats.StateTimestamps stamps) {
+    public static final Codec<LastPgStatsReport> CODEC = Codec.of(LastPgStatsReport::encode, LastPgStatsReport::decode);
+
+    private static final long PEERED = PgState.ACTIVE | PgState.PEERED;
+
+    public static LastPgStatsReport of(PgStats stats) {
+        return new LastPgStatsReport(stats.reportedSequence(), stats.reportedEpoch(), stats.state(), stats.stamps());
+    }
+
+    public PgStats into(PgStats stats) {
+        PgStats.Builder b = stats.new Builder();
+        b.reportedSequence = sequence;
+        b.reportedEpoch = epoch;
+        b.state = state;
+        b.stamps = stamps;
+        return b.build();
+    }
+
+    public boolean isNewerThan(LastPgStatsReport other) {
+        int byEpoch = Integer.compareUnsigned(epoch, other.epoch);
+        return byEpoch > 0 || byEpoch == 0 && sequence > other.sequence;
+    }
+
+    /**
+     * Returns the report that follows this one, for the PG state {@code now}. If the PG has just ceased to be active,
+     * it counts as active until now. Ceph: PeeringState::prepare_stats_for_publish.
+     */
+    public LastPgStatsReport next(int nowEpoch, long now, Instant at) {
+        boolean active = is(now, PgState.ACTIVE);
+        boolean peered = is(now, PEERED);
+        boolean wasActive = is(state, PgState.ACTIVE);
+        PgStats.StateTimestamps next = new PgStats.StateTimestamps(
+                at,
+                now == state ? stamps.change() : at,
+                active || wasActive ? at : stamps.active(),
+                peered ? at : stamps.peered(),
+                is(now, PgState.CLEAN) ? at : stamps.clean(),
+                at,
+                is(now, PgState.DEGRADED) ? stamps.undegraded() : at,
+                is(now, PgState.UNDERSIZED) ? stamps.fullsized() : at,
+                active && !wasActive ? at : stamps.becameActive(),
+                peered && !is(state, PEERED) ? at : stamps.becamePeered());
+        return new LastPgStatsReport(sequence + 1, nowEpoch, now, next);
+    }
+
+    private static boolean is(long state, long any) {
+        return (state & any) != 0;
+    }
+
+    private void encode(Encoder out) {
+        out.u64(sequence).u32(epoch).u64(state);
+        out.time(stamps.fresh()).time(stamps.change()).time(stamps.active()).time(stamps.peered());
+        out.time(stamps.clean())
+                .time(stamps.unstale())
+                .time(stamps.undegraded())
+                .time(stamps.fullsized());
+        out.time(stamps.becameActive()).time(stamps.becamePeered());
+    }
+
+    private static LastPgStatsReport decode(Decoder in) {
+        return new LastPgStatsReport(
+                in.u64(),
+                in.i32(),
+                in.u64(),
+                new PgStats.StateTimestamps(
+                        in.time(), in.time(), in.time(), in.time(), in.time(), in.time(), in.time(), in.time(),
+                        in.time(), in.time()));
+    }
+}

@@ -1,0 +1,10 @@
+package io.spirula.common.command;
+
+import java.util.function.Consumer;
+
+/** Runs a command that may reply after its handler has returned. */
+@FunctionalInterface
+public interface AsyncCommandHandler {
+    /** Runs a command, and passes its outcome to {@code done} exactly once, before or after this method returns. */
+    void handle(CommandCall call, Consumer<Outcome> done);
+}

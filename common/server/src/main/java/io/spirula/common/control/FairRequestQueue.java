@@ -1,0 +1,298 @@
+package io.spirula.common.control;
+
+import io.spirula.common.auth.caps.MonCaps;
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.message.Message;
+import io.spirula.common.message.Payload;
+import io.spirula.common.msgr.Connection;
+import io.spirula.common.msgr.registry.DaemonMessages;
+import io.spirula.common.types.EntityName;
+import io.spirula.common.types.EntityType;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Shares a daemon's reactor time and memory fairly between client entities (cephx keys), however many connections each
+ * has. Daemons and clients that may manage keys are not limited.
+ *
+ * <p>Each request's processing time is added to its entity's debt, which decreases in real time, as in a leaky bucket.
+ * While the debt exceeds {@link #BURST}, or too many of its requests are in flight, the entity's requests are queued in
+ * arrival order. They are queued encoded, so that their size is known. They count against the messenger's throttle,
+ * which stops reading from the client.
+ */
+public final class FairRequestQueue {
+    private static final Logger LOG = LoggerFactory.getLogger(FairRequestQueue.class);
+    private static final long BURST = Duration.ofSeconds(5).toNanos();
+    private static final long CHARGE_MAX = Duration.ofSeconds(10).toNanos();
+
+    /**
+     * The factor by which processing time is charged to a client entity. At 4, one entity gets at most a quarter of the
+     * reactor's time.
+     */
+    private static final int PRICE = 4;
+
+    /**
+     * The nanoseconds charged to a client for receiving a request and sending its reply, which the handler's measured
+     * time does not include.
+     */
+    private static final long REQUEST_CHARGE = Duration.ofMillis(1).toNanos() / 2;
+
+    private static final long RECORD_CHARGE = Duration.ofMillis(10).toNanos();
+    private static final long COMMIT_CHARGE = Duration.ofMillis(50).toNanos();
+    private static final long SUBSCRIBER_CHARGE = Duration.ofMillis(1).toNanos() / 20;
+    private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
+    /** The fixed overhead in bytes that is added to each request's message size for the memory limits. */
+    private static final int OVERHEAD_BYTES = 4 << 10;
+
+    private static final long WAITING_BYTES_MAX = 32 << 20;
+    private static final long IN_FLIGHT_BYTES_MAX = 32 * OVERHEAD_BYTES;
+
+    /**
+     * The time after which an unanswered request no longer counts as in flight, so that it stops blocking the client's
+     * other requests.
+     */
+    private static final Duration IN_FLIGHT_MAX = Duration.ofSeconds(10);
+
+    /**
+     * The time for which an overdue request still counts against its client's memory limit. By then the monitor has
+     * dropped the request.
+     */
+    private static final Duration OVERDUE_MAX = Duration.ofMinutes(10);
+
+    /** Handles a client's request when it leaves the queue. */
+    @FunctionalInterface
+    public interface Handler {
+        /**
+         * Processes a dequeued request.
+         *
+         * @param done must be called when the request has been answered or dropped
+         */
+        void handle(Message message, Runnable done);
+    }
+
+    private record QueuedRequest(Connection connection, int heldBytes, Payload payload, Handler handler) {}
+
+    private final Reactor reactor;
+    private final IntSupplier sessions;
+    private final LongSupplier lastCommitted;
+    private final Map<EntityName, ClientQueue> shares = new TreeMap<>();
+    private boolean measuring;
+
+    /**
+     * Creates an empty queue for the requests that run on a daemon's reactor.
+     *
+     * @param sessions returns the number of sessions, each of which may receive the maps of a commit
+     * @param lastCommitted returns the version of the last commit
+     */
+    public FairRequestQueue(Reactor reactor, IntSupplier sessions, LongSupplier lastCommitted) {
+        this.reactor = reactor;
+        this.sessions = sessions;
+        this.lastCommitted = lastCommitted;
+    }
+
+    private long now() {
+        return reactor.clock().nanoTime();
+    }
+
+    /**
+     * Runs a client's request now, or queues it if the client entity {@code key} is over its limits. Returns false and
+     * drops the request if the entity has too many bytes queued.
+     */
+    public boolean submit(EntityName key, MonCaps caps, Connection connection, Message message, Handler handler) {
+        if (key.type() != EntityType.CLIENT || caps.managesKeys()) {
+            handler.handle(message, () -> {});
+            return true;
+        }
+        return shares.computeIfAbsent(key, ClientQueue::new).submit(connection, message, handler);
+    }
+
+    /** Runs work for a request, and charges the elapsed time to the rate limit of the client entity {@code key}. */
+    public void runFor(EntityName key, Runnable work) {
+        if (measuring) {
+            work.run();
+            return;
+        }
+        long start = now();
+        measuring = true;
+        try {
+            work.run();
+        } finally {
+            measuring = false;
+        }
+        chargeTime(key, now() - start);
+    }
+
+    /** Charges work that ran elsewhere, such as in the manager, to the rate limit of the client entity {@code key}. */
+    public void chargeTime(EntityName key, long nanos) {
+        charge(key, PRICE * nanos);
+    }
+
+    /**
+     * Charges records that all monitors must store, such as cluster log entries, to the rate limit of the client entity
+     * {@code key}.
+     */
+    public void chargeRecords(EntityName key, int count) {
+        charge(key, count * RECORD_CHARGE);
+    }
+
+    /**
+     * Charges the next Paxos commit to the rate limit of the client entity {@code key}, at most once per commit. The
+     * cost grows with the number of sessions, which may all receive the new maps.
+     */
+    public void chargeCommit(EntityName key) {
+        ClientQueue share = shares.get(key);
+        if (share != null && share.chargedVersion != lastCommitted.getAsLong()) {
+            share.chargedVersion = lastCommitted.getAsLong();
+            charge(key, Math.min(SECOND, COMMIT_CHARGE + sessions.getAsInt() * SUBSCRIBER_CHARGE));
+        }
+    }
+
+    private void charge(EntityName key, long nanos) {
+        ClientQueue share = shares.get(key);
+        if (share != null) {
+            share.paidAtNanos = now() + share.debt() + Math.min(nanos, CHARGE_MAX);
+        }
+    }
+
+    /** Drops the queued requests of closed connections, and removes the state of idle client entities. */
+    public void tick() {
+        shares.values().forEach(ClientQueue::dropClosed);
+        shares.values()
+                .removeIf(share ->
+                        share.waiting.isEmpty() && share.inFlightBytes + share.overdueBytes == 0 && share.debt() == 0);
+    }
+
+    /** The request queue and the rate limit state of one client entity. */
+    private final class ClientQueue {
+        private final EntityName key;
+        private final ArrayDeque<QueuedRequest> waiting = new ArrayDeque<>();
+        private long waitingBytes;
+        private long inFlightBytes;
+        private long overdueBytes;
+        private long paidAtNanos = now();
+        private long chargedVersion = -1;
+        private boolean scheduled;
+
+        ClientQueue(EntityName key) {
+            this.key = key;
+        }
+
+        long debt() {
+            return Math.max(0, paidAtNanos - now());
+        }
+
+        private boolean mayStart() {
+            return debt() <= BURST && inFlightBytes < IN_FLIGHT_BYTES_MAX;
+        }
+
+        boolean submit(Connection connection, Message message, Handler handler) {
+            Payload payload;
+            try {
+                payload = message.type().encode(message);
+            } catch (RuntimeException e) {
+                // A decoder may accept values that its encoder refuses. That must not end the daemon.
+                LOG.debug("dropped a request of {} that cannot be encoded", key, e);
+                return false;
+            }
+            if (waitingBytes + overdueBytes + bytes(payload) > WAITING_BYTES_MAX) {
+                return false;
+            }
+            if (waiting.isEmpty() && mayStart()) {
+                start(bytes(payload), () -> message, handler);
+            } else {
+                waitingBytes += bytes(payload);
+                waiting.add(new QueuedRequest(connection, connection.hold(OVERHEAD_BYTES), payload, handler));
+                schedule();
+            }
+            return true;
+        }
+
+        private static long bytes(Payload payload) {
+            return (long) payload.size() + OVERHEAD_BYTES;
+        }
+
+        private void start(long bytes, Supplier<Message> message, Handler handler) {
+            inFlightBytes += bytes;
+            charge(key, REQUEST_CHARGE);
+            InFlightRequest request = new InFlightRequest(bytes);
+            runFor(key, () -> handler.handle(message.get(), request::end));
+        }
+
+        /** A request that has no answer yet. */
+        private final class InFlightRequest {
+            private long bytes;
+            private boolean isOverdue;
+            private Reactor.Timer deadline;
+
+            InFlightRequest(long bytes) {
+                this.bytes = bytes;
+                deadline = reactor.schedule(IN_FLIGHT_MAX, this::becomeOverdue);
+            }
+
+            private void becomeOverdue() {
+                isOverdue = true;
+                inFlightBytes -= bytes;
+                overdueBytes += bytes;
+                deadline = reactor.schedule(OVERDUE_MAX, this::end);
+                schedule();
+            }
+
+            void end() {
+                deadline.cancel();
+                if (isOverdue) {
+                    overdueBytes -= bytes;
+                } else {
+                    inFlightBytes -= bytes;
+                }
+                bytes = 0;
+                schedule();
+            }
+        }
+
+        /**
+         * Schedules the next queued request for when the client's rate limit allows it. Each request runs in its own
+         * reactor task, so that other clients' requests are interleaved.
+         */
+        private void schedule() {
+            if (!scheduled && !waiting.isEmpty() && inFlightBytes < IN_FLIGHT_BYTES_MAX) {
+                scheduled = true;
+                reactor.schedule(Duration.ofNanos(Math.max(0, debt() - BURST)), this::startNext);
+            }
+        }
+
+        private void startNext() {
+            scheduled = false;
+            if (!waiting.isEmpty() && mayStart()) {
+                QueuedRequest next = waiting.remove();
+                release(next);
+                try {
+                    if (!next.connection.isClosed()) {
+                        start(bytes(next.payload), () -> DaemonMessages.REGISTRY.decode(next.payload), next.handler);
+                    }
+                } catch (MalformedInput e) {
+                    LOG.debug("dropped a malformed request of {}: {}", key, e.getMessage());
+                }
+            }
+            schedule();
+        }
+
+        void dropClosed() {
+            waiting.stream().filter(w -> w.connection.isClosed()).forEach(this::release);
+            waiting.removeIf(w -> w.connection.isClosed());
+        }
+
+        private void release(QueuedRequest w) {
+            waitingBytes -= bytes(w.payload);
+            w.connection.release(w.heldBytes);
+        }
+    }
+}

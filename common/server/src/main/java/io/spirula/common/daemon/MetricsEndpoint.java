@@ -1,0 +1,149 @@
+package io.spirula.common.daemon;
+
+import static io.spirula.common.config.GlobalConf.EXPORTER_ADDR;
+import static io.spirula.common.config.GlobalConf.EXPORTER_HTTP_PORT;
+
+import io.spirula.common.admin.http.BlockingReactorCall;
+import io.spirula.common.admin.http.HttpServer;
+import io.spirula.common.admin.http.HttpServerRequest;
+import io.spirula.common.admin.http.HttpServerResponse;
+import io.spirula.common.config.Config;
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.metrics.PerfCounters;
+import io.spirula.common.metrics.PerfRegistry;
+import io.spirula.common.metrics.text.Labels;
+import io.spirula.common.metrics.text.PrometheusTextWriter;
+import io.spirula.common.msgr.PortRange;
+import io.spirula.common.types.EntityAddr;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A daemon's Prometheus endpoint, {@code /metrics}. It listens before the daemon starts, so that the daemon can report
+ * its address when it joins the cluster.
+ */
+public final class MetricsEndpoint implements AutoCloseable {
+    /** The time that a scrape waits for the daemon's reactor. Prometheus's own timeout is 10 s. */
+    public static final Duration SCRAPE_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Logger LOG = LoggerFactory.getLogger(MetricsEndpoint.class);
+
+    /** Collects a daemon's metrics for one scrape. Called on the thread of the HTTP request. */
+    public interface Source {
+        PrometheusTextWriter read() throws TimeoutException;
+    }
+
+    private final String host;
+    private final @Nullable HttpServer server;
+    private volatile @Nullable Source source;
+
+    /**
+     * Starts the metrics endpoint on {@code exporter_addr} and {@code exporter_http_port}.
+     *
+     * @param host the address for clients, which applies if the configuration names none
+     * @throws ConfigException if the configured port is not available
+     */
+    public MetricsEndpoint(Config config, String host) {
+        this.host = host;
+        server = open(config);
+    }
+
+    private @Nullable HttpServer open(Config config) {
+        String address = config.ifSet(EXPORTER_ADDR).orElse(host);
+        long port = config.get(EXPORTER_HTTP_PORT);
+        if (port < 0) {
+            return null;
+        }
+        if (port > 0) {
+            try {
+                return listen(address, (int) port);
+            } catch (IOException | IllegalArgumentException e) {
+                throw new ConfigException(
+                        "cannot serve metrics on " + address + " port " + port + ": " + e.getMessage()
+                                + ": choose another exporter_http_port, or -1 for none",
+                        e);
+            }
+        }
+        // Messengers take the first free port of the range, so this endpoint takes the last one.
+        PortRange ports = BindAddressPicker.ports(config);
+        String why = "";
+        for (int free = ports.last(); free >= ports.first(); free--) {
+            try {
+                return listen(address, free);
+            } catch (IOException e) {
+                why = String.valueOf(e.getMessage());
+            }
+        }
+        LOG.warn("cannot serve metrics: no port of {} is free on {}: {}", ports, address, why);
+        return null;
+    }
+
+    private HttpServer listen(String address, int port) throws IOException {
+        InetAddress at = InetAddress.getByName(address.replaceAll("[\\[\\]]", ""));
+        return HttpServer.listen(new InetSocketAddress(at, port), null, this::answer);
+    }
+
+    /** Returns the metrics endpoint's host and port, or an empty string if it is not listening. */
+    public String address() {
+        if (server == null) {
+            return "";
+        }
+        InetSocketAddress at = server.address();
+        String reachable =
+                at.getAddress().isAnyLocalAddress() ? host : at.getAddress().getHostAddress();
+        return EntityAddr.msgr2(reachable, at.getPort(), 0).hostPort();
+    }
+
+    /** Returns a source that reads a daemon's performance counters in one short task of its reactor. */
+    public static Source counters(Reactor reactor, PerfRegistry counters, Labels labels) {
+        return () -> new PrometheusTextWriter()
+                .counters(
+                        BlockingReactorCall.get(reactor, () -> counters.read(PerfCounters.SHOWN), SCRAPE_TIMEOUT),
+                        labels);
+    }
+
+    /** Sets the source of the metrics. Until then, scrapes get status 503. */
+    public void setSource(Source metrics) {
+        source = metrics;
+    }
+
+    private HttpServerResponse answer(HttpServerRequest request) {
+        return request.path().equals("/metrics")
+                ? answer(request, source)
+                : HttpServerResponse.of(404, "text/plain", "there is only /metrics here\n");
+    }
+
+    /**
+     * Answers an HTTP request for metrics. Returns status 503 if {@code source} is null, which means that the daemon is
+     * still starting.
+     */
+    public static HttpServerResponse answer(HttpServerRequest request, @Nullable Source source) {
+        if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
+            return HttpServerResponse.of(405, "text/plain", "metrics can only be read\n")
+                    .with("Allow", "GET, HEAD");
+        }
+        if (source == null) {
+            return HttpServerResponse.of(503, "text/plain", "the daemon is starting\n");
+        }
+        try {
+            return HttpServerResponse.of(
+                    200, PrometheusTextWriter.CONTENT_TYPE, source.read().toString());
+        } catch (TimeoutException e) {
+            return HttpServerResponse.of(503, "text/plain", "the daemon is too busy\n");
+        }
+    }
+
+    @Override
+    public void close() {
+        if (server != null) {
+            server.close();
+        }
+    }
+}

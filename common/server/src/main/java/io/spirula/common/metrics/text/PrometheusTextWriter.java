@@ -1,0 +1,113 @@
+package io.spirula.common.metrics.text;
+
+import io.spirula.common.metrics.LatencyCounter;
+import io.spirula.common.metrics.PerfCounterSample;
+import java.math.BigDecimal;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * Writes metrics in Prometheus's text format. A {@linkplain #family family} of metrics begins with its description, and
+ * its samples follow.
+ */
+public final class PrometheusTextWriter {
+    public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+    /** The entry of a daemon's metadata with the address of its metrics endpoint, such as {@code 10.0.0.1:7300}. */
+    public static final String ENDPOINT_ADDRESS = "metrics_addr";
+
+    private static final double NANOS = 1e9;
+
+    /** The upper bounds of the latency histogram's buckets in seconds, such as {@code 0.0025}. */
+    private static final List<String> BOUNDS = LatencyCounter.BOUNDS.stream()
+            .map(nanos -> BigDecimal.valueOf(nanos, 9).stripTrailingZeros().toPlainString())
+            .toList();
+
+    private final StringBuilder out = new StringBuilder();
+    private final Set<String> families = new HashSet<>();
+    private String family = "";
+
+    /**
+     * Begins a family of metrics.
+     *
+     * @throws IllegalStateException if it was written before
+     */
+    public PrometheusTextWriter family(String name, MetricType type, String help) {
+        if (!families.add(name)) {
+            throw new IllegalStateException("a second family " + name);
+        }
+        family = name;
+        out.append("# HELP ").append(name).append(' ');
+        out.append(help.replace("\\", "\\\\").replace("\n", "\\n"));
+        out.append("\n# TYPE ").append(name).append(' ');
+        out.append(type.name().toLowerCase(Locale.ROOT)).append('\n');
+        return this;
+    }
+
+    /** Adds a sample to the current family. */
+    public PrometheusTextWriter sample(Labels labels, long value) {
+        return line("", labels, Long.toString(value));
+    }
+
+    /** Adds a sample to the current family. */
+    public PrometheusTextWriter sample(Labels labels, double value) {
+        String text = Double.isInfinite(value) ? value > 0 ? "+Inf" : "-Inf" : Double.toString(value);
+        return line("", labels, text);
+    }
+
+    /** Adds the {@code _sum} and {@code _count} samples to the current metric family, which must be a summary. */
+    public PrometheusTextWriter summary(Labels labels, double sum, long count) {
+        return line("_sum", labels, Double.toString(sum)).line("_count", labels, Long.toString(count));
+    }
+
+    private PrometheusTextWriter line(String suffix, Labels labels, String value) {
+        out.append(family).append(suffix);
+        if (!labels.text().isEmpty()) {
+            out.append('{').append(labels.text()).append('}');
+        }
+        out.append(' ').append(value).append('\n');
+        return this;
+    }
+
+    /**
+     * Adds a daemon's performance counters, each as one family. Times are histograms in seconds.
+     *
+     * @param labels the labels that name the daemon
+     */
+    public PrometheusTextWriter counters(List<PerfCounterSample> readings, Labels labels) {
+        for (PerfCounterSample reading : readings) {
+            String name = "ceph_" + reading.name().replaceAll("[^A-Za-z0-9]+", "_");
+            switch (reading.value()) {
+                case PerfCounterSample.Count c ->
+                    family(name, MetricType.COUNTER, reading.text()).sample(labels, c.value());
+                case PerfCounterSample.Gauge g ->
+                    family(name, MetricType.GAUGE, reading.text()).sample(labels, g.value());
+                case PerfCounterSample.Mean m ->
+                    family(name, MetricType.SUMMARY, reading.text())
+                            .line("_sum", labels, Long.toString(m.sum()))
+                            .line("_count", labels, Long.toString(m.count()));
+                case PerfCounterSample.LatencyHistogram t ->
+                    family(name, MetricType.HISTOGRAM, reading.text()).histogram(t, labels);
+            }
+        }
+        return this;
+    }
+
+    private void histogram(PerfCounterSample.LatencyHistogram times, Labels labels) {
+        long sum = 0;
+        for (int i = 0; i < times.buckets().size(); i++) {
+            sum += times.buckets().get(i);
+            line("_bucket", labels.and("le", BOUNDS.get(i)), Long.toString(sum));
+        }
+        line("_bucket", labels.and("le", "+Inf"), Long.toString(times.count()));
+        line("_sum", labels, Double.toString(times.sum() / NANOS));
+        line("_count", labels, Long.toString(times.count()));
+    }
+
+    @Override
+    public String toString() {
+        return out.toString();
+    }
+}

@@ -1,4 +1,0 @@
-package io.spirula.common.mgrlink;
-
-/** The location of a CephFS subvolume: its directory, and the RADOS pool and namespace of its file data. */
-public record SubvolumePlace(String path, String pool, String namespace) {}

@@ -1,0 +1,116 @@
+package io.spirula.common.store;
+
+import io.spirula.common.encoding.Crc32c;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records the sequence number up to which a database's write-ahead log was durable at its last sync. If the log is
+ * damaged in the middle, the database takes the damage for the end of the log and silently drops the rest. Comparing
+ * with the recorded number reveals the loss of acknowledged writes.
+ *
+ * <p>The file is overwritten after each sync of the log and never synced itself. After a power failure it therefore
+ * cannot contain a number that the log does not reach. After the end of the process alone, it contains the newest
+ * number.
+ */
+public final class WalSyncMarker implements AutoCloseable {
+    private static final String FILE = "synced";
+    private static final int LENGTH = 12;
+
+    private final FileChannel file;
+    private final ByteBuffer record = ByteBuffer.allocate(LENGTH);
+    private @Nullable ByteBuffer mapped;
+    private long noted;
+
+    /**
+     * Maps the first bytes of a file into memory. The provider must unmap them after the {@link WalSyncMarker} is
+     * closed.
+     */
+    public interface Mapper {
+        ByteBuffer map(FileChannel file, int length) throws IOException;
+    }
+
+    private WalSyncMarker(FileChannel file) throws IOException {
+        this.file = file;
+        noted = stored(file);
+    }
+
+    /**
+     * Opens the file in {@code directory} that records the last synced WAL sequence number, and creates it if it is
+     * missing.
+     */
+    public static WalSyncMarker open(Path directory) throws IOException {
+        return new WalSyncMarker(FileChannel.open(
+                directory.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
+    }
+
+    /**
+     * Returns the last synced WAL sequence number that is recorded in {@code directory}, or 0 if there is none. Writes
+     * nothing.
+     */
+    public static long read(Path directory) throws IOException {
+        try (FileChannel file = FileChannel.open(directory.resolve(FILE))) {
+            return stored(file);
+        } catch (NoSuchFileException e) {
+            return 0;
+        }
+    }
+
+    /** Returns the sequence number in the marker file, or 0 if the file is new or damaged. */
+    private static long stored(FileChannel file) throws IOException {
+        ByteBuffer in = ByteBuffer.allocate(LENGTH);
+        while (in.hasRemaining() && file.read(in, in.position()) > 0) {
+            // Read until the buffer is full or the file ends.
+        }
+        boolean sound = !in.hasRemaining() && in.getInt(8) == Crc32c.of(-1, in.array(), 0, 8);
+        return sound ? in.getLong(0) : 0;
+    }
+
+    /** Returns the newest sequence number that the write-ahead log must contain. */
+    public long sequence() {
+        return noted;
+    }
+
+    /**
+     * Records that the write-ahead log is durable up to {@code sequence}. May be called from any thread, but not
+     * concurrently.
+     */
+    public void note(long sequence) throws IOException {
+        if (sequence != noted) {
+            store(sequence);
+        }
+    }
+
+    /** Memory-maps the marker file, so that {@link #note} needs no system call. */
+    public void map(Mapper mapper) throws IOException {
+        store(noted); // The file gets its space here, where a full disk is an ordinary error.
+        mapped = mapper.map(file, LENGTH);
+    }
+
+    private void store(long sequence) throws IOException {
+        record.clear()
+                .putLong(sequence)
+                .putInt(Crc32c.of(-1, record.array(), 0, 8))
+                .flip();
+        if (mapped == null) {
+            file.write(record, 0);
+        } else {
+            try {
+                mapped.put(0, record.array());
+            } catch (InternalError e) { // SIGBUS. A file system that copies on write needs space even for this.
+                throw new IOException("the file '" + FILE + "' cannot be written; its disk may be full or failing", e);
+            }
+        }
+        noted = sequence;
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

@@ -1,0 +1,93 @@
+package io.spirula.erasure;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntBinaryOperator;
+import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A shingled erasure code (SHEC): the coding chunks depend on overlapping ranges of the data chunks. Lost chunks are
+ * restored from fewer chunks than there are data chunks, but not from every set of that size. Source:
+ * ErasureCodeShec.cc.
+ */
+final class ShecCode extends LinearCode {
+    private final GaloisMatrix coding;
+
+    ShecCode(GaloisMatrix coding, ChunkArithmetic arithmetic, IntUnaryOperator chunkSize) {
+        super(coding, arithmetic, chunkSize);
+        this.coding = coding;
+    }
+
+    @Override
+    @Nullable
+    List<Integer> sources(Set<Integer> wanted, Set<Integer> available) {
+        Set<Integer> needed = new TreeSet<>(wanted);
+        for (int chunk : wanted) {
+            if (chunk >= dataChunks() && !available.contains(chunk)) {
+                needed.addAll(shingle(chunk));
+            }
+        }
+        Set<Integer> sources = smallestSources(needed, available);
+        if (sources == null) {
+            return null;
+        }
+        needed.retainAll(available);
+        sources.addAll(needed);
+        return List.copyOf(sources);
+    }
+
+    /**
+     * Searches all subsets of the available coding chunks for the cheapest way to decode. A subset of n coding chunks
+     * can decode n data chunks.
+     *
+     * @return the chunks to read for the set that needs the fewest, or null if no set restores the needed data chunks
+     */
+    private @Nullable Set<Integer> smallestSources(Set<Integer> needed, Set<Integer> available) {
+        Set<Integer> smallest = null;
+        int fewest = Integer.MAX_VALUE;
+        for (long bits = 0; bits < 1L << coding.rows(); bits++) {
+            List<Integer> codes = BitSet.valueOf(new long[] {bits}).stream()
+                    .map(row -> dataChunks() + row)
+                    .boxed()
+                    .toList();
+            if (codes.size() > fewest || !available.containsAll(codes)) {
+                continue;
+            }
+            Set<Integer> sources = new TreeSet<>();
+            codes.forEach(code -> sources.addAll(shingle(code)));
+            Set<Integer> unknown = new TreeSet<>(sources);
+            needed.stream().filter(chunk -> chunk < dataChunks()).forEach(unknown::add);
+            unknown.removeAll(available);
+            sources.removeAll(unknown);
+            sources.addAll(codes);
+            if (codes.size() == unknown.size()
+                    && sources.size() <= dataChunks()
+                    && (smallest == null || sources.size() < smallest.size())
+                    && determines(codes, List.copyOf(unknown))) {
+                smallest = sources;
+                fewest = codes.size();
+            }
+        }
+        return smallest;
+    }
+
+    /** Returns the data chunks on which a coding chunk depends. */
+    private Set<Integer> shingle(int chunk) {
+        Set<Integer> shingle = new TreeSet<>();
+        for (int i = 0; i < dataChunks(); i++) {
+            if (coding.get(chunk - dataChunks(), i) != 0) {
+                shingle.add(i);
+            }
+        }
+        return shingle;
+    }
+
+    private boolean determines(List<Integer> codes, List<Integer> unknown) {
+        IntBinaryOperator factor = (r, c) -> coding.get(codes.get(r) - dataChunks(), unknown.get(c));
+        GaloisMatrix equations = GaloisMatrix.of(coding.field(), codes.size(), codes.size(), factor);
+        return codes.isEmpty() || equations.factorOf(GaloisMatrix.identity(coding.field(), codes.size())) != null;
+    }
+}

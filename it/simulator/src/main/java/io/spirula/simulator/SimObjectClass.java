@@ -1,0 +1,47 @@
+package io.spirula.simulator;
+
+import static io.spirula.osd.cls.ClassMethod.Flag.READ;
+import static io.spirula.osd.cls.ClassMethod.Flag.WRITE;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.osd.cls.ClassContext;
+import io.spirula.osd.cls.ClassMethod;
+import io.spirula.osd.cls.ObjectClass;
+import io.spirula.osd.cls.ObjectClassRegistry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.Set;
+
+/**
+ * The object class {@code sim}, which only simulated OSDs have. Its method writes before it reads, unlike those of the
+ * shipped classes. So it shows if a method that waits for the disk and runs again keeps the effects of its first run.
+ */
+final class SimObjectClass implements ObjectClass {
+    /** Returns the object class {@code sim} together with all object classes on the class path. */
+    static ObjectClassRegistry withInstalled() {
+        List<ObjectClass> all = new ArrayList<>(List.of(new SimObjectClass()));
+        ServiceLoader.load(ObjectClass.class).forEach(all::add);
+        return ObjectClassRegistry.of(all);
+    }
+
+    @Override
+    public String name() {
+        return "sim";
+    }
+
+    @Override
+    public List<ClassMethod> methods() {
+        return List.of(new ClassMethod("quote", Set.of(READ, WRITE), SimObjectClass::quote));
+    }
+
+    /** Appends the name of an xattr to the object's data, and then the xattr's value if it exists. */
+    private static ClassMethod.Result quote(ClassContext object, Bytes name) {
+        object.write(object.size(), name);
+        Bytes value = object.attribute(name);
+        if (value != null) {
+            object.write(object.size(), value);
+        }
+        return ClassMethod.Result.OK;
+    }
+}

@@ -1,0 +1,95 @@
+package io.spirula.simulator.nemesis;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.types.EVersion;
+import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.pg.PlacementGroup;
+import io.spirula.osd.pglog.EcPartialWrites;
+import io.spirula.osd.pglog.EcRollbackRecords;
+import io.spirula.osd.pglog.PgLog;
+import io.spirula.osd.pglog.PgMeta;
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.memory.MemoryStore;
+import io.spirula.simulator.SimOsd;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores an OSD's disk to an earlier state, as from a backup or a snapshot. Ceph then treats the PG logs of the other
+ * replicas as authoritative, so the fault is injected only while those are complete.
+ *
+ * @param ofSettledWrites whether the fault waits until, in each erasure-coded PG, the first write that the disk loses
+ *     has settled (can no longer be rolled back). Then no acknowledged write may be lost, whichever OSDs are down.
+ */
+record DiskRollbackFault(boolean ofSettledWrites) implements Nemesis.Fault {
+    private static final Duration AGAIN = Duration.ofMillis(200);
+    private static final int ATTEMPTS = 50;
+    /** The time within which an erasure-coded write settles, that is, can no longer be rolled back. */
+    private static final Duration SETTLING = Duration.ofSeconds(3);
+
+    @Override
+    public void inject(FaultContext context, RandomGenerator random) {
+        SimOsd osd = context.anyOsd(random);
+        MemoryStore.Disk disk = osd.contents();
+        MemoryStore.DiskImage backup = disk.image();
+        Map<ShardPgId, EVersion> heads = new TreeMap<>();
+        osd.pgs().forEach(pg -> heads.put(pg.id(), pg.members().log().head()));
+        Duration age = FaultContext.randomDuration(random, 20);
+        Duration away = FaultContext.randomDuration(random, 20);
+        if (ofSettledWrites) {
+            context.startBursts();
+            context.postponeHealing(age.plus(SETTLING));
+        }
+        attempt(context, age, ofSettledWrites ? ATTEMPTS : 1, () -> {
+            if (!context.cluster().isClean() || ofSettledWrites && !hasSettled(context, osd, heads)) {
+                return false; // another replica may lack the writes that this one would lose
+            }
+            context.note("osd." + osd.id() + " is rolled back by at least " + age);
+            osd.crash();
+            disk.restore(backup);
+            osd.contentsChanged();
+            context.damage(away, osd::restart);
+            if (ofSettledWrites && random.nextBoolean()) {
+                // Otherwise the PGs are likely to become active without the OSD, and then they ignore its log.
+                for (SimOsd other : context.osds()) {
+                    context.crashFor(other, FaultContext.randomDuration(random, 10));
+                }
+            }
+            return true;
+        });
+    }
+
+    private static void attempt(FaultContext context, Duration after, int left, BooleanSupplier injection) {
+        context.damage(after, () -> {
+            if (!injection.getAsBoolean() && left > 1) {
+                attempt(context, AGAIN, left - 1, injection);
+            }
+        });
+    }
+
+    private static boolean hasSettled(FaultContext context, SimOsd osd, Map<ShardPgId, EVersion> heads) {
+        return osd.isUp() && osd.pgs().stream().allMatch(pg -> hasSettled(context, pg, heads.get(pg.id())));
+    }
+
+    /** @param then the head of the PG log when the backup was made, or null if the OSD did not have the PG */
+    private static boolean hasSettled(FaultContext context, PlacementGroup pg, @Nullable EVersion then) {
+        PgLog log = pg.members().log();
+        EVersion lacked = then == null || then.compareTo(log.tail()) < 0
+                ? EVersion.MAX
+                : EcPartialWrites.firstLacked(log.entries(), then, pg.id().shard());
+        EVersion needed = lacked.equals(EVersion.MAX) ? log.head() : lacked;
+        return pg.members().isReplicated()
+                || pg.map().shards(pg.map().acting()).stream().allMatch(member -> {
+                    ShardPgId id = pg.id().at(member.shard());
+                    Bytes settled = context.osds()
+                            .get(member.osd())
+                            .contents()
+                            .omapValue(CollectionId.of(id), PgMeta.objectOf(id), EcRollbackRecords.SETTLED_KEY);
+                    return needed.compareTo(settled == null ? EVersion.ZERO : EVersion.CODEC.fromBytes(settled)) <= 0;
+                });
+    }
+}

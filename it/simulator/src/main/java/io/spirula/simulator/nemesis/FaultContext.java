@@ -1,0 +1,232 @@
+package io.spirula.simulator.nemesis;
+
+import io.spirula.common.types.PgId;
+import io.spirula.librados.Rados;
+import io.spirula.simulator.MonCommandJson;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.SimHost;
+import io.spirula.simulator.SimOsd;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The context in which faults are injected: the cluster, its clients, and an administrator's connection for commands.
+ * Tracks the active faults, each with the task that heals it.
+ */
+public final class FaultContext {
+    /** A client process that may crash. */
+    public interface CrashableClient {
+        SimHost host();
+
+        /** Starts a burst of operations, so that some are in flight when the next fault is injected. */
+        void startBurst();
+
+        void crash();
+
+        void restart();
+    }
+
+    /**
+     * An active fault with the task that heals it.
+     *
+     * @param number distinguishes two faults with the same task
+     */
+    private record ActiveFault(int number, Runnable healing, boolean damages) {}
+
+    private final SimCluster cluster;
+    private final CompletableFuture<Rados> operator;
+    private final List<? extends CrashableClient> clients;
+    private final Consumer<String> log;
+    private final Set<ActiveFault> activeFaults = new LinkedHashSet<>();
+    private final ArrayDeque<String> commands = new ArrayDeque<>();
+    private final List<BooleanSupplier> cures = new ArrayList<>();
+    private int lastFault;
+    private boolean commanding;
+    private boolean damaged;
+    private long undisturbedUntil;
+
+    /** @param log gets a description of every action on the cluster */
+    public FaultContext(
+            SimCluster cluster,
+            CompletableFuture<Rados> operator,
+            List<? extends CrashableClient> clients,
+            Consumer<String> log) {
+        this.cluster = cluster;
+        this.operator = operator;
+        this.clients = clients;
+        this.log = log;
+    }
+
+    public SimCluster cluster() {
+        return cluster;
+    }
+
+    public List<? extends CrashableClient> clients() {
+        return clients;
+    }
+
+    public void note(String what) {
+        log.accept(what);
+    }
+
+    /** Makes all clients start a burst of operations, so that some are in flight during a fault. */
+    public void startBursts() {
+        clients().forEach(CrashableClient::startBurst);
+    }
+
+    List<SimOsd> osds() {
+        return cluster.osds();
+    }
+
+    SimOsd anyOsd(RandomGenerator random) {
+        return cluster.osds().get(random.nextInt(cluster.osds().size()));
+    }
+
+    CrashableClient anyClient(RandomGenerator random) {
+        return clients.get(random.nextInt(clients.size()));
+    }
+
+    /** Returns any placement group, or null if there is none. */
+    @Nullable
+    PgId anyPg(RandomGenerator random) {
+        var pools = List.copyOf(cluster.osdMap().pools().entrySet());
+        if (pools.isEmpty()) {
+            return null;
+        }
+        var pool = pools.get(random.nextInt(pools.size()));
+        return new PgId(pool.getKey(), random.nextInt(pool.getValue().pgNum()));
+    }
+
+    /** Returns a new list of the hosts of all OSDs and monitors. */
+    List<SimHost> daemonHosts() {
+        List<SimHost> hosts = new ArrayList<>();
+        osds().forEach(osd -> hosts.add(osd.host()));
+        cluster.monitors().forEach(monitor -> hosts.add(monitor.host()));
+        return hosts;
+    }
+
+    void crashFor(SimOsd osd, Duration span) {
+        osd.crash();
+        healAfter(span, osd::restart);
+    }
+
+    /** Returns a random time up to a limit, rarely more than a quarter of it. */
+    static Duration randomDuration(RandomGenerator random, int mostSeconds) {
+        long millis = mostSeconds * 1000L;
+        return Duration.ofMillis(random.nextLong(random.nextInt(4) == 0 ? millis : millis / 4));
+    }
+
+    /** Runs a task after a delay, even if the fault has ended by then. */
+    void later(Duration delay, Runnable task) {
+        cluster.later(delay, task);
+    }
+
+    /** Registers an active fault. The task heals it after {@code lasts}, or earlier if all faults are healed. */
+    void healAfter(Duration lasts, Runnable healing) {
+        healAfter(lasts, new ActiveFault(++lastFault, healing, false));
+    }
+
+    /**
+     * Registers an active fault that damages replicas. They count as damaged until the cluster is clean after the fault
+     * was healed.
+     */
+    void damage(Duration lasts, Runnable healing) {
+        damaged = true;
+        healAfter(lasts, new ActiveFault(++lastFault, healing, true));
+    }
+
+    private void healAfter(Duration lasts, ActiveFault fault) {
+        activeFaults.add(fault);
+        later(lasts, () -> heal(fault));
+    }
+
+    private void heal(ActiveFault fault) {
+        if (activeFaults.remove(fault)) {
+            fault.healing.run();
+        }
+    }
+
+    /**
+     * Postpones the healing of all faults for at least {@code span}, so that the effects of the current fault can show.
+     * Further faults may begin.
+     */
+    void postponeHealing(Duration span) {
+        undisturbedUntil = Math.max(undisturbedUntil, cluster.simulation().nowNanos() + span.toNanos());
+    }
+
+    /** Returns the remaining time for which {@link #postponeHealing} has postponed the healing of all faults. */
+    public Duration timeUntilHealing() {
+        return Duration.ofNanos(
+                Math.max(0, undisturbedUntil - cluster.simulation().nowNanos()));
+    }
+
+    /** Heals all active faults now. */
+    public void healAll() {
+        while (!activeFaults.isEmpty()) {
+            heal(activeFaults.iterator().next());
+        }
+    }
+
+    /** Counts a replica as damaged until {@code cured} holds. The cluster repairs it by itself. */
+    void expectRepair(BooleanSupplier cured) {
+        cures.add(cured);
+    }
+
+    /** Returns whether the cluster has repaired all damaged replicas. */
+    public boolean isRepaired() {
+        cures.removeIf(BooleanSupplier::getAsBoolean);
+        return cures.isEmpty();
+    }
+
+    public boolean hasDamagedReplicas() {
+        return damaged;
+    }
+
+    /**
+     * Records that the cluster is clean: no replica counts as damaged, unless a repair or a damaging fault is still
+     * pending.
+     */
+    public void allIsClean() {
+        damaged = !isRepaired() || activeFaults.stream().anyMatch(t -> t.damages);
+    }
+
+    /** Sends a monitor command after all earlier ones have been answered. Error replies are logged and ignored. */
+    void command(String prefix, Object... arguments) {
+        commands.add(MonCommandJson.json(prefix, arguments));
+        next();
+    }
+
+    private void next() {
+        if (!commanding && !commands.isEmpty()) {
+            commanding = true;
+            String json = commands.remove();
+            note("command " + json);
+            cluster.simulation()
+                    .expect(json, operator.thenCompose(rados -> rados.async().monCommand(json)), outcome -> {
+                        commanding = false;
+                        if (outcome.code() != 0) {
+                            note("refused with " + outcome.code() + ": " + outcome.status());
+                        }
+                        next();
+                    });
+        }
+    }
+
+    /**
+     * Returns whether every command has been answered and no OSD's process is stopped. The cluster may not have noticed
+     * a stopped process yet.
+     */
+    public boolean isIdle() {
+        return !commanding
+                && cluster.osds().stream().noneMatch(osd -> osd.host().isStalled());
+    }
+}

@@ -1,0 +1,111 @@
+package io.spirula.simulator.nemesis;
+
+import static io.spirula.simulator.nemesis.Nemesis.Kind.DAMAGES_REPLICAS;
+import static io.spirula.simulator.nemesis.Nemesis.Kind.DROPS_REQUESTS;
+import static io.spirula.simulator.nemesis.Nemesis.Kind.MOVES_DATA;
+import static io.spirula.simulator.nemesis.Nemesis.Kind.TRANSIENT;
+
+import io.spirula.osd.store.memory.MemoryStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The catalog of all kinds of faults (nemeses, in Jepsen's term) that the simulator injects, with their command-line
+ * names.
+ */
+public final class NemesisCatalog {
+    public static final List<Nemesis> ALL = List.of(
+            new Nemesis("crash-osd", TRANSIENT, 3, CrashFaults::osd),
+            new Nemesis("crash-at-write", TRANSIENT, 3, CrashFaults::atWrite),
+            new Nemesis("crash-in-state", TRANSIENT, 3, CrashFaults::inState),
+            new Nemesis("crash-everything", TRANSIENT, 3, CrashFaults::everything),
+            new Nemesis("take-turns", MOVES_DATA, 2, CrashFaults::alternately),
+            new Nemesis("crash-client", TRANSIENT, 1, CrashFaults::client),
+            new Nemesis("crash-monitor", TRANSIENT, 1, CrashFaults::monitor),
+            new Nemesis("lose-disk", DAMAGES_REPLICAS, 1, HostFaults::loseDisk),
+            new Nemesis("old-disk", DAMAGES_REPLICAS, 1, new DiskRollbackFault(false)),
+            new Nemesis("rot-block", DAMAGES_REPLICAS, 1, BitRotFault.of(MemoryStore.DamageTarget.BLOCK)),
+            new Nemesis(
+                    "rot-record",
+                    DAMAGES_REPLICAS,
+                    1,
+                    BitRotFault.of(MemoryStore.DamageTarget.RECORD, MemoryStore.DamageTarget.PAIR)),
+            new Nemesis("scrub", TRANSIENT, 1, AdminCommandFaults::scrub),
+            new Nemesis("fill-disk", DROPS_REQUESTS, 1, HostFaults::fillDisk),
+            new Nemesis("cut-osds", TRANSIENT, 1, new NetworkPartitionFault(NetworkPartitionFault.PeerType.OSDS)),
+            new Nemesis(
+                    "cut-monitors", TRANSIENT, 1, new NetworkPartitionFault(NetworkPartitionFault.PeerType.MONITORS)),
+            new Nemesis("cut-clients", TRANSIENT, 1, new NetworkPartitionFault(NetworkPartitionFault.PeerType.CLIENTS)),
+            new Nemesis("split-network", TRANSIENT, 3, NetworkFaults::split),
+            new Nemesis("lose-link", TRANSIENT, 2, NetworkFaults::loseLink),
+            new Nemesis("forget-session", TRANSIENT, 1, NetworkFaults::forgetSession),
+            new Nemesis("slow-network", TRANSIENT, 1, NetworkFaults::slowDown),
+            new Nemesis("slow-disk", TRANSIENT, 1, HostFaults::slowDisk),
+            new Nemesis("fail-disk", TRANSIENT, 1, HostFaults::failDisk),
+            new Nemesis("stall-osd", TRANSIENT, 1, (context, random) -> HostFaults.stall(context, random, false)),
+            new Nemesis("suspend-osd", TRANSIENT, 1, (context, random) -> HostFaults.stall(context, random, true)),
+            new Nemesis("skew-clock", TRANSIENT, 1, HostFaults::skewClock),
+            new Nemesis("out-osd", MOVES_DATA, 1, DataMovementFaults::outOsd),
+            new Nemesis("reweight", MOVES_DATA, 1, DataMovementFaults::reweight),
+            new Nemesis("upmap", MOVES_DATA, 1, DataMovementFaults::upmap),
+            new Nemesis("pg-num", MOVES_DATA, 1, DataMovementFaults::resizePool),
+            new Nemesis("primary", TRANSIENT, 1, AdminCommandFaults::changePrimary),
+            new Nemesis("mark-down", TRANSIENT, 1, AdminCommandFaults::markDown),
+            new Nemesis("flags", TRANSIENT, 1, AdminCommandFaults::setFlag),
+            new Nemesis("pools", TRANSIENT, 1, AdminCommandFaults::otherPools));
+
+    /**
+     * The additional nemeses for clusters whose OSDs share hosts. They are not in {@link #ALL}, because the length of
+     * that list affects the runs of all seeds.
+     */
+    public static final List<Nemesis> OF_SHARED_HOSTS = List.of(
+            new Nemesis("map-by-hand", MOVES_DATA, 1, DataMovementFaults::mapByHand),
+            new Nemesis("move-osd", MOVES_DATA, 1, DataMovementFaults::moveOsd),
+            new Nemesis("drain-osd", MOVES_DATA, 1, DataMovementFaults::drainOsd),
+            new Nemesis("change-rule", MOVES_DATA, 1, DataMovementFaults::changeRule),
+            new Nemesis("balancer", MOVES_DATA, 1, DataMovementFaults::balance));
+
+    /**
+     * The additional kinds of faults for erasure-coded pools. Only there can they be detected: a shard has a known size
+     * and position, whereas replicas of different sizes do not show which one is right, and settled writes cannot be
+     * rolled back.
+     */
+    public static final List<Nemesis> OF_ERASURE_CODES = List.of(
+            new Nemesis(
+                    "wrong-size",
+                    DAMAGES_REPLICAS,
+                    1,
+                    BitRotFault.of(MemoryStore.DamageTarget.LAST_BYTE, MemoryStore.DamageTarget.END)),
+            new Nemesis("wrong-shard", DAMAGES_REPLICAS, 1, new BitRotFault(BitRotFault::misplace)),
+            new Nemesis("old-shards", DAMAGES_REPLICAS, 1, new DiskRollbackFault(true)),
+            new Nemesis("stale-shard", DAMAGES_REPLICAS, 1, new StaleShardFault(false)),
+            new Nemesis("torn-shard", DAMAGES_REPLICAS, 1, new StaleShardFault(true)));
+
+    private NemesisCatalog() {}
+
+    /**
+     * Returns the kinds of faults in a list of names like {@code crash-osd,upmap}, or {@link #ALL} for {@code all}.
+     *
+     * @throws IllegalArgumentException for an unknown name
+     */
+    public static List<Nemesis> named(String names) {
+        if (names.equals("all")) {
+            return ALL;
+        }
+        List<Nemesis> chosen = new ArrayList<>();
+        for (String name : names.split(",", -1)) {
+            chosen.add(Stream.of(ALL, OF_SHARED_HOSTS, OF_ERASURE_CODES)
+                    .flatMap(List::stream)
+                    .filter(n -> n.name().equals(name))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("no nemesis " + name)));
+        }
+        return List.copyOf(chosen);
+    }
+
+    public static String names(List<Nemesis> some) {
+        return some.equals(ALL) ? "all" : some.stream().map(Nemesis::name).collect(Collectors.joining(","));
+    }
+}

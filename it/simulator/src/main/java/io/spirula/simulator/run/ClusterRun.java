@@ -1,0 +1,468 @@
+package io.spirula.simulator.run;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.Rados;
+import io.spirula.osd.peering.ActingSetThresholds;
+import io.spirula.simulator.MonCommandJson;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.SimHost;
+import io.spirula.simulator.SimOsd;
+import io.spirula.simulator.Simulation;
+import io.spirula.simulator.SimulationFailure;
+import io.spirula.simulator.check.ClusterInvariants;
+import io.spirula.simulator.check.FinalStateChecker;
+import io.spirula.simulator.check.ModelOp;
+import io.spirula.simulator.check.ObjectHistory;
+import io.spirula.simulator.check.ReplicaComparison;
+import io.spirula.simulator.check.WatchHistory;
+import io.spirula.simulator.nemesis.FaultContext;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * One run of the simulator: clients write and read a few objects at random while faults are injected.
+ * {@link ObjectHistory} checks every reply, and {@link ClusterInvariants} checks the cluster after every event. At the
+ * end all faults are healed. Then the cluster must become clean, answer all operations, and have the same objects on
+ * all members.
+ */
+public final class ClusterRun implements RandomOpClient.OperationTracker {
+    /** The trace hash, the counts and the printed summary line of a finished cluster simulation. */
+    public record Summary(long traceHash, long events, int operations, Map<String, Integer> faults, String line) {}
+
+    static final String POOL = "data";
+    /**
+     * The key, among the counts of injected faults, for how often unfound objects were marked lost. Those may have held
+     * events.
+     */
+    private static final String GIVEN_UP = "given-up";
+
+    private static final Duration BOOT = Duration.ofMinutes(2);
+    /**
+     * The time within which a cluster without faults must become clean. It allows for the longer heartbeat grace of
+     * OSDs that were often slow.
+     */
+    private static final Duration SETTLE = Duration.ofMinutes(10);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final int REMEMBERED_NOTES = 40;
+    private static final int WATCHED = 2;
+    private static final int LAST_PATIENCE_SECONDS = 20;
+
+    /** An operation that its client does not wait for any more. */
+    private record AbandonedOp(int operation, ObjectHistory object, SimClient.ClientProcess client) {}
+
+    private final Simulation simulation;
+    private final RunPlan plan;
+    private final SimCluster cluster;
+    private final CompletableFuture<Rados> operator;
+    private final FaultContext context;
+    private final UnfoundObjectResolver unfoundResolver;
+    private final List<ObjectHistory> objects = new ArrayList<>();
+    private final List<RandomOpClient> sessions = new ArrayList<>();
+    private final List<WatchHistory> watched = new ArrayList<>();
+    private final List<WatchNotifyClient> watchers = new ArrayList<>();
+    private final List<SnapshotClient> snapshots = new ArrayList<>();
+    private final List<PoolEventClient> events = new ArrayList<>(1);
+    private final GatewayWorkload gateways;
+    private final List<AbandonedOp> orphans = new ArrayList<>();
+    private final ArrayDeque<String> notes = new ArrayDeque<>();
+    private final TreeMap<String, Integer> faults = new TreeMap<>();
+    private int lastOperation;
+    private int answered;
+
+    private ClusterRun(long seed, RunSettings settings) {
+        simulation = new Simulation(seed);
+        plan = new RunPlan(seed, settings);
+        int places = plan.hosts == 0 ? plan.osds : plan.hosts;
+        cluster = new SimCluster(simulation, plan.monitors, plan.osds, places, options(plan), plan.realStores);
+        operator = cluster.clientWithoutTimeouts(new SimHost(simulation, "client.operator"))
+                .operationTimeout(UnfoundObjectResolver.PATIENCE)
+                .connectAsync();
+        for (int i = 0; i < plan.objects; i++) {
+            objects.add(new ObjectHistory("o" + i, plan.keepsClientsOrder()));
+        }
+        var pool = new RandomOpClient.SharedPoolState(POOL, plan.changes, objects, this);
+        SplittableRandom choices = new SplittableRandom(seed ^ 0xc11e47);
+        for (int i = 0; i < plan.clients; i++) {
+            boolean hasty = i >= plan.clients - plan.clientsWithTimeouts;
+            sessions.add(new RandomOpClient(i, cluster, choices.split(), pool, plan.operations, hasty));
+        }
+        gateways = new GatewayWorkload(plan.gateways, cluster, new SplittableRandom(seed ^ 0x53), this);
+        List<FaultContext.CrashableClient> clients = new ArrayList<>(sessions);
+        clients.addAll(gateways.sessions);
+        context = new FaultContext(cluster, operator, clients, this::note);
+        unfoundResolver = new UnfoundObjectResolver(operator, context, () -> faults.merge(GIVEN_UP, 1, Integer::sum));
+    }
+
+    private static SortedMap<String, String> options(RunPlan plan) {
+        TreeMap<String, String> options = new TreeMap<>();
+        options.put("osd pool default pg num", "4");
+        options.put("osd heartbeat grace", "10");
+        options.put("osd heartbeat interval", "3");
+        options.put("osd max markdown count", "1000");
+        if (plan.hosts > 0) {
+            options.put("osd crush chooseleaf type", "1");
+            options.put("mgr/balancer/active", "false");
+        }
+        if (plan.logEntries > 0) {
+            options.put("osd max pg log entries", String.valueOf(plan.logEntries));
+            options.put("osd pg log trim min", "1");
+        }
+        if (plan.recoveryChunk > 0) {
+            options.put("osd recovery max chunk", String.valueOf(plan.recoveryChunk));
+        }
+        ActingSetThresholds costs = plan.actingCosts;
+        options.put("osd force auth primary missing objects", String.valueOf(costs.primary()));
+        options.put("osd async recovery min cost", String.valueOf(costs.member()));
+        return options;
+    }
+
+    /**
+     * Runs the cluster simulation for one seed.
+     *
+     * @throws SimulationFailure if a check fails; its message includes the latest events
+     */
+    public static Summary of(long seed, RunSettings settings) {
+        ClusterRun run = new ClusterRun(seed, settings);
+        try {
+            run.run();
+        } catch (SimulationFailure e) {
+            throw new SimulationFailure(e.getMessage() + "\n" + run.story(), e);
+        } catch (RuntimeException e) {
+            throw new SimulationFailure("a task threw " + e + "\n" + run.story(), e);
+        }
+        return run.summary();
+    }
+
+    private Summary summary() {
+        String counts = answered + " operations, " + cluster.osdMap().epoch() + " map epochs, faults " + faults;
+        return new Summary(
+                simulation.traceHash(), simulation.executedEvents(), answered, faults, simulation.summary(counts));
+    }
+
+    private String story() {
+        return "after " + Duration.ofNanos(simulation.nowNanos()) + ", trace "
+                + Long.toHexString(simulation.traceHash()) + "; recent events:\n  " + String.join("\n  ", notes) + "\n"
+                + cluster.state() + "\n" + sessions + "\n" + watchers + "\n" + snapshots + events + gateways;
+    }
+
+    private void note(String what) {
+        if (notes.size() == REMEMBERED_NOTES) {
+            notes.remove();
+        }
+        notes.add(String.format(java.util.Locale.ROOT, "%.3f ", simulation.nowNanos() / 1e9) + what);
+        objects.forEach(o -> o.note(what));
+        watched.forEach(o -> o.note(what));
+    }
+
+    private void run() {
+        await("the OSDs are up", cluster::isClean, BOOT);
+        AsyncIoCtx io = createPool();
+        fill(io);
+        await("the gateways are open", gateways.start(operator.join()));
+        cluster.network().usualDelay(plan.messageDelay);
+        ClusterInvariants invariants = ClusterInvariants.watch(cluster);
+        if (plan.erasure && !plan.damagesReplicas()) {
+            invariants.expectNoDamage();
+        }
+        sessions.forEach(RandomOpClient::start);
+        beginWatching(io);
+        SplittableRandom choices = new SplittableRandom(simulation.seed() ^ 0x5a9c4);
+        for (int i = 0; i < plan.snapshots; i++) {
+            snapshots.add(new SnapshotClient(i, cluster, choices.split(), plan.changes));
+        }
+        snapshots.forEach(SnapshotClient::start);
+        if (plan.events) {
+            events.add(new PoolEventClient(cluster, new SplittableRandom(simulation.seed() ^ 0xe7e)));
+        }
+        events.forEach(PoolEventClient::start);
+        for (RunPlan.FaultInjection injection : plan.injections) {
+            inject(injection);
+        }
+        watchFor(Duration.ofSeconds(3));
+        watchFor(context.timeUntilHealing());
+        clients().forEach(SimClient::stop);
+        settle();
+        checkWatchers();
+        checkSnapshots();
+        readAll();
+        checkEvents();
+        await("the gateways' data is checked", gateways.check(operator.join()));
+        // A replica may still have to commit a version that its primary has reported, and the manager to receive
+        // statistics.
+        simulation.runFor(Duration.ofSeconds(12));
+        ReplicaComparison.compare(cluster);
+        FinalStateChecker.isCountedRight(cluster);
+        FinalStateChecker.hasNoLeftovers(cluster);
+        if (plan.realStores) {
+            cluster.osds().forEach(SimOsd::crash); // compares each store with its model
+        }
+    }
+
+    private Stream<SimClient> clients() {
+        return Stream.of(sessions, watchers, snapshots, events, gateways.sessions)
+                .flatMap(List::stream);
+    }
+
+    private void beginWatching(AsyncIoCtx io) {
+        if (plan.watchers == 0) {
+            return;
+        }
+        for (int i = 0; i < WATCHED; i++) {
+            watched.add(new WatchHistory(simulation, WatchNotifyClient.name(i).toString()));
+            await("the watched object is written", io.writeFull(WatchNotifyClient.name(i), Bytes.of("watched")));
+        }
+        SplittableRandom choices = new SplittableRandom(simulation.seed() ^ 0x3a7c4e5);
+        for (int i = 0; i < plan.watchers; i++) {
+            watchers.add(new WatchNotifyClient(i, cluster, choices.split(), watched));
+        }
+        watchers.forEach(WatchNotifyClient::start);
+    }
+
+    /**
+     * Checks that all clients have a watch, that exactly these are listed, and that a notification reaches all of them.
+     */
+    private void checkWatchers() {
+        for (int i = 0; i < watched.size(); i++) {
+            int object = i;
+            WatchHistory history = watched.get(i);
+            WatchNotifyClient one = watchers.getFirst();
+            await(
+                    "all clients watch an object",
+                    () -> watchers.stream().filter(WatchNotifyClient::watches).count() == watchers.size(),
+                    SETTLE);
+            boolean[] exact = new boolean[1];
+            BooleanSupplier isListed = () -> {
+                if (one.isIdle()) {
+                    one.list(object, list -> exact[0] = history.isExactly(list));
+                }
+                return exact[0];
+            };
+            await("exactly the current watchers are listed", isListed, SETTLE);
+            await("the list of watchers is returned", one::isIdle, BOOT);
+            int answers = history.established().size();
+            one.notifyWatchers(object, LAST_PATIENCE_SECONDS, replies -> {
+                if (replies.replies().size() != answers || !replies.missed().isEmpty()) {
+                    throw new SimulationFailure(answers + " watch " + WatchNotifyClient.name(object)
+                            + ", and the last notification ends with " + replies);
+                }
+            });
+            await("the last notification is complete", one::isIdle, BOOT);
+        }
+    }
+
+    /** Reads all snapshots, removes them, and checks that their data disappears. */
+    private void checkSnapshots() {
+        for (SnapshotClient one : snapshots) {
+            for (Runnable check : one.checks()) {
+                simulation.guard(check);
+                await("a client reads or removes a snapshot", one::isIdle, BOOT);
+            }
+        }
+        await("the data of all removed snapshots is deleted", () -> FinalStateChecker.hasNoClones(cluster), SETTLE);
+    }
+
+    /** Reads the remaining events, and checks that each acknowledged write has one. */
+    private void checkEvents() {
+        for (PoolEventClient one : events) {
+            one.readToTheEnd();
+            await("all events are read", one::isAtTheEnd, BOOT);
+            if (!faults.containsKey(GIVEN_UP)) {
+                one.history.isComplete();
+            }
+        }
+    }
+
+    private void inject(RunPlan.FaultInjection injection) {
+        if (injection.needsClean()) {
+            healAll();
+        }
+        watchFor(injection.after());
+        boolean skipped = switch (injection.nemesis().kind()) {
+            case TRANSIENT, DROPS_REQUESTS -> false;
+            case MOVES_DATA -> context.hasDamagedReplicas();
+            case DAMAGES_REPLICAS -> {
+                if (!cluster.isClean()) {
+                    healAll(); // data may still be moving
+                }
+                yield context.hasDamagedReplicas();
+            }
+        };
+        if (!skipped) {
+            note("fault " + injection.number() + ": " + injection.nemesis().name());
+            faults.merge(injection.nemesis().name(), 1, Integer::sum);
+            context.startBursts();
+            watchFor(Duration.ofMillis(injection.hurryMillis()));
+            injection.nemesis().fault().inject(context, new SplittableRandom(injection.seed()));
+        }
+    }
+
+    /** Heals all faults, and waits until the cluster is clean. The clients continue. */
+    private void healAll() {
+        watchFor(context.timeUntilHealing());
+        note("all faults end");
+        context.healAll();
+        awaitResolvingUnfound(
+                "the cluster is clean after all faults have ended",
+                () -> context.isIdle() && context.isRepaired() && cluster.isClean());
+        context.allIsClean();
+        note("the cluster is clean");
+    }
+
+    private void settle() {
+        note("all faults end for the last time");
+        context.healAll();
+        awaitResolvingUnfound(
+                "all operations are answered and the cluster is clean at the end",
+                () -> context.isIdle()
+                        && context.isRepaired()
+                        && clients().allMatch(SimClient::isIdle)
+                        && cluster.isSettled());
+        adoptOrphans();
+    }
+
+    private AsyncIoCtx createPool() {
+        Rados rados = await("the operator is connected", operator);
+        if (plan.erasure) {
+            createErasurePool();
+        } else {
+            await("the pool is created", rados.async().createPool(POOL));
+        }
+        if (plan.events) {
+            command("osd pool application enable", "pool", POOL, "app", "spirula");
+            command("osd pool application set", "pool", POOL, "app", "spirula", "key", "events", "value", "1000000");
+        }
+        await("the pool is clean", cluster::isClean, BOOT);
+        return await("the operator knows the pool", rados.async().ioCtx(POOL)).async();
+    }
+
+    private void createErasurePool() {
+        List<String> profile = new ArrayList<>(plan.code.profile(plan.realStores));
+        profile.add("crush-failure-domain=osd");
+        command("osd erasure-code-profile set", "name", "p", "force", true, "profile", profile);
+        command("osd pool create", "pool", POOL, "pool_type", "erasure", "erasure_code_profile", "p");
+        command("osd pool set", "pool", POOL, "var", "allow_ec_overwrites", "val", "true");
+        if (plan.damagesReplicas()) {
+            int safeSize = plan.code.safeSize();
+            command("osd pool set", "pool", POOL, "var", "min_size", "val", Integer.toString(safeSize));
+        }
+    }
+
+    private void command(String prefix, Object... arguments) {
+        String json = MonCommandJson.json(prefix, arguments);
+        await(json + " is answered", operator.join().async().monCommand(json)).orThrow();
+    }
+
+    private void fill(AsyncIoCtx io) {
+        List<CompletableFuture<Void>> writes = new ArrayList<>();
+        for (int i = 0; i < plan.filling; i++) {
+            writes.add(io.writeFull(Bytes.of("filling" + i), Bytes.of("filling " + i)));
+        }
+        await("the additional objects are written", CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)));
+    }
+
+    private void readAll() {
+        RandomOpClient reader = sessions.getFirst();
+        for (int i = 0; i < objects.size(); i++) {
+            reader.perform(i, new ModelOp.Read());
+            await("the last reads are answered", reader::isIdle, BOOT);
+        }
+    }
+
+    /** Runs the simulation for a while, and regularly checks abandoned operations and damaged replicas. */
+    private void watchFor(Duration span) {
+        long end = simulation.nowNanos() + span.toNanos();
+        while (simulation.nowNanos() < end) {
+            simulation.runFor(Duration.ofNanos(Math.min(POLL_INTERVAL.toNanos(), end - simulation.nowNanos())));
+            poll();
+        }
+    }
+
+    private void poll() {
+        adoptOrphans();
+        if (context.hasDamagedReplicas() && cluster.isClean()) {
+            context.allIsClean();
+        }
+    }
+
+    /**
+     * Waits for a condition after all faults have ended. Meanwhile {@link UnfoundObjectResolver} handles objects that
+     * remain unfound.
+     */
+    private void awaitResolvingUnfound(String what, BooleanSupplier condition) {
+        BooleanSupplier cared = () -> {
+            boolean isSo = condition.getAsBoolean();
+            if (!isSo) {
+                unfoundResolver.poll();
+            }
+            return isSo;
+        };
+        await(what, cared, SETTLE);
+    }
+
+    private <T> T await(String what, CompletableFuture<T> future) {
+        await(what, future::isDone, BOOT);
+        return simulation.await(future, Duration.ZERO);
+    }
+
+    private void await(String what, BooleanSupplier condition, Duration most) {
+        long deadline = simulation.nowNanos() + most.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (simulation.nowNanos() > deadline) {
+                throw new SimulationFailure("not reached within " + most + ": " + what);
+            }
+            watchFor(POLL_INTERVAL);
+        }
+        poll();
+    }
+
+    /**
+     * Ends the histories of operations that their clients have abandoned. An abandoned operation has taken effect, or
+     * never will, when no operation of its client is in progress in the cluster.
+     */
+    private void adoptOrphans() {
+        orphans.removeIf(orphan -> {
+            boolean decided = !isAnythingInFlight(orphan.client);
+            if (decided) {
+                orphan.object.abandon(orphan.operation);
+            }
+            return decided;
+        });
+    }
+
+    private boolean isAnythingInFlight(SimClient.ClientProcess client) {
+        boolean[] found = {cluster.network().isSending(client.host())};
+        for (SimOsd osd : cluster.osds()) {
+            if (osd.isUp()) {
+                osd.daemon().pgs().visit(op -> found[0] |= op.reqid().name().number() == client.number());
+            }
+        }
+        return found[0];
+    }
+
+    @Override
+    public int nextOperation() {
+        return ++lastOperation;
+    }
+
+    @Override
+    public void answered(int operation) {
+        simulation.trace(operation);
+        answered++;
+    }
+
+    @Override
+    public void orphaned(int operation, ObjectHistory object, SimClient.ClientProcess client) {
+        orphans.add(new AbandonedOp(operation, object, client));
+    }
+}

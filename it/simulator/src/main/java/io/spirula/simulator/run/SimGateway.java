@@ -1,0 +1,312 @@
+package io.spirula.simulator.run;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.librados.RadosEnvironment;
+import io.spirula.rgw.auth.Authenticator;
+import io.spirula.rgw.crypt.EncryptionSettings;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.iam.CredentialLookup;
+import io.spirula.rgw.s3.RequestTargetParser;
+import io.spirula.rgw.s3.S3Service;
+import io.spirula.rgw.s3.S3ServiceOptions;
+import io.spirula.rgw.store.rados.RadosStore;
+import io.spirula.rgw.store.rados.RadosStoreSettings;
+import io.spirula.rgw.stream.FutureFailures;
+import io.spirula.simulator.SimCluster;
+import io.spirula.simulator.SimulationFailure;
+import io.spirula.simulator.check.BucketOp;
+import io.spirula.simulator.check.ModeledOperation;
+import io.spirula.simulator.check.ObjectHistory;
+import io.spirula.simulator.nemesis.FaultContext;
+import io.spirula.simulator.run.GatewayWorkload.WorkloadObject;
+import io.spirula.simulator.run.S3Client.BufferedResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An S3 gateway with a client that sends random requests, some at the same time. It sometimes dies in the middle of
+ * them, and a new process starts after a while.
+ */
+final class SimGateway extends SimClient implements FaultContext.CrashableClient {
+    private static final int MOST_IN_PROGRESS = 4;
+    /** The maximum number of requests in flight on one object, which bounds the linearizability search. */
+    private static final int MOST_ON_AN_OBJECT = 4;
+    /** The time after which garbage collection may remove the data of deleted objects. */
+    private static final Duration GARBAGE_DELAY = Duration.ofSeconds(5);
+
+    private static final int COLLECTION_MILLIS = 4_000;
+    private static final int PAUSE_MILLIS = 150;
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    /** The gateway crashes at one in this many steps, on average, if it has requests in flight. */
+    private static final int STEPS_OF_A_PROCESS = 150;
+
+    /** The gateway and its S3 client in a process that has connected to the cluster. */
+    private record OpenGateway(ObjectGateway gateway, S3Client client) {}
+
+    private record InFlightS3Op(ObjectHistory history, BucketOp op) {}
+
+    private final GatewayWorkload work;
+    private final RadosStoreSettings settings;
+    private final Map<Integer, InFlightS3Op> begun = new LinkedHashMap<>();
+    private @Nullable OpenGateway running;
+    private int inProgress;
+    private boolean collecting;
+
+    SimGateway(
+            int number, SimCluster cluster, RandomGenerator random, GatewayWorkload work, RadosStoreSettings settings) {
+        super("rgw." + number, cluster, random);
+        this.work = work;
+        this.settings = settings;
+    }
+
+    /** Connects to the cluster and opens the gateway. It accepts requests once the future completes. */
+    CompletableFuture<Void> open() {
+        RadosEnvironment environment = cluster.network().environment(host);
+        return cluster.client(host)
+                .environment(environment)
+                .connectAsync()
+                .thenCompose(rados -> {
+                    process = new ClientProcess(host, rados.instanceId());
+                    return RadosStore.open(rados, environment, settings);
+                })
+                .thenCompose(store -> ObjectGateway.open(
+                        store, host, environment.random(), GARBAGE_DELAY, EncryptionSettings.DEFAULT))
+                .thenAccept(gateway -> {
+                    gateway.enableCache();
+                    var authenticator = new Authenticator(new CredentialLookup(gateway), host);
+                    var addressing = new RequestTargetParser(List.of(), List.of());
+                    var service = new S3Service(gateway, host, authenticator, addressing, S3ServiceOptions.DEFAULT);
+                    running = new OpenGateway(gateway, new S3Client(host, random, service));
+                });
+    }
+
+    /** Opens the gateway, and sends requests from then on. */
+    @Override
+    void start() {
+        cluster.simulation().whenDone(open(), (x, error) -> {
+            if (error == null) {
+                serve();
+            } else { // the cluster did not answer in time
+                host.schedule(RETRY, this::start);
+            }
+        });
+    }
+
+    /** Sends requests to the open gateway, and collects garbage now and then. */
+    void serve() {
+        think();
+        collect();
+    }
+
+    ObjectGateway gateway() {
+        return Objects.requireNonNull(running, "open").gateway;
+    }
+
+    S3Client client() {
+        return Objects.requireNonNull(running, "open").client;
+    }
+
+    @Override
+    boolean isIdle() {
+        return running != null && inProgress == 0 && !collecting;
+    }
+
+    private void collect() {
+        host.schedule(Duration.ofMillis(random.nextInt(COLLECTION_MILLIS)), () -> {
+            if (!stopped) {
+                collecting = true;
+                cluster.simulation().whenDone(gateway().garbageCollector().collect(false), (x, error) -> {
+                    collecting = false;
+                    collect();
+                });
+            }
+        });
+    }
+
+    private void think() {
+        host.schedule(Duration.ofMillis(random.nextInt(PAUSE_MILLIS)), () -> {
+            if (stopped) {
+                return;
+            }
+            if (inProgress > 0 && random.nextInt(STEPS_OF_A_PROCESS) == 0) {
+                crash();
+                cluster.later(Duration.ofNanos(random.nextLong(3_000_000_000L)), this::restart);
+                return;
+            }
+            act();
+            think();
+        });
+    }
+
+    @Override
+    public void startBurst() {
+        burst(MOST_IN_PROGRESS);
+    }
+
+    @Override
+    void act() {
+        int kind = random.nextInt(20);
+        WorkloadObject target = work.targets.get(random.nextInt(work.targets.size()));
+        if (running == null
+                || inProgress >= MOST_IN_PROGRESS
+                || target.history().inFlight() >= MOST_ON_AN_OBJECT) {
+            return;
+        }
+        if (target.isFleeting() && random.nextInt(3) == 0) {
+            changeBucket(target, random.nextInt(3) > 0);
+        } else if (kind < 9) {
+            put(target, random.nextInt(3) == 0);
+        } else if (kind < 13) {
+            get(target);
+        } else if (kind < 16) {
+            request(target, new BucketOp.Delete(target.name()), () -> client().send("DELETE", target.path()));
+        } else if (kind < 18) {
+            list(target.bucket(), random.nextBoolean());
+        } else {
+            upload(target);
+        }
+    }
+
+    /** Counts a request as in flight until its future completes. Fails the run if the future fails. */
+    private void run(CompletableFuture<?> task) {
+        inProgress++;
+        cluster.simulation().whenDone(task, (x, error) -> {
+            inProgress--;
+            if (error != null) {
+                Throwable cause = FutureFailures.cause(error);
+                throw cause instanceof SimulationFailure failure
+                        ? failure
+                        : new SimulationFailure(host + ": a request fails: " + cause, cause);
+            }
+        });
+    }
+
+    private void changeBucket(WorkloadObject target, boolean create) {
+        if (create) {
+            request(target, new BucketOp.CreateBucket(), () -> client().send("PUT", target.bucket()));
+            return;
+        }
+        int id = begin(target.history(), new BucketOp.DeleteBucket());
+        // Of several deletions at the same time, any may succeed.
+        run(client().send("DELETE", target.bucket())
+                .thenAccept(answer ->
+                        end(id, answer, a -> ModeledOperation.Result.of(a.status() == 404 ? 204 : a.status()))));
+    }
+
+    /** Sends a write, and passes its status to the object's history. */
+    private void request(WorkloadObject target, BucketOp op, Supplier<CompletableFuture<BufferedResponse>> call) {
+        int id = begin(target.history(), op);
+        run(call.get().thenAccept(answer -> end(id, answer, a -> ModeledOperation.Result.of(a.status()))));
+    }
+
+    private int begin(ObjectHistory history, BucketOp op) {
+        int id = work.board.nextOperation();
+        begun.put(id, new InFlightS3Op(history, op));
+        history.begin(id, host + "/" + host.incarnation(), op);
+        return id;
+    }
+
+    private void end(int id, BufferedResponse answer, Function<BufferedResponse, ModeledOperation.Result> result) {
+        InFlightS3Op request = Objects.requireNonNull(begun.remove(id));
+        ObjectHistory history = request.history;
+        if (answer.isUndecided()) {
+            history.note(id + " ends with " + answer);
+            history.stopWaiting(id);
+            work.orphaned(id, history, request.op, process);
+        } else {
+            history.end(id, result.apply(answer));
+            work.board.answered(id);
+        }
+    }
+
+    private void put(WorkloadObject target, boolean exclusively) {
+        GatewayWorkload.ObjectContent content = work.newContent(random);
+        BucketOp op = new BucketOp.Put(target.name(), Bytes.of(content.etag()), exclusively);
+        String[] condition = exclusively ? new String[] {"if-none-match", "*"} : new String[0];
+        request(target, op, () -> client().send("PUT", target.path(), content.body(), condition));
+    }
+
+    private void get(WorkloadObject target) {
+        int id = begin(target.history(), new BucketOp.Get(target.name()));
+        run(client().send("GET", target.path()).thenAccept(answer -> end(id, answer, a -> work.found(target, a))));
+    }
+
+    /** Runs a multipart upload, which may leave a part unused and is sometimes aborted. */
+    private void upload(WorkloadObject target) {
+        String path = target.path();
+        run(client().send("POST", path + "?uploads").thenCompose(started -> {
+            if (started.status() != 200) {
+                return CompletableFuture.completedFuture(null);
+            }
+            String id = started.xml("InitiateMultipartUploadResult").required("UploadId");
+            GatewayWorkload.ObjectContent content = work.newParts(random);
+            List<CompletableFuture<BufferedResponse>> parts = new ArrayList<>();
+            if (random.nextBoolean()) {
+                String unused = path + "?partNumber=1&uploadId=" + id;
+                parts.add(client().send("PUT", unused, content.parts().getLast()));
+            }
+            for (int i = 0; i < content.parts().size(); i++) {
+                String part = path + "?partNumber=" + (i + 2) + "&uploadId=" + id;
+                parts.add(client().send("PUT", part, content.parts().get(i)));
+            }
+            boolean abort = random.nextInt(4) == 0;
+            String upload = path + "?uploadId=" + id;
+            var allSent = CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new));
+            return allSent.thenRun(() -> {
+                if (abort || parts.stream().anyMatch(part -> part.join().status() != 200)) {
+                    run(client().send("DELETE", upload));
+                } else {
+                    BucketOp op = new BucketOp.Put(target.name(), Bytes.of(content.etag()), false);
+                    request(target, op, () -> client().send("POST", upload, content.partList()));
+                }
+            });
+        }));
+    }
+
+    /** Lists a bucket. For the linearizability check, the listing counts as a separate read of each key. */
+    private void list(String bucket, boolean withDelimiter) {
+        List<WorkloadObject> targets = work.targets(bucket);
+        if (targets.stream().anyMatch(target -> target.history().inFlight() >= MOST_ON_AN_OBJECT)) {
+            return;
+        }
+        Map<WorkloadObject, Integer> reads = new LinkedHashMap<>();
+        targets.forEach(target -> reads.put(target, begin(target.history(), new BucketOp.Get(target.name()))));
+        run(work.list(client(), bucket, withDelimiter, random.nextInt(1, 10))
+                .thenAccept(listing -> reads.forEach((target, id) -> {
+                    ModeledOperation.Result found = listing == null ? null : listing.found(target);
+                    begun.remove(id);
+                    if (found == null) {
+                        target.history().abandon(id);
+                    } else {
+                        target.history().end(id, found);
+                    }
+                })));
+    }
+
+    @Override
+    public void crash() {
+        if (host.isUp()) {
+            host.crash();
+            running = null;
+            begun.forEach((id, request) -> work.orphaned(id, request.history, request.op, process));
+            begun.clear();
+            inProgress = 0;
+            collecting = false;
+        }
+    }
+
+    @Override
+    public String toString() {
+        return host + (running == null ? " not open" : "") + " with " + inProgress + " requests in progress";
+    }
+}

@@ -1,0 +1,108 @@
+package io.spirula.it.interop;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Administers a Spirula cluster with upstream Ceph's ceph and rados, and waits for the results. */
+final class ClusterAdmin {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final VstartCluster cluster;
+
+    ClusterAdmin(VstartCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    Shell.Result run(String program, String... words) {
+        List<String> command = new ArrayList<>(List.of("/usr/bin/" + program));
+        command.addAll(List.of(words));
+        return cluster.shell().run(command);
+    }
+
+    /** Runs a command, which must succeed, and returns its output. */
+    String ceph(String line) {
+        return run("ceph", line.split(" ")).ok().out();
+    }
+
+    String rados(String line) {
+        return run("rados", line.split(" ")).ok().out();
+    }
+
+    JsonNode json(String line) {
+        try {
+            return JSON.readTree(ceph(line + " -f json"));
+        } catch (JsonProcessingException e) {
+            throw new AssertionError(line, e);
+        }
+    }
+
+    /** Creates a pool with a number of placement groups and replicas. */
+    void createPool(String name, int pgs, int size, int minSize) {
+        ceph("osd pool create " + name + " " + pgs + " " + pgs);
+        ceph("osd pool set " + name + " size " + size);
+        ceph("osd pool set " + name + " min_size " + minSize);
+    }
+
+    /** Returns the last reported states of the placement groups. A PG without a report is unknown. */
+    Map<String, String> states() {
+        TreeMap<String, String> states = new TreeMap<>();
+        for (JsonNode pg : json("pg dump pgs_brief").path("pg_stats")) {
+            states.put(pg.path("pgid").asText(), pg.path("state").asText());
+        }
+        return states;
+    }
+
+    String state(String pg) {
+        return states().getOrDefault(pg, "");
+    }
+
+    void await(String pg, String what, Predicate<String> wanted) {
+        Await.that(pg + " " + what, () -> state(pg), wanted);
+    }
+
+    void awaitClean() {
+        Await.that(
+                "all clean and in place",
+                () -> states().values().toString(),
+                all -> all.replaceAll("active\\+clean(\\+[a-z_]*scrub[a-z+]*)?", "")
+                        .matches("[\\[\\], ]*"));
+    }
+
+    void awaitUp(int osd, boolean up) {
+        Await.that(
+                "osd." + osd + (up ? " up" : " down"),
+                () -> ceph("osd dump"),
+                dump -> dump.matches("(?s).*\nosd\\." + osd + (up ? " up " : " down ") + ".*"));
+    }
+
+    void kill(int osd) throws java.io.IOException {
+        cluster.kill("osd." + osd);
+        awaitUp(osd, false);
+    }
+
+    void start(int osd) {
+        cluster.vstart("start", "osd." + osd);
+        awaitUp(osd, true);
+    }
+
+    /** Returns the explanation of a placement group's problems. */
+    String explain(String pg) {
+        return ceph("pg explain " + pg);
+    }
+
+    /** Writes objects of 4 KiB, which {@code rados bench seq} can verify. */
+    void writeObjects(String pool, int count) {
+        rados("bench -p " + pool + " 60 write -b 4096 -t 16 --max-objects " + count + " --no-cleanup");
+    }
+
+    /** Reads and verifies all objects. */
+    void verifyObjects(String pool) {
+        rados("bench -p " + pool + " 60 seq -t 16");
+    }
+}

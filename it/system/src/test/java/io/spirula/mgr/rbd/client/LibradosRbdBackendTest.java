@@ -1,0 +1,113 @@
+package io.spirula.mgr.rbd.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.spirula.common.config.CephConf;
+import io.spirula.common.config.Config;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.types.EntityName;
+import io.spirula.librados.IoCtx;
+import io.spirula.librados.Rados;
+import io.spirula.librados.WriteOperation;
+import io.spirula.mgr.rbd.ImageSpec;
+import io.spirula.mgr.rbd.RbdBackend;
+import io.spirula.testing.InProcessCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the manager's limits for the metadata of images, which clients write. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class LibradosRbdBackendTest {
+    private final NettyReactor reactor = NettyReactor.start("clock");
+    private InProcessCluster cluster;
+    private Rados rados;
+    private LibradosRbdBackend images;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws IOException {
+        cluster = InProcessCluster.builder().osds(1).poolPlacementGroups(1).start();
+        rados = cluster.connect();
+        Config config = Config.of(EntityName.client("admin"), CephConf.load(cluster.writeConf(directory)));
+        images = new LibradosRbdBackend(config, reactor.clock());
+    }
+
+    @AfterAll
+    void stop() {
+        images.close();
+        rados.close();
+        cluster.close();
+        reactor.close();
+    }
+
+    @Test
+    void aDamagedNamespaceDoesNotHideTheOthers() {
+        IoCtx pool = pool("damaged");
+        call(pool, "rbd_namespace", "namespace_add", new Encoder().string("b"));
+        createMirrored(pool.withNamespace(Bytes.of("b")));
+        pool.setOmap(Bytes.of("rbd_mirroring"), Map.of(Bytes.of("image_x"), Bytes.EMPTY));
+        pool.setOmap(Bytes.of("rbd_directory"), Map.of(Bytes.of("name_x"), Bytes.EMPTY));
+        assertThat(images.names("damaged").join()).containsValue("disk");
+        RbdBackend.MirroredImageListing listing = images.mirrored("damaged").join();
+        assertThat(listing.images())
+                .extracting(image -> image.spec().toString())
+                .containsExactly("damaged/b/disk");
+        assertThat(listing.incomplete()).containsOnlyKeys("");
+    }
+
+    @Test
+    void theSnapshotsOfAnImageAreBounded() {
+        IoCtx pool = pool("snapshots");
+        createMirrored(pool);
+        for (int id = 1; id <= 5; id++) {
+            call(
+                    pool,
+                    "rbd_header.1",
+                    "snapshot_add",
+                    new Encoder().string(id + "x".repeat(900_000)).u64(id));
+        }
+        var image = new RbdBackend.MirroredImage(new ImageSpec("snapshots", "", "disk"), "1", true);
+        assertThatThrownBy(() -> images.snapshot(image).join()).hasMessageContaining("too large");
+    }
+
+    @Test
+    void aListingIsBounded() {
+        IoCtx pool = pool("listing");
+        for (int i = 0; i < 20; i++) {
+            call(pool, "rbd_namespace", "namespace_add", new Encoder().string(i + "x".repeat(60_000)));
+        }
+        assertThatThrownBy(() -> images.stored("listing").join()).hasMessageContaining("too large");
+    }
+
+    private IoCtx pool(String name) {
+        rados.createPool(name);
+        return rados.ioCtx(name);
+    }
+
+    private static void createMirrored(IoCtx io) {
+        call(
+                io,
+                "rbd_header.1",
+                "create",
+                new Encoder().u64(0).u8(22).u64(0).string("rbd_data.1").u64(-1));
+        call(io, "rbd_directory", "dir_add_image", new Encoder().string("disk").string("1"));
+        Encoder entry = new Encoder()
+                .string("1")
+                .struct(2, 1, out -> out.string("global").u8(1).u8(1));
+        call(io, "rbd_mirroring", "mirror_image_set", entry);
+    }
+
+    private static void call(IoCtx io, String object, String method, Encoder input) {
+        WriteOperation operation = new WriteOperation();
+        operation.exec("rbd", method, input.toBytes());
+        io.operate(Bytes.of(object), operation);
+    }
+}

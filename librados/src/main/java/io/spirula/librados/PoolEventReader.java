@@ -1,0 +1,213 @@
+package io.spirula.librados;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.event.EventObjectNames;
+import io.spirula.common.event.ObjectEvent;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.maps.pool.SnapContext;
+import io.spirula.common.types.Errno;
+import io.spirula.common.types.ObjectId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Reads and trims the change events of a pool. {@link EventObjectNames} describes where they are stored. All methods
+ * run on the client's reactor.
+ *
+ * <p>After a PG split or merge, an object's newer events may be in the event objects of another PG than its older ones.
+ * Later writes have greater versions in all PGs, so events are returned in version order, and never before older ones
+ * that are still unread.
+ */
+final class PoolEventReader {
+    private static final int LISTING_PAGE = 1000;
+
+    private final AsyncIoCtx io;
+    private final int max;
+
+    /**
+     * Creates a reader of the change events of an I/O context's pool.
+     *
+     * @param max the largest number of events to read from one placement group
+     */
+    PoolEventReader(AsyncIoCtx io, int max) {
+        IoSettings settings = io.settings;
+        this.io = io.completedBy(null)
+                .with(settings.atSnapshot(ObjectId.HEAD)
+                        .withSnapContext(SnapContext.EMPTY)
+                        .withNamespace(EventObjectNames.NAMESPACE));
+        this.max = max;
+    }
+
+    private PgPool pool() {
+        PgPool pool = io.client.osdMap().pool(io.pool.id());
+        if (pool == null) {
+            throw new RadosException(Errno.ENOENT, "pool '" + io.pool.name() + "' does not exist");
+        }
+        return pool;
+    }
+
+    /** Reads the next page of the pool's change events after a position. */
+    CompletableFuture<EventPage> read(EventPosition from) {
+        PgPool pool = pool();
+        int merge = pool.lastPgMergeMeta().readyEpoch();
+        if (merge != from.merge()) {
+            return findLocators(ObjectCursor.START, new TreeMap<>(from.newest()))
+                    .thenCompose(found -> read(new EventPosition(merge, found)));
+        }
+        TreeMap<String, String> newest = new TreeMap<>(from.newest());
+        EventObjectNames.locators(pool, pool.pgNum()).forEach(locator -> newest.putIfAbsent(locator.utf8(), ""));
+        List<PgEventRead> pgReads = new ArrayList<>();
+        newest.forEach((locator, key) -> pgReads.add(new PgEventRead(Bytes.of(locator), key)));
+        return all(pgReads, PgEventRead::start).thenCompose(all -> {
+            // If PGs merged meanwhile, older events may have been added to an object that was read before them.
+            return pool().pgNum() == pool.pgNum()
+                    ? CompletableFuture.completedFuture(merge(pgReads, from))
+                    : read(from);
+        });
+    }
+
+    /**
+     * Finds the locator keys of all event objects by listing the whole pool. After a PG merge, the event objects of the
+     * merged PGs have locator keys that no current PG uses.
+     */
+    private CompletableFuture<TreeMap<String, String>> findLocators(ObjectCursor from, TreeMap<String, String> found) {
+        return io.list(from, LISTING_PAGE).thenCompose(page -> {
+            page.objects()
+                    .forEach(object -> found.putIfAbsent(object.locatorKey().utf8(), ""));
+            return page.next().isEnd() ? CompletableFuture.completedFuture(found) : findLocators(page.next(), found);
+        });
+    }
+
+    private static EventPage merge(List<PgEventRead> pgReads, EventPosition from) {
+        String limit = pgReads.stream()
+                .filter(pgRead -> pgRead.hasMore)
+                .map(pgRead -> pgRead.reached)
+                .min(Comparator.naturalOrder())
+                .orElse(null);
+        TreeMap<String, String> newest = new TreeMap<>(from.newest());
+        List<ObjectEvent> events = new ArrayList<>();
+        for (PgEventRead pgRead : pgReads) {
+            var ready = limit == null ? pgRead.events : pgRead.events.headMap(limit, true);
+            if (!ready.isEmpty()) {
+                events.addAll(ready.values());
+                newest.put(pgRead.locator.utf8(), ready.lastKey());
+            }
+        }
+        events.sort(Comparator.comparing(ObjectEvent::version));
+        boolean isGap = pgReads.stream().anyMatch(pgRead -> pgRead.isGap);
+        return new EventPage(List.copyOf(events), new EventPosition(from.merge(), newest), isGap);
+    }
+
+    /** Removes the event objects whose events are all at or before a position. */
+    CompletableFuture<Void> acknowledge(EventPosition upTo) {
+        return all(upTo.newest().entrySet(), read -> {
+            Bytes locator = Bytes.of(read.getKey());
+            return list(locator).thenCompose(objects -> {
+                List<Bytes> done = objects.subList(0, firstUnread(objects, read.getValue()));
+                return all(
+                        done,
+                        object -> ignoringAbsence(at(locator).remove(object).thenApply(removed -> true), true));
+            });
+        });
+    }
+
+    private static <T> CompletableFuture<Void> all(Iterable<T> items, Function<T, CompletableFuture<?>> start) {
+        List<CompletableFuture<?>> started = new ArrayList<>();
+        items.forEach(item -> started.add(start.apply(item)));
+        return CompletableFuture.allOf(started.toArray(CompletableFuture[]::new));
+    }
+
+    private AsyncIoCtx at(Bytes locator) {
+        return io.with(io.settings.withLocatorKey(locator));
+    }
+
+    /** Lists the event objects with a locator key, oldest first. */
+    private CompletableFuture<List<Bytes>> list(Bytes locator) {
+        int hash = pool().hashKey(locator, EventObjectNames.NAMESPACE);
+        ObjectId first =
+                new ObjectId(io.pool.id(), EventObjectNames.NAMESPACE, locator, Bytes.EMPTY, 0, hash, /* max= */ false);
+        return list(locator, new ObjectCursor(first), new ArrayList<>());
+    }
+
+    private CompletableFuture<List<Bytes>> list(Bytes locator, ObjectCursor from, List<Bytes> found) {
+        return io.listByLocatorKey(from, LISTING_PAGE).thenCompose(page -> {
+            page.objects().forEach(object -> found.add(object.name()));
+            boolean hasMore = page.next().position.key().equals(locator);
+            return hasMore ? list(locator, page.next(), found) : CompletableFuture.completedFuture(found);
+        });
+    }
+
+    /**
+     * Returns the index of the event object that holds the first event after the key {@code after}, or else of the last
+     * object.
+     */
+    private static int firstUnread(List<Bytes> objects, String after) {
+        int index = 0;
+        while (index + 1 < objects.size()
+                && EventObjectNames.firstKey(objects.get(index + 1)).compareTo(after) <= 0) {
+            index++;
+        }
+        return index;
+    }
+
+    /** Ignores a missing event object, because another reader may have removed it. */
+    private static <T> CompletableFuture<T> ignoringAbsence(CompletableFuture<T> operation, T instead) {
+        return operation.exceptionallyCompose(error ->
+                RadosException.of(error).is(Errno.ENOENT) ? CompletableFuture.completedFuture(instead) : operation);
+    }
+
+    /** The events that were read from the event objects with one locator key. */
+    private final class PgEventRead {
+        private final Bytes locator;
+        private final TreeMap<String, ObjectEvent> events = new TreeMap<>();
+        private String reached;
+        private boolean hasMore;
+        private boolean isGap;
+
+        PgEventRead(Bytes locator, String reached) {
+            this.locator = locator;
+            this.reached = reached;
+        }
+
+        CompletableFuture<Void> start() {
+            return list(locator).thenCompose(objects -> read(objects, firstUnread(objects, reached)));
+        }
+
+        private CompletableFuture<Void> read(List<Bytes> objects, int index) {
+            if (index >= objects.size()) {
+                return CompletableFuture.allOf();
+            }
+            if (events.size() >= max) {
+                hasMore = true;
+                return CompletableFuture.allOf();
+            }
+            ReadOperation op = new ReadOperation();
+            Step<Bytes> dropped = op.omapHeader();
+            Step<ReadOperation.OmapPage> page = op.omap(Bytes.of(reached), Bytes.EMPTY, max - events.size());
+            CompletableFuture<Boolean> isComplete = at(locator)
+                    .operate(objects.get(index), op)
+                    .thenApply(result -> {
+                        isGap |= result.get(dropped).utf8().compareTo(reached) > 0;
+                        return take(result.get(page));
+                    });
+            return ignoringAbsence(isComplete, true).thenCompose(done -> read(objects, done ? index + 1 : index));
+        }
+
+        /**
+         * Decodes and collects a page of events from an event object's omap. Returns whether it was the object's last
+         * page.
+         */
+        private boolean take(ReadOperation.OmapPage page) {
+            for (Map.Entry<Bytes, Bytes> entry : page.entries().entrySet()) {
+                reached = entry.getKey().utf8();
+                events.put(reached, ObjectEvent.CODEC.fromBytes(entry.getValue()));
+            }
+            return !page.more();
+        }
+    }
+}

@@ -1,0 +1,281 @@
+package io.spirula.librados.objecter;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.mgr.MgrMap;
+import io.spirula.common.maps.mon.MonMap;
+import io.spirula.common.message.Command;
+import io.spirula.common.message.CommandReply;
+import io.spirula.common.message.Message;
+import io.spirula.common.message.mgr.MgrCommand;
+import io.spirula.common.message.mgr.MgrCommandReply;
+import io.spirula.common.message.mgr.MgrOpen;
+import io.spirula.common.message.mgr.MgrReport;
+import io.spirula.common.monclient.CommandOutcome;
+import io.spirula.common.monclient.MonClientException;
+import io.spirula.common.msgr.Connection;
+import io.spirula.common.msgr.Messenger;
+import io.spirula.common.types.EntityAddrs;
+import io.spirula.common.types.EntityType;
+import io.spirula.common.types.Errno;
+import io.spirula.common.types.PgId;
+import io.spirula.common.types.Uuid;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends commands to OSDs, to placement groups (their primary OSD), to the active manager and to single monitors. A
+ * command is sent when its daemon can be reached, and again after its session broke.
+ */
+public final class DaemonCommandClient {
+    private static final Duration RETRY = Duration.ofMillis(250);
+
+    /**
+     * The receiver of a command.
+     *
+     * @param connection returns null while the daemon cannot be reached
+     * @param waitingFor describes the daemon for the error at a timeout
+     */
+    private record Target(Supplier<@Nullable Connection> connection, Supplier<String> waitingFor) {}
+
+    private static final class PendingCommand {
+        final Target target;
+        final Message message;
+        final CompletableFuture<CommandOutcome> answer = new CompletableFuture<>();
+        Reactor.Timer deadline = () -> {};
+
+        @Nullable
+        Connection sentOn;
+
+        PendingCommand(Target target, Message message) {
+            this.target = target;
+            this.message = message;
+        }
+    }
+
+    private final Reactor reactor;
+    private final Messenger messenger;
+    private final Objecter objecter;
+    private final Supplier<Uuid> fsid;
+    private final Map<Long, PendingCommand> pending = new TreeMap<>();
+    private EntityAddrs managerAddrs = EntityAddrs.NONE;
+    private @Nullable Connection manager;
+    private @Nullable Connection registeredOn;
+    private long lastTid;
+    private boolean retrying;
+
+    public DaemonCommandClient(Reactor reactor, Messenger messenger, Objecter objecter, Supplier<Uuid> fsid) {
+        this.reactor = reactor;
+        this.messenger = messenger;
+        this.objecter = objecter;
+        this.fsid = fsid;
+    }
+
+    public CompletableFuture<CommandOutcome> osd(int osd, String json, Bytes input, Duration timeout) {
+        OsdMap map = objecter.map();
+        if (map != null && !map.exists(osd)) {
+            return failed(Errno.ENOENT, "osd." + osd + " does not exist");
+        }
+        if (map != null && !map.isUp(osd)) {
+            return failed(Errno.ENXIO, "osd." + osd + " is down");
+        }
+        var target = new Target(() -> objecter.connectionTo(osd), () -> "from osd." + osd);
+        return submit(target, false, json, input, timeout);
+    }
+
+    public CompletableFuture<CommandOutcome> pg(PgId pg, String json, Bytes input, Duration timeout) {
+        OsdMap map = objecter.map();
+        if (map != null && map.pool(pg.pool()) == null) {
+            return failed(Errno.ENOENT, "placement group " + pg + " does not exist");
+        }
+        PoolAccessError refusal = objecter.unknownPlacement(pg.pool());
+        if (refusal != null) {
+            objecter.requestNewerMap();
+            return CompletableFuture.failedFuture(refusal.exception());
+        }
+        var target = new Target(() -> objecter.connectionTo(pg), () -> "from the primary OSD of placement group " + pg);
+        return submit(target, false, json, input, timeout);
+    }
+
+    /**
+     * Sends a command to the active manager. Source: mgr/MgrClient.cc.
+     *
+     * @param tell whether the command is for the manager daemon ({@code ceph tell mgr}) instead of its modules
+     */
+    public CompletableFuture<CommandOutcome> manager(String json, Bytes input, boolean tell, Duration timeout) {
+        Supplier<String> waitingFor = () ->
+                managerAddrs.isEmpty() ? "because there is no active manager" : "from the manager at " + managerAddrs;
+        return submit(new Target(this::managerConnection, waitingFor), !tell, json, input, timeout);
+    }
+
+    /** Sends a command to one monitor, given by its name or rank. */
+    public CompletableFuture<CommandOutcome> monitor(
+            MonMap map, String nameOrRank, String json, Bytes input, Duration timeout) {
+        String name = nameOrRank;
+        if (map.rank(name) < 0 && name.matches("\\d{1,4}") && Integer.parseInt(name) < map.size()) {
+            name = map.ranks().get(Integer.parseInt(name));
+        }
+        EntityAddrs addrs = map.addrs(name);
+        if (addrs == null) {
+            return failed(Errno.ENOENT, "there is no monitor " + nameOrRank);
+        }
+        String from = "from mon." + name + " at " + addrs;
+        var target = new Target(() -> messenger.connect(EntityType.MON, addrs), () -> from);
+        return submit(target, false, json, input, timeout);
+    }
+
+    private static CompletableFuture<CommandOutcome> failed(int errno, String what) {
+        return CompletableFuture.failedFuture(new MonClientException(errno, what));
+    }
+
+    private CompletableFuture<CommandOutcome> submit(
+            Target target, boolean forModules, String json, Bytes input, Duration timeout) {
+        long tid = ++lastTid;
+        List<String> words = List.of(json);
+        Message message =
+                forModules ? new MgrCommand(tid, fsid.get(), words, input) : new Command(tid, fsid.get(), words, input);
+        PendingCommand command = new PendingCommand(target, message);
+        pending.put(tid, command);
+        command.deadline = reactor.schedule(timeout, () -> {
+            if (pending.remove(tid) != null) {
+                command.answer.completeExceptionally(new MonClientException(
+                        Errno.ETIMEDOUT,
+                        "no answer within " + timeout.toMillis() / 1000.0 + " s " + target.waitingFor.get()
+                                + " to the command " + json));
+            }
+        });
+        sendWhatCanBeSent();
+        return command.answer;
+    }
+
+    private void sendWhatCanBeSent() {
+        boolean waiting = false;
+        for (PendingCommand command : pending.values()) {
+            Connection connection = command.target.connection.get();
+            if (connection != null && connection != command.sentOn) {
+                command.sentOn = connection;
+                connection.send(command.message);
+            }
+            waiting |= command.sentOn == null;
+        }
+        if (waiting) {
+            retrySoon();
+        }
+    }
+
+    private void retrySoon() {
+        if (!retrying) {
+            retrying = true;
+            reactor.schedule(RETRY, () -> {
+                retrying = false;
+                sendWhatCanBeSent();
+            });
+        }
+    }
+
+    /**
+     * Registers this client with the active manager, if there is one, as a daemon of a service, and reports its status.
+     * The manager forgets a daemon that has not reported for a minute. Ceph: mgr/MgrClient.cc.
+     */
+    public void reportService(String service, String daemon, MgrOpen.Service state) {
+        Connection to = managerConnection();
+        if (to == null) {
+            return;
+        }
+        if (to != registeredOn) {
+            registeredOn = to;
+            to.send(new MgrOpen(daemon, service, state, Bytes.EMPTY, Bytes.EMPTY));
+        }
+        to.send(new MgrReport(
+                daemon,
+                List.of(),
+                MgrReport.NO_COUNTERS,
+                List.of(),
+                service,
+                state.status(),
+                List.of(),
+                Bytes.EMPTY,
+                MgrReport.NO_METRICS));
+    }
+
+    private @Nullable Connection managerConnection() {
+        if (manager == null && !managerAddrs.isEmpty()) {
+            manager = messenger.connect(EntityType.MGR, managerAddrs);
+        }
+        return manager;
+    }
+
+    public void managerIs(MgrMap map) {
+        EntityAddrs addrs = map.available() ? map.activeAddrs() : EntityAddrs.NONE;
+        if (!addrs.equals(managerAddrs)) {
+            managerAddrs = addrs;
+            if (manager != null) {
+                Connection old = manager;
+                manager = null;
+                old.close();
+                forget(old);
+            }
+            sendWhatCanBeSent();
+        }
+    }
+
+    /** Handles a message. Returns false if it does not belong to a command. */
+    public boolean dispatch(Message message) {
+        switch (message) {
+            case CommandReply r -> complete(r.tid(), new CommandOutcome(r.result(), r.text(), r.output()));
+            case MgrCommandReply r -> complete(r.tid(), new CommandOutcome(r.result(), r.text(), r.output()));
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void complete(long tid, CommandOutcome outcome) {
+        PendingCommand command = pending.remove(tid);
+        if (command != null) {
+            command.deadline.cancel();
+            command.answer.complete(outcome);
+        }
+    }
+
+    /**
+     * Handles a lost connection. Returns true if it was the manager's. The objecter owns the connections to OSDs, over
+     * which commands are sent, too.
+     */
+    public boolean reset(Connection connection) {
+        boolean managers = connection == manager;
+        if (managers) {
+            manager = null;
+        }
+        forget(connection);
+        return managers;
+    }
+
+    /** Sends the commands on a lost connection again, after a pause. */
+    private void forget(Connection connection) {
+        for (PendingCommand command : pending.values()) {
+            if (command.sentOn == connection) {
+                command.sentOn = null;
+                retrySoon();
+            }
+        }
+    }
+
+    public void close() {
+        for (PendingCommand command : List.copyOf(pending.values())) {
+            command.deadline.cancel();
+            command.answer.completeExceptionally(new MonClientException(Errno.ESHUTDOWN, "the client is closed"));
+        }
+        pending.clear();
+        if (manager != null) {
+            manager.close();
+        }
+    }
+}

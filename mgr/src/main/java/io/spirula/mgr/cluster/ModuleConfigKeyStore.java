@@ -1,0 +1,45 @@
+package io.spirula.mgr.cluster;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.mgrlink.MonitorChange;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values that the manager's modules keep in the monitors' config-key store. All keys begin with {@code mgr/}. Used
+ * on the manager's reactor.
+ */
+public record ModuleConfigKeyStore(ClusterView cluster, MonitorClient monitor) {
+    /** Returns the committed value of a key in the config-key store, or null. */
+    public @Nullable Bytes value(String key) {
+        return cluster.state().store().get(key);
+    }
+
+    /** Returns the value of a config-key including changes that are staged or in flight to the monitor, or null. */
+    public @Nullable Bytes latest(String key) {
+        MonitorChange.StoreValue pending = monitor.pendingValue(key);
+        return pending == null ? value(key) : pending.value();
+    }
+
+    /** Passes every committed key with a prefix, and its value, to {@code action} in order. */
+    public void scan(String prefix, BiConsumer<String, Bytes> action) {
+        for (Map.Entry<String, Bytes> e :
+                cluster.state().store().tailMap(prefix).entrySet()) {
+            if (!e.getKey().startsWith(prefix)) {
+                return;
+            }
+            action.accept(e.getKey(), e.getValue());
+        }
+    }
+
+    /** Stages a write to the config-key store, which the next {@link MonitorClient#commit()} sends to the monitor. */
+    public void put(String key, Bytes value) {
+        monitor.stage(new MonitorChange.StoreValue(key, value));
+    }
+
+    /** Stages the removal of a config-key, which the next {@link MonitorClient#commit()} sends to the monitor. */
+    public void remove(String key) {
+        monitor.stage(new MonitorChange.StoreValue(key, null));
+    }
+}

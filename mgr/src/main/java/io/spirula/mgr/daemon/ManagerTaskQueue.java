@@ -1,0 +1,93 @@
+package io.spirula.mgr.daemon;
+
+import io.spirula.common.env.Clock;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.mgrlink.MonitorState;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wraps the manager's reactor. Coalesces the monitor's state updates while the manager is overloaded, and drops all
+ * tasks after the manager has stopped.
+ */
+final class ManagerTaskQueue implements Reactor {
+    /** The task queue length from which a new monitor state replaces the queued one instead of being queued too. */
+    private static final int STATES_MAX = 64;
+
+    private static final int TASKS_MAX = 100_000;
+
+    private final Reactor reactor;
+    private final Consumer<MonitorState> receiver;
+    private final AtomicInteger waiting = new AtomicInteger();
+
+    /** The newest monitor state while updates are coalesced, otherwise null. One queued task delivers it. */
+    private final AtomicReference<@Nullable MonitorState> newest = new AtomicReference<>();
+
+    private volatile boolean closed;
+
+    ManagerTaskQueue(Reactor reactor, Consumer<MonitorState> receiver) {
+        this.reactor = reactor;
+        this.receiver = receiver;
+    }
+
+    /**
+     * Queues a monitor state for delivery before all later tasks; under overload a newer state may replace it. Must
+     * always be called by the same thread.
+     */
+    void update(MonitorState state) {
+        if (waiting.get() < STATES_MAX && newest.get() == null) {
+            execute(() -> receiver.accept(state));
+        } else if (newest.getAndSet(state) == null) {
+            execute(() -> receiver.accept(Objects.requireNonNull(newest.getAndSet(null))));
+        }
+    }
+
+    /** Returns whether the manager's task queue is so long that new commands must be rejected. */
+    boolean isFull() {
+        return waiting.get() >= TASKS_MAX;
+    }
+
+    /** Discards all queued and future tasks, and runs {@code last} on the reactor as the final task. */
+    void close(Runnable last) {
+        if (!closed) {
+            closed = true;
+            reactor.execute(last);
+        }
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        if (!closed) {
+            waiting.incrementAndGet();
+            reactor.execute(() -> {
+                waiting.decrementAndGet();
+                runIfOpen(task);
+            });
+        }
+    }
+
+    @Override
+    public Timer schedule(Duration delay, Runnable task) {
+        return closed ? () -> {} : reactor.schedule(delay, () -> runIfOpen(task));
+    }
+
+    private void runIfOpen(Runnable task) {
+        if (!closed) {
+            task.run();
+        }
+    }
+
+    @Override
+    public Clock clock() {
+        return reactor.clock();
+    }
+
+    @Override
+    public boolean isCurrent() {
+        return reactor.isCurrent();
+    }
+}

@@ -1,0 +1,135 @@
+package io.spirula.mgr.daemon;
+
+import io.spirula.common.command.Json;
+import io.spirula.common.control.PoolLookup;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.HealthCheck;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.message.osd.PgStatsReport;
+import io.spirula.common.mgrlink.ManagerReport;
+import io.spirula.common.mgrlink.MonitorLink;
+import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.pg.PgState;
+import io.spirula.common.types.PgId;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.module.ModuleRegistry;
+import io.spirula.mgr.pg.PgJson;
+import io.spirula.mgr.progress.ProgressModule;
+import io.spirula.mgr.session.DaemonServer;
+import io.spirula.mgr.stats.DaemonReports;
+import io.spirula.mgr.stats.ServiceDaemonRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the manager's reports to its monitor: when the monitor asks, and at most once a second after changes. The
+ * health checks take long with many PGs, so they are computed only when the monitor asks. Ceph:
+ * DaemonServer::send_report.
+ */
+final class MonitorReportSender implements DaemonServer.Listener {
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    private final MonitorLink monitor;
+    private final ClusterView cluster;
+    private final DaemonReports reports;
+    private final ModuleRegistry modules;
+    private final ProgressModule progress;
+    private final Reactor reactor;
+    private final SortedSet<PgId> activePgs = new TreeSet<>();
+    private List<HealthCheck> checks = List.of();
+
+    /**
+     * Whether the last report to the monitor was sent less than {@link #INTERVAL} ago, so that the next one must wait.
+     */
+    private boolean throttled;
+
+    private boolean changed;
+
+    MonitorReportSender(
+            MonitorLink monitor,
+            ClusterView cluster,
+            DaemonReports reports,
+            ModuleRegistry modules,
+            ProgressModule progress,
+            Reactor reactor) {
+        this.monitor = monitor;
+        this.cluster = cluster;
+        this.reports = reports;
+        this.modules = modules;
+        this.progress = progress;
+        this.reactor = reactor;
+    }
+
+    @Override
+    public void statisticsReported(PgStatsReport report) {
+        report.pgStats().forEach((pg, stats) -> {
+            if ((stats.state() & PgState.ACTIVE) != 0 && PoolLookup.containsPg(cluster.osdMap(), pg)) {
+                activePgs.add(pg);
+            }
+        });
+        changed();
+    }
+
+    @Override
+    public void serviceChanged(String service) {
+        if (service.equals(ServiceDaemonRegistry.GATEWAYS)) {
+            // The monitor protects a gateway from being blocklisted by tenants as soon as it knows its address.
+            monitor.report(report(null, reactor.clock().nanoTime()));
+        } else {
+            changed();
+        }
+    }
+
+    private void changed() {
+        changed = throttled;
+        if (!throttled && !isStandby()) {
+            throttled = true;
+            monitor.report(report(null, reactor.clock().nanoTime()));
+            reactor.schedule(INTERVAL, () -> {
+                throttled = false;
+                if (changed) {
+                    changed();
+                }
+            });
+        }
+    }
+
+    private boolean isStandby() {
+        return cluster.state().role() == MonitorState.Role.STANDBY;
+    }
+
+    /**
+     * Runs the health checks and returns the report that the monitor has requested. A standby returns an empty report.
+     */
+    ManagerReport requested(boolean withPgDump) {
+        if (isStandby()) {
+            return ManagerReport.EMPTY;
+        }
+        long start = reactor.clock().nanoTime();
+        checks = modules.checks();
+        OsdMap map = cluster.osdMap();
+        return report(withPgDump ? PgJson.digest(reports.pgMap(), map, map.crushMap()) : null, start);
+    }
+
+    private ManagerReport report(@Nullable Json pgDump, long startNanos) {
+        List<PgId> active = List.copyOf(activePgs);
+        activePgs.clear();
+        return new ManagerReport(
+                reports.pgMap().digest(),
+                checks,
+                reports.services().map(),
+                progress.bars(),
+                active,
+                pgDump,
+                reactor.clock().nanoTime() - startNanos);
+    }
+
+    /** Drops the cached health checks and active PGs when the manager becomes a standby. */
+    void clear() {
+        checks = List.of();
+        activePgs.clear();
+    }
+}

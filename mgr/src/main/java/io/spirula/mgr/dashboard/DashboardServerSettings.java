@@ -1,0 +1,57 @@
+package io.spirula.mgr.dashboard;
+
+import static io.spirula.common.config.MgrConf.MGR_DASHBOARD_JWT_TOKEN_TTL;
+import static io.spirula.common.config.MgrConf.MGR_DASHBOARD_SERVER_ADDR;
+import static io.spirula.common.config.MgrConf.MGR_DASHBOARD_SERVER_PORT;
+import static io.spirula.common.config.MgrConf.MGR_DASHBOARD_SSL;
+import static io.spirula.common.config.MgrConf.MGR_DASHBOARD_SSL_SERVER_PORT;
+
+import io.spirula.common.config.Config;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.mgr.cluster.ModuleConfigKeyStore;
+import io.spirula.mgr.dashboard.account.DashboardUserStore;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of the API's server, which are those of Ceph's manager module {@code dashboard}.
+ *
+ * @param address the address to listen on
+ * @param port the port; 0 for any
+ * @param tokenSeconds the lifetime of tokens
+ * @param certificate the PEM text of the certificate chain, or null
+ * @param key the PEM text of the private key, or null
+ */
+record DashboardServerSettings(
+        String address,
+        int port,
+        boolean tls,
+        long tokenSeconds,
+        @Nullable Bytes certificate,
+        @Nullable Bytes key) {
+    static final String CERTIFICATE = DashboardUserStore.KEYS + "crt";
+    static final String KEY = DashboardUserStore.KEYS + "key";
+
+    static DashboardServerSettings of(Config config, ModuleConfigKeyStore store) {
+        boolean tls = config.get(MGR_DASHBOARD_SSL);
+        long port = tls ? config.get(MGR_DASHBOARD_SSL_SERVER_PORT) : config.get(MGR_DASHBOARD_SERVER_PORT);
+        return new DashboardServerSettings(
+                config.get(MGR_DASHBOARD_SERVER_ADDR),
+                (int) port,
+                tls,
+                config.get(MGR_DASHBOARD_JWT_TOKEN_TTL),
+                tls ? store.latest(CERTIFICATE) : null,
+                tls ? store.latest(KEY) : null);
+    }
+
+    /**
+     * Returns the address to listen on. The default, {@code ::}, means all addresses, also on hosts without IPv6. Does
+     * not resolve host names, because DNS would block the manager's reactor.
+     */
+    InetSocketAddress socketAddress() {
+        return address.equals("::")
+                ? new InetSocketAddress(port)
+                : new InetSocketAddress(InetAddress.ofLiteral(address), port);
+    }
+}

@@ -1,0 +1,98 @@
+package io.spirula.mgr.dashboard;
+
+import io.spirula.common.admin.http.BlockingReactorCall;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.control.CommandAuthorizer;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.MonitorClient;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives HTTP request threads access to the manager's state, which belongs to its reactor, and runs Ceph commands for
+ * them.
+ */
+record ManagerRequestBridge(Reactor reactor, ClusterView cluster, MonitorClient monitor) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** Returns the monitor's latest state. It is immutable, so any thread may use it. */
+    MonitorState state() {
+        return cluster.state();
+    }
+
+    /** Runs a short task on the reactor and returns its result. */
+    <T> T read(Supplier<T> task) {
+        return await(done -> done.accept(task.get()));
+    }
+
+    /**
+     * Runs a task on the reactor and blocks until the task passes a result to its callback. Fails with HTTP 504 after
+     * 30 seconds.
+     */
+    <T> T await(Consumer<Consumer<T>> task) {
+        try {
+            return BlockingReactorCall.await(reactor, task, TIMEOUT);
+        } catch (TimeoutException e) {
+            throw new ApiError(504, "timeout", "the monitors have not answered for " + TIMEOUT.toSeconds() + " s");
+        }
+    }
+
+    /** Records in the audit log that the roles of a request's user do not cover a route. */
+    void denied(ApiCall request, String route) {
+        CommandCall.Caller caller = request.caller();
+        reactor.execute(() -> monitor.denied(caller, route));
+    }
+
+    /**
+     * Runs a Ceph command through the monitor and blocks until its result arrives.
+     *
+     * @throws ApiError if the command fails
+     */
+    Outcome run(CommandCall call, CommandAuthorizer permit) {
+        return checked(await(done -> monitor.run(call, permit, done)));
+    }
+
+    /**
+     * Runs a mutating Ceph command on behalf of the request's user. Always returns null, which most such routes use as
+     * their response.
+     *
+     * @param arguments alternating names and values; null values are omitted
+     */
+    @Nullable
+    Object change(ApiCall request, String prefix, @Nullable Object... arguments) {
+        changeWithInput(request, "", prefix, arguments);
+        return null;
+    }
+    /** Runs a command like {@link #change}, with an input that the audit log does not show. */
+    void changeWithInput(ApiCall request, String input, String prefix, @Nullable Object... arguments) {
+        run(call(request.caller(), Bytes.of(input), prefix, arguments), CommandAuthorizer.EVERYTHING);
+    }
+
+    private static Outcome checked(Outcome outcome) {
+        if (outcome.result() < 0) {
+            throw ApiError.ofCommand(-outcome.result(), outcome.text());
+        }
+        return outcome;
+    }
+
+    private static CommandCall call(
+            CommandCall.Caller caller, Bytes input, String prefix, @Nullable Object... arguments) {
+        Map<String, Object> named = new TreeMap<>(Map.of("format", "json"));
+        for (int i = 0; i < arguments.length; i += 2) {
+            Object value = arguments[i + 1];
+            if (value != null) {
+                named.put(String.valueOf(arguments[i]), value);
+            }
+        }
+        return MonitorClient.call(prefix, named, input, caller);
+    }
+}

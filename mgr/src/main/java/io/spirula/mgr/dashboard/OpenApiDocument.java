@@ -1,0 +1,95 @@
+package io.spirula.mgr.dashboard;
+
+import io.spirula.common.admin.CephRelease;
+import io.spirula.common.command.Json;
+import io.spirula.common.control.CommandOutputs;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Describes the routes as an OpenAPI document. */
+final class OpenApiDocument {
+    private OpenApiDocument() {}
+
+    /** Adds the route {@code /api/openapi.json}, which describes all routes that were registered before it. */
+    static void register(RouteTable routes) {
+        Json document = document(routes.all());
+        routes.get("/api/openapi.json", "Returns this description of the API", call -> document);
+    }
+
+    private static Json document(List<ApiRoute> routes) {
+        Map<String, Json> paths = new LinkedHashMap<>();
+        for (ApiRoute route : routes) {
+            paths.computeIfAbsent(route.path(), p -> Json.object())
+                    .put(route.method().toLowerCase(java.util.Locale.ROOT), operation(route));
+        }
+        Json bearer = Json.object().put("type", "http").put("scheme", "bearer");
+        return Json.object()
+                .put("openapi", "3.0.3")
+                .put(
+                        "info",
+                        Json.object().put("title", "Spirula management API").put("version", CephRelease.VERSION))
+                .put("paths", CommandOutputs.object(paths))
+                .put(
+                        "components",
+                        Json.object().put("securitySchemes", Json.object().put("token", bearer)));
+    }
+
+    private static Json operation(ApiRoute route) {
+        List<Object> outside = new ArrayList<>();
+        List<Object> required = new ArrayList<>();
+        Json members = Json.object();
+        boolean inBody = false;
+        boolean open = false;
+        for (RouteParameter p : route.parameters()) {
+            if (p.name().equals(RouteParameter.OTHERS)) {
+                open = true;
+            } else if (route.isInPath(p) || !route.hasBody()) {
+                outside.add(Json.object()
+                        .put("name", p.name())
+                        .put("in", route.isInPath(p) ? "path" : "query")
+                        .put("required", p.required())
+                        .put("description", p.description())
+                        .put("schema", schema(p)));
+            } else {
+                inBody = true;
+                members.put(p.name(), schema(p).put("description", p.description()));
+                if (p.required()) {
+                    required.add(p.name());
+                }
+            }
+        }
+        Json json = Json.object().put("summary", route.summary()).put("parameters", outside);
+        if (inBody || open) {
+            Json schema = Json.object()
+                    .put("type", "object")
+                    .put("properties", members)
+                    .put("additionalProperties", open);
+            if (!required.isEmpty()) {
+                schema.put("required", required);
+            }
+            Json content = Json.object().put("application/json", Json.object().put("schema", schema));
+            json.put("requestBody", Json.object().put("required", true).put("content", content));
+        }
+        json.put("security", route.access().login() ? List.of(Json.object().put("token", List.of())) : List.of());
+        return json.put("responses", responses(route));
+    }
+
+    private static Json responses(ApiRoute route) {
+        Json responses = Json.object()
+                .put(Integer.toString(route.status()), Json.object().put("description", "done"))
+                .put("400", Json.object().put("description", "an argument is wrong; 'detail' says why"));
+        if (route.access().login()) {
+            responses
+                    .put("401", Json.object().put("description", "no valid token"))
+                    .put("403", Json.object().put("description", "the user may not do this"));
+        }
+        return responses;
+    }
+
+    private static Json schema(RouteParameter p) {
+        Json schema = Json.object().put("type", p.type().toString());
+        return p.type() == RouteParameter.Type.ARRAY ? schema.put("items", Json.object()) : schema;
+    }
+}

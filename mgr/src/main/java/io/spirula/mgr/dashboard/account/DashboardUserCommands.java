@@ -1,0 +1,171 @@
+package io.spirula.mgr.dashboard.account;
+
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.env.Clock;
+import io.spirula.common.types.Errno;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/** The commands for users of the management API. Source: dashboard/services/access_control.py. */
+public record DashboardUserCommands(DashboardUserStore accounts, Clock clock) {
+    private static final int MIN_PASSWORD = 8;
+    private static final int MAX_PASSWORD = 1024;
+
+    public void register(CommandCatalog commands) {
+        commands.on("dashboard set-login-credentials", this::setCredentials);
+        commands.on("dashboard ac-role-show", DashboardUserCommands::roles);
+        commands.on("dashboard ac-user-show", this::show);
+        commands.on("dashboard ac-user-create", this::create);
+        commands.on("dashboard ac-user-enable", c -> change(account(c).withEnabled(true, clock.now())));
+        commands.on("dashboard ac-user-disable", c -> change(account(c).withEnabled(false, clock.now())));
+        commands.on("dashboard ac-user-delete", this::delete);
+        commands.on("dashboard ac-user-set-roles", c -> change(account(c).withRoles(roleNames(c), clock.now())));
+        commands.on("dashboard ac-user-add-roles", c -> {
+            List<String> all = new ArrayList<>(account(c).roles());
+            all.addAll(roleNames(c));
+            return change(account(c).withRoles(all, clock.now()));
+        });
+        commands.on("dashboard ac-user-del-roles", this::removeRoles);
+        commands.on(
+                "dashboard ac-user-set-password",
+                c -> change(account(c).withPassword(accounts.hash(password(c)), clock.now())));
+        commands.on("dashboard ac-user-set-password-hash", this::setHash);
+        commands.on(
+                "dashboard ac-user-set-info", c -> change(account(c).withInfo(c.string("name"), c.string("email"))));
+    }
+
+    private DashboardUser account(CommandCall call) {
+        return orMissing(
+                accounts.find(call.string("username")),
+                "User '" + CommandCall.shown(call.string("username")) + "' does not exist");
+    }
+
+    /** Returns JSON in one line whatever format was requested, as Ceph's module does. */
+    private static Outcome output(Object value) {
+        return Outcome.output(Json.render(value, "json"));
+    }
+
+    private Outcome change(DashboardUser account) {
+        accounts.put(account);
+        return Outcome.committed("", Json.render(account.json(), "json"));
+    }
+
+    private static String input(CommandCall call) {
+        String text = call.input().utf8().strip();
+        invalidIf(text.isEmpty(), "Please specify the file containing the password/secret with \"-i\" option.");
+        return text;
+    }
+
+    private static String password(CommandCall call) {
+        String password = input(call);
+        String user = call.string("username").toLowerCase(Locale.ROOT);
+        boolean weak = password.length() < MIN_PASSWORD
+                || password.toLowerCase(Locale.ROOT).contains(user);
+        invalidIf(password.length() > MAX_PASSWORD, "a password has at most " + MAX_PASSWORD + " characters");
+        invalidIf(
+                weak && !call.flag("force_password"),
+                "Password is too weak: it needs at least " + MIN_PASSWORD
+                        + " characters and must not contain the user's name");
+        return password;
+    }
+
+    private static List<String> roleNames(CommandCall call) {
+        List<String> names = call.strings("roles");
+        names.forEach(Role::named);
+        return names;
+    }
+
+    private Outcome setCredentials(CommandCall call) {
+        String username = username(call);
+        DashboardUser known = accounts.find(username);
+        DashboardUser account =
+                known == null ? created(call, username, "", List.of(Role.ADMINISTRATOR.toString())) : known;
+        accounts.put(account.withPassword(accounts.hash(input(call)), clock.now()));
+        return Outcome.committed("Username and password updated");
+    }
+
+    private static String username(CommandCall call) {
+        String username = call.string("username");
+        invalidIf(
+                username.isBlank() || username.length() > DashboardUser.MAX_NAME || call.hasUnprintableArgument(),
+                "a user's name has 1 to " + DashboardUser.MAX_NAME + " characters and no control characters");
+        return username;
+    }
+
+    private DashboardUser created(CommandCall call, String username, String hash, List<String> roles) {
+        return new DashboardUser(
+                username,
+                hash,
+                roles,
+                call.find("name"),
+                call.find("email"),
+                clock.now().getEpochSecond(),
+                !call.has("enabled") || call.flag("enabled"),
+                call.has("pwd_expiration_date") ? (Long) call.integer("pwd_expiration_date", 0) : null,
+                call.flag("pwd_update_required"));
+    }
+
+    private Outcome create(CommandCall call) {
+        String username = username(call);
+        String role = call.string("rolename");
+        if (!role.isEmpty()) {
+            Role.named(role);
+        }
+        String password = password(call);
+        if (accounts.find(username) != null) {
+            return Outcome.output("User '" + username + "' already exists");
+        }
+        DashboardUser plain = created(call, username, "", role.isEmpty() ? List.of() : List.of(role));
+        invalidIf(
+                !plain.isValid(clock.now()) && plain.enabled(), "The password expiration date must not be in the past");
+        return change(created(call, username, accounts.hash(password), plain.roles()));
+    }
+
+    private Outcome delete(CommandCall call) {
+        String username = account(call).username();
+        accounts.remove(username);
+        return Outcome.committed("", io.spirula.common.encoding.Bytes.of("User '" + username + "' deleted"));
+    }
+
+    private Outcome removeRoles(CommandCall call) {
+        DashboardUser account = account(call);
+        List<String> rest = new ArrayList<>(account.roles());
+        for (String role : roleNames(call)) {
+            refuseIf(
+                    !rest.remove(role),
+                    Errno.ENOENT,
+                    "Role '" + role + "' is not associated with user '" + account.username() + "'");
+        }
+        return change(account.withRoles(rest, clock.now()));
+    }
+
+    private Outcome setHash(CommandCall call) {
+        String hash = input(call);
+        invalidIf(!Bcrypt.isHash(hash), "Invalid password hash");
+        return change(account(call).withPassword(hash, clock.now()));
+    }
+
+    private Outcome show(CommandCall call) {
+        return output(
+                call.string("username").isEmpty()
+                        ? List.copyOf(accounts.all().keySet())
+                        : account(call).json());
+    }
+
+    private static Outcome roles(CommandCall call) {
+        String name = call.string("rolename");
+        if (name.isEmpty()) {
+            return output(Arrays.stream(Role.values()).map(Role::toString).toList());
+        }
+        return output(Role.named(name).json());
+    }
+}

@@ -1,0 +1,193 @@
+package io.spirula.mgr.health;
+
+import static io.spirula.common.config.MonConf.MON_PG_STUCK_THRESHOLD;
+
+import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.TimestampFormat;
+import io.spirula.common.maps.HealthCheck;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.pg.ObjectStats;
+import io.spirula.common.pg.PgState;
+import io.spirula.common.pg.PgStats;
+import io.spirula.common.types.PgId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Checks for placement groups that are unavailable, degraded, damaged or short of space. */
+public final class PgStateChecks {
+    private enum CheckType {
+        UNAVAILABLE("PG_AVAILABILITY", HealthCheck.WARN, "Reduced data availability: "),
+        DEGRADED("PG_DEGRADED", HealthCheck.WARN, "Degraded data redundancy: "),
+        BACKFILL_FULL(
+                "PG_BACKFILL_FULL",
+                HealthCheck.WARN,
+                "Low space hindering backfill (add storage if this doesn't resolve itself): "),
+        DAMAGED("PG_DAMAGED", HealthCheck.ERR, "Possible data damage: "),
+        RECOVERY_FULL("PG_RECOVERY_FULL", HealthCheck.ERR, "Full OSDs blocking recovery: ");
+
+        private final String code;
+        private final String severity;
+        private final String summary;
+
+        CheckType(String code, String severity, String summary) {
+            this.code = code;
+            this.severity = severity;
+            this.summary = summary;
+        }
+    }
+
+    /**
+     * Assigns a state of placement groups to a health check.
+     *
+     * @param inverted whether the absence of the state is the problem
+     * @param stuckSince returns the last time without the problem, if the state is a problem only when it lasts;
+     *     otherwise null
+     */
+    private record StateRule(
+            long state,
+            CheckType consequence,
+            boolean inverted,
+            @Nullable Function<PgStats.StateTimestamps, Instant> stuckSince) {
+        boolean applies(long now) {
+            return (now & state) != 0 != inverted;
+        }
+
+        String name() {
+            return inverted ? "inactive" : PgState.names(state);
+        }
+    }
+
+    /** The mapping from PG states to health checks, in the order of the state bits. */
+    private static final List<StateRule> RULES = List.of(
+            new StateRule(PgState.ACTIVE, CheckType.UNAVAILABLE, true, PgStats.StateTimestamps::active),
+            new StateRule(PgState.DOWN, CheckType.UNAVAILABLE, false, null),
+            new StateRule(PgState.RECOVERY_UNFOUND, CheckType.DAMAGED, false, null),
+            new StateRule(PgState.BACKFILL_UNFOUND, CheckType.DAMAGED, false, null),
+            new StateRule(PgState.DEGRADED, CheckType.DEGRADED, false, null),
+            new StateRule(PgState.INCONSISTENT, CheckType.DAMAGED, false, null),
+            new StateRule(PgState.PEERING, CheckType.UNAVAILABLE, false, PgStateChecks::lastPeeredOrActive),
+            new StateRule(PgState.INCOMPLETE, CheckType.UNAVAILABLE, false, null),
+            new StateRule(PgState.STALE, CheckType.UNAVAILABLE, false, PgStats.StateTimestamps::unstale),
+            new StateRule(PgState.BACKFILL_TOOFULL, CheckType.BACKFILL_FULL, false, null),
+            new StateRule(PgState.UNDERSIZED, CheckType.DEGRADED, false, PgStats.StateTimestamps::fullsized),
+            new StateRule(PgState.RECOVERY_TOOFULL, CheckType.RECOVERY_FULL, false, null),
+            new StateRule(PgState.SNAPTRIM_ERROR, CheckType.DAMAGED, false, null));
+
+    private static final long HEALTHY = PgState.ACTIVE;
+    private static final long BAD =
+            RULES.stream().filter(r -> !r.inverted).mapToLong(StateRule::state).reduce(0, (a, b) -> a | b);
+
+    /** The PGs that raise one health check: their number by state, and detail lines for some of them. */
+    private static final class AffectedPgs {
+        private final Map<Integer, Integer> byRule = new TreeMap<>();
+        private final Map<PgId, String> lines = new TreeMap<>();
+    }
+
+    private final HealthCheckInput input;
+    private final Instant cutoff;
+    private final Map<CheckType, AffectedPgs> found = new EnumMap<>(CheckType.class);
+
+    private PgStateChecks(HealthCheckInput input) {
+        this.input = input;
+        cutoff = input.now().minus(input.config().get(MON_PG_STUCK_THRESHOLD));
+    }
+
+    public static void check(HealthCheckInput input, Consumer<HealthCheck> checks) {
+        PgStateChecks health = new PgStateChecks(input);
+        input.pgs().pgs().forEach((pg, stats) -> {
+            if ((stats.state() & (HEALTHY | BAD)) != HEALTHY) {
+                health.checkPg(pg, stats);
+            }
+        });
+        health.found.forEach((consequence, causes) -> checks.accept(health.check(consequence, causes)));
+    }
+
+    private static Instant lastPeeredOrActive(PgStats.StateTimestamps stamps) {
+        return stamps.active().isAfter(stamps.peered()) ? stamps.active() : stamps.peered();
+    }
+
+    private void checkPg(PgId pg, PgStats stats) {
+        for (int i = 0; i < RULES.size(); i++) {
+            StateRule rule = RULES.get(i);
+            if (!rule.applies(stats.state()) || !isStuck(rule, stats)) {
+                continue;
+            }
+            AffectedPgs causes = found.computeIfAbsent(rule.consequence, c -> new AffectedPgs());
+            causes.byRule.merge(i, 1, Integer::sum);
+            if (causes.lines.size() <= input.maxDetails()) {
+                causes.lines.put(pg, line(pg, stats, rule));
+            }
+        }
+    }
+
+    private boolean isStuck(StateRule rule, PgStats stats) {
+        if (rule.stuckSince == null) {
+            return true;
+        }
+        Instant since = rule.stuckSince.apply(stats.stamps());
+        boolean never = since.equals(Instant.EPOCH);
+        boolean stillMoving = never && !stats.stamps().change().isBefore(cutoff);
+        return !stillMoving && since.isBefore(cutoff);
+    }
+
+    private String line(PgId pg, PgStats stats, StateRule rule) {
+        StringBuilder line = new StringBuilder("pg ").append(pg);
+        String state = PgState.names(stats.state());
+        String acting = OsdIds.members(stats.mapping().acting());
+        if (rule.stuckSince == null) {
+            line.append(" is ").append(state).append(", acting ").append(acting);
+            long unfound = stats.stats().get(ObjectStats.Counter.OBJECTS_UNFOUND);
+            if (unfound > 0) {
+                line.append(", ").append(unfound).append(" unfound");
+            }
+        } else {
+            Instant since = rule.stuckSince.apply(stats.stamps());
+            line.append(" is stuck ").append(rule.name());
+            line.append(
+                    since.equals(Instant.EPOCH)
+                            ? " since forever"
+                            : " for " + TimestampFormat.span(Duration.between(since, input.now())));
+            line.append(", current state " + state + ", last acting " + acting);
+        }
+        PgPool pool = input.map().pool(pg.pool());
+        if ((stats.state() & PgState.INCOMPLETE) != 0 && pool != null && pool.minSize() > 1) {
+            line.append(" (reducing pool " + input.poolName(pg.pool()) + " min_size from " + pool.minSize()
+                    + " may help; search ceph.com/docs for 'incomplete')");
+        }
+        return line.toString();
+    }
+
+    private HealthCheck check(CheckType consequence, AffectedPgs causes) {
+        List<String> parts = new ArrayList<>();
+        ObjectStats total = input.pgs().total();
+        long lost = total.get(ObjectStats.Counter.OBJECTS_DEGRADED);
+        long copies = total.get(ObjectStats.Counter.OBJECT_COPIES);
+        if (consequence == CheckType.DEGRADED && lost > 0 && copies > 0) {
+            parts.add(
+                    String.format(Locale.ROOT, "%d/%d objects degraded (%.3f%%)", lost, copies, 100.0 * lost / copies));
+        }
+        int count = 0;
+        for (Map.Entry<Integer, Integer> e : causes.byRule.entrySet()) {
+            int pgCount = e.getValue();
+            parts.add(pgCount
+                    + (pgCount > 1 ? " pgs " : " pg ")
+                    + RULES.get(e.getKey()).name());
+            count += pgCount;
+        }
+        return new HealthCheck(
+                consequence.code,
+                consequence.severity,
+                consequence.summary + String.join(", ", parts),
+                count,
+                List.copyOf(causes.lines.values()));
+    }
+}

@@ -1,0 +1,183 @@
+package io.spirula.mgr.osd;
+
+import io.spirula.common.command.Json;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.UpActing;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.pg.PgShard;
+import io.spirula.common.pg.PgState;
+import io.spirula.common.pg.PgStats;
+import io.spirula.common.types.PgId;
+import io.spirula.common.types.ShardPgId;
+import io.spirula.crush.Bucket;
+import io.spirula.crush.CrushMap;
+import io.spirula.erasure.ErasureCode;
+import io.spirula.mgr.stats.PgMap;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines how stopping some OSDs would affect the PGs, for {@code osd ok-to-stop}. Ceph:
+ * DaemonServer::_check_offlines_pgs, offline_pg_report. Unlike Ceph, also considers OSDs that are still recovering, and
+ * whether the remaining erasure-coded shards can be decoded.
+ *
+ * @param groups the affected PGs by category
+ */
+public record OkToStopReport(NavigableSet<Integer> osds, Map<PgImpact, List<PgId>> groups) {
+    /**
+     * The effect on a PG of stopping the OSDs. From {@link #UNKNOWN_PGS} on, the lowercase names are fields of the JSON
+     * output.
+     */
+    public enum PgImpact {
+        OK,
+        /** The PG would become inactive, or is inactive now. */
+        NOT_OK,
+        /** The PG's state is unknown, because no OSD has reported it. */
+        UNKNOWN_PGS,
+        BAD_NO_POOL_PGS,
+        BAD_ALREADY_INACTIVE,
+        BAD_BECOME_INACTIVE,
+        OK_BECOME_DEGRADED,
+        OK_BECOME_MORE_DEGRADED
+    }
+
+    public static OkToStopReport without(NavigableSet<Integer> osds, OsdMap map, PgMap pgMap) {
+        OkToStopReport report = new OkToStopReport(osds, new EnumMap<>(PgImpact.class));
+        Map<Long, ErasureCode> codes = new HashMap<>();
+        map.pools().forEach((id, pool) -> {
+            if (pool.isErasure()) {
+                codes.put(id, ErasureCode.of(map.erasureCodeProfile(pool)));
+            }
+        });
+        pgMap.pgs().forEach((pg, stats) -> report.take(pg, stats, map.pool(pg.pool()), codes.get(pg.pool())));
+        return report;
+    }
+
+    /** @param code the pool's erasure code, or null if it has none */
+    private void take(PgId pg, PgStats stats, @Nullable PgPool pool, @Nullable ErasureCode code) {
+        if (stats.state() == 0) {
+            note(pg, PgImpact.UNKNOWN_PGS, true);
+            return;
+        }
+        boolean degraded = (stats.state() & PgState.DEGRADED) != 0;
+        List<PgShard> acting = acting(stats, code != null);
+        // If no OSD is reported to have all objects, a replicated PG counts its acting set; an EC PG cannot.
+        List<PgShard> complete =
+                degraded && (code != null || !stats.availNoMissing().isEmpty()) ? stats.availNoMissing() : acting;
+        if (!stopsAny(acting) && !stopsAny(complete)) {
+            return;
+        }
+        boolean inactive = (stats.state() & PgState.ACTIVE) == 0;
+        boolean tooFew = pool != null
+                && (isBelowMinSize(acting, pool)
+                        || isBelowMinSize(complete, pool)
+                        || code != null && !isDecodable(complete, code));
+        boolean ok = pool != null && !inactive && !tooFew;
+        note(pg, PgImpact.OK, ok);
+        note(pg, PgImpact.NOT_OK, !ok);
+        note(pg, PgImpact.BAD_NO_POOL_PGS, pool == null);
+        note(pg, PgImpact.BAD_ALREADY_INACTIVE, inactive);
+        note(pg, PgImpact.BAD_BECOME_INACTIVE, tooFew);
+        note(pg, degraded ? PgImpact.OK_BECOME_MORE_DEGRADED : PgImpact.OK_BECOME_DEGRADED, ok);
+    }
+
+    private void note(PgId pg, PgImpact finding, boolean applies) {
+        if (applies) {
+            groups.computeIfAbsent(finding, f -> new ArrayList<>()).add(pg);
+        }
+    }
+
+    public int count(PgImpact finding) {
+        return groups.getOrDefault(finding, List.of()).size();
+    }
+
+    /** Returns a PG's acting set as pairs of OSD and shard, without holes. Replicated pools use {@code NO_SHARD}. */
+    private static List<PgShard> acting(PgStats stats, boolean hasShards) {
+        List<Integer> acting = stats.mapping().acting();
+        return IntStream.range(0, acting.size())
+                .filter(i -> acting.get(i) >= 0 && acting.get(i) != UpActing.NONE)
+                .mapToObj(i -> new PgShard(acting.get(i), hasShards ? i : ShardPgId.NO_SHARD))
+                .toList();
+    }
+
+    private boolean stopsAny(List<PgShard> members) {
+        return members.stream().anyMatch(member -> osds.contains(member.osd()));
+    }
+
+    private Stream<PgShard> left(List<PgShard> members) {
+        return members.stream().filter(member -> !osds.contains(member.osd()));
+    }
+
+    /**
+     * Returns whether stopping the OSDs takes a PG's {@code members} below the pool's min_size. A shard that two OSDs
+     * hold counts once.
+     */
+    private boolean isBelowMinSize(List<PgShard> members, PgPool pool) {
+        long left = left(members)
+                .map(member -> pool.isErasure() ? member.shard() : member.osd())
+                .distinct()
+                .count();
+        return stopsAny(members) && left < pool.minSize();
+    }
+
+    /**
+     * Returns whether the data can be decoded from the shards on the OSDs that keep running. With lrc and shec,
+     * counting shards is not enough.
+     */
+    private boolean isDecodable(List<PgShard> members, ErasureCode code) {
+        Set<Integer> data = new TreeSet<>();
+        IntStream.range(0, code.dataChunks()).forEach(i -> data.add(code.position(i)));
+        return code.isRecoverable(data, left(members).map(PgShard::shard).collect(Collectors.toSet()));
+    }
+
+    public boolean isOk() {
+        return count(PgImpact.NOT_OK) == 0 && count(PgImpact.UNKNOWN_PGS) == 0;
+    }
+
+    /**
+     * Extends the set of OSDs to at most {@code max} that are ok to stop together, and returns the report for that set.
+     * Adds neighbours in the CRUSH hierarchy first.
+     */
+    public OkToStopReport grown(int max, OsdMap map, PgMap pgMap) {
+        OkToStopReport best = this;
+        CrushMap crush = map.crushMap();
+        Bucket parent = osds.isEmpty() ? null : crush.parent(osds.first());
+        while (parent != null && best.osds.size() < max) {
+            for (int osd : crush.leaves(parent.id())) {
+                if (best.osds.size() < max && map.isUp(osd) && !best.osds.contains(osd)) {
+                    TreeSet<Integer> more = new TreeSet<>(best.osds);
+                    more.add(osd);
+                    OkToStopReport wider = without(more, map, pgMap);
+                    best = wider.isOk() ? wider : best;
+                }
+            }
+            parent = crush.parent(parent.id());
+        }
+        return best;
+    }
+
+    public Json json() {
+        Json json = Json.object()
+                .put("ok_to_stop", isOk())
+                .put("osds", List.copyOf(osds))
+                .put("num_ok_pgs", count(PgImpact.OK))
+                .put("num_not_ok_pgs", count(PgImpact.NOT_OK));
+        groups.forEach((finding, pgs) -> {
+            if (finding != PgImpact.OK && finding != PgImpact.NOT_OK) {
+                json.put(finding.name().toLowerCase(Locale.ROOT), pgs);
+            }
+        });
+        return json;
+    }
+}

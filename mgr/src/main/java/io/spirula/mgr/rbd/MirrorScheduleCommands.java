@@ -1,0 +1,234 @@
+package io.spirula.mgr.rbd;
+
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.env.Clock;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.ModuleConfigKeyStore;
+import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.module.ManagerCommandDispatcher;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/** The commands of {@code rbd mirror snapshot schedule}. Source of their answers: the manager's module rbd_support. */
+public record MirrorScheduleCommands(
+        RbdModuleConnection client,
+        ClusterView cluster,
+        MonitorClient monitor,
+        ModuleConfigKeyStore store,
+        Clock clock) {
+    private static final String PREFIX = "rbd mirror snapshot schedule ";
+    private static final int NAME_MAX = 1000;
+    private static final DateTimeFormatter MINUTE =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    public void register(ManagerCommandDispatcher commands) {
+        commands.delegate(PREFIX + "add", client.handler(this::add));
+        commands.delegate(PREFIX + "remove", client.handler(this::remove));
+        commands.delegate(PREFIX + "list", client.handler(this::list));
+        commands.delegate(PREFIX + "status", client.handler(this::status));
+    }
+
+    /**
+     * A command's level spec, resolved to both ids and names.
+     *
+     * @param spec the pool, namespace and image names; those that the level does not include are empty
+     */
+    private record ResolvedLevelSpec(ScheduleLevelSpec level, ImageSpec spec) {}
+
+    private CompletableFuture<Outcome> add(CommandCall call, Predicate<ImageSpec> allowed) {
+        MirrorSnapshotSchedule.ScheduleInterval period =
+                MirrorSnapshotSchedule.ScheduleInterval.parse(call.string("interval"), call.string("start_time", ""));
+        return resolve(call, allowed)
+                .thenCompose(named -> change(named, allowed, old -> {
+                    checkSizeLimit(call, named.level);
+                    return old.with(period);
+                }));
+    }
+
+    private void checkSizeLimit(CommandCall call, ScheduleLevelSpec level) {
+        boolean[] isFull = {false};
+        monitor.runChargedTo(call.sender().name(), () -> isFull[0] = MirrorScheduleStore.isFull(store, level));
+        refuseIf(isFull[0], Errno.EDQUOT, "too many schedules: use one for the whole namespace or pool");
+    }
+
+    private CompletableFuture<Outcome> remove(CommandCall call, Predicate<ImageSpec> allowed) {
+        MirrorSnapshotSchedule.ScheduleInterval period = call.has("interval")
+                ? MirrorSnapshotSchedule.ScheduleInterval.parse(call.string("interval"), call.string("start_time", ""))
+                : null;
+        return resolve(call, allowed)
+                .thenCompose(named -> change(
+                        named, allowed, old -> period == null ? MirrorSnapshotSchedule.NONE : old.without(period)));
+    }
+
+    private CompletableFuture<Outcome> change(
+            ResolvedLevelSpec named, Predicate<ImageSpec> allowed, UnaryOperator<MirrorSnapshotSchedule> how) {
+        named.spec.authorize(allowed);
+        return client.commit(() -> MirrorScheduleStore.write(
+                        store, named.level, how.apply(MirrorScheduleStore.latest(store, named.level))))
+                .thenApply(committed -> Outcome.text(""));
+    }
+
+    /**
+     * Handles {@code rbd mirror snapshot schedule list}: lists the schedule in effect for a level spec, and the
+     * schedules within it.
+     */
+    private CompletableFuture<Outcome> list(CommandCall call, Predicate<ImageSpec> allowed) {
+        return resolve(call, allowed).thenCompose(named -> {
+            MirrorScheduleStore schedules = MirrorScheduleStore.read(store);
+            ScheduleLevelSpec governing = schedules.governing(named.level);
+            List<ScheduleLevelSpec> levels = schedules.all().keySet().stream()
+                    .filter(level -> level.equals(governing) || named.level.contains(level))
+                    .toList();
+            LongPredicate needsNames = pool -> named.level.depth() < ScheduleLevelSpec.IMAGE
+                    && levels.stream()
+                            .anyMatch(level -> level.depth() == ScheduleLevelSpec.IMAGE && level.pool() == pool);
+            return mirrored(needsNames).thenApply(images -> {
+                Json answer = Json.object();
+                Map<Long, String> pools = client.pools();
+                for (ScheduleLevelSpec level : levels) {
+                    RbdBackend.MirroredImage image = images.get(level);
+                    String pool = pools.getOrDefault(level.pool(), "");
+                    ImageSpec spec = image != null
+                            ? image.spec()
+                            : level.equals(named.level) ? named.spec : new ImageSpec(pool, level.namespace(), "");
+                    boolean isGone = level.depth() > 0 && pool.isEmpty()
+                            || level.depth() == ScheduleLevelSpec.IMAGE
+                                    && spec.image().isEmpty();
+                    if (!isGone && (level.equals(governing) || allowed.test(spec))) {
+                        Json entry = Json.object().put("name", name(level, spec));
+                        answer.put(
+                                level.id(),
+                                entry.put("schedule", schedules.of(level).json()));
+                    }
+                }
+                return CommandOutputs.indented(answer);
+            });
+        });
+    }
+
+    private static String name(ScheduleLevelSpec level, ImageSpec spec) {
+        return switch (level.depth()) {
+            case 0 -> "";
+            case ScheduleLevelSpec.POOL -> spec.pool() + "/";
+            case ScheduleLevelSpec.NAMESPACE -> spec.pool() + "/" + spec.namespace() + "/";
+            default -> spec.toString();
+        };
+    }
+
+    /**
+     * Handles {@code rbd mirror snapshot schedule status}: lists the primary images within a level spec with the times
+     * of their next snapshots.
+     */
+    private CompletableFuture<Outcome> status(CommandCall call, Predicate<ImageSpec> allowed) {
+        record Next(long minute, ImageSpec image) {}
+        return resolve(call, allowed).thenCompose(named -> {
+            MirrorScheduleStore schedules = MirrorScheduleStore.read(store);
+            long now = clock.now().getEpochSecond() / 60;
+            LongPredicate concerned = pool -> (named.level.depth() == 0 || named.level.pool() == pool)
+                    && schedules.next(pool, now) < Long.MAX_VALUE;
+            return mirrored(concerned).thenApply(images -> {
+                List<Next> all = new ArrayList<>();
+                images.forEach((level, image) -> {
+                    long next = schedules.of(level).next(now);
+                    if (image.isPrimary()
+                            && next < Long.MAX_VALUE
+                            && named.level.contains(level)
+                            && allowed.test(image.spec())) {
+                        all.add(new Next(next, image.spec()));
+                    }
+                });
+                all.sort(Comparator.comparingLong(Next::minute));
+                List<Object> entries = Json.list(
+                        all,
+                        next -> Json.object()
+                                .put("image", next.image.toString())
+                                .put("schedule_time", MINUTE.format(Instant.ofEpochSecond(60 * next.minute))));
+                return CommandOutputs.indented(Json.object().put("scheduled_images", entries));
+            });
+        });
+    }
+
+    /**
+     * Lists the images with snapshot-based mirroring in the pools that match a predicate. Reads the pools sequentially.
+     */
+    private CompletableFuture<Map<ScheduleLevelSpec, RbdBackend.MirroredImage>> mirrored(LongPredicate pools) {
+        Map<ScheduleLevelSpec, RbdBackend.MirroredImage> all = new LinkedHashMap<>();
+        CompletableFuture<Void> read = CompletableFuture.allOf();
+        for (Map.Entry<Long, String> pool : client.pools().entrySet()) {
+            if (pools.test(pool.getKey())) {
+                read = read.thenCompose(before -> client.ask(images -> images.mirrored(pool.getValue())))
+                        .thenAccept(listing -> listing.images()
+                                .forEach(image -> all.put(
+                                        ScheduleLevelSpec.of(
+                                                pool.getKey(), image.spec().namespace(), image.id()),
+                                        image)));
+            }
+        }
+        return read.thenApply(done -> all);
+    }
+
+    /**
+     * Resolves a command's level spec to ids. It is an empty string, {@code POOL/}, {@code POOL/NAMESPACE/} or
+     * {@code POOL/[NAMESPACE/]IMAGE}.
+     */
+    private CompletableFuture<ResolvedLevelSpec> resolve(CommandCall call, Predicate<ImageSpec> allowed) {
+        String text = call.string("level_spec", "");
+        if (text.isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    new ResolvedLevelSpec(ScheduleLevelSpec.parse(""), new ImageSpec("", "", "")));
+        }
+        List<String> parts = List.of(text.split("/", ScheduleLevelSpec.IMAGE + 1));
+        if (parts.size() < 2
+                || parts.size() > ScheduleLevelSpec.IMAGE
+                || parts.getFirst().isEmpty()
+                || parts.getLast().contains("@")
+                || text.length() > NAME_MAX) {
+            throw invalid(text, "failed to parse " + text);
+        }
+        ImageSpec spec = new ImageSpec(parts.getFirst(), parts.size() > 2 ? parts.get(1) : "", parts.getLast());
+        spec.authorize(allowed);
+        long pool = cluster.osdMap().poolId(spec.pool());
+        if (!client.pools().containsKey(pool)) {
+            throw invalid(
+                    text, pool < 0 ? "pool " + spec.pool() + " does not exist" : spec.pool() + " is not an RBD pool");
+        }
+        ScheduleLevelSpec above =
+                parts.size() > 2 ? ScheduleLevelSpec.of(pool, spec.namespace()) : ScheduleLevelSpec.of(pool);
+        // The schedule of a namespace can be removed after the namespace.
+        boolean needsCheck = !spec.image().isEmpty()
+                || !spec.namespace().isEmpty()
+                        && MirrorScheduleStore.latest(store, above).isEmpty();
+        if (!needsCheck) {
+            return CompletableFuture.completedFuture(new ResolvedLevelSpec(above, spec));
+        }
+        return client.ask(images -> images.schedulable(spec)).handle((id, error) -> {
+            if (error != null) {
+                CommandException why = RbdTaskQueue.refusal(error);
+                throw why.errno() == Errno.EINVAL ? invalid(text, why.text()) : why;
+            }
+            return new ResolvedLevelSpec(id.isEmpty() ? above : ScheduleLevelSpec.of(pool, spec.namespace(), id), spec);
+        });
+    }
+
+    private static CommandException invalid(String level, String why) {
+        return new CommandException(Errno.EINVAL, "Invalid level spec " + level + ": " + why);
+    }
+}

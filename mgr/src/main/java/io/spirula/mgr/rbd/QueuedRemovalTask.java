@@ -1,0 +1,87 @@
+package io.spirula.mgr.rbd;
+
+import io.spirula.common.command.Json;
+import io.spirula.common.control.CommandOutputs;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+/** An rbd task with its in-memory state in the active manager: progress, cancellation and retries. */
+final class QueuedRemovalTask {
+    private static final Duration RETRY_STEP = Duration.ofSeconds(30);
+    private static final int RETRY_STEPS_MAX = 10;
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
+                    "uuuu-MM-dd'T'HH:mm:ss.SSSSSS", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+
+    final ImageRemovalTask task;
+    /** Completes when the task has been persisted in its pool's {@code rbd_task} object. */
+    final CompletableFuture<Void> stored;
+    /** Whether the task has been canceled. The thread that removes the image polls this flag. */
+    volatile boolean canceled;
+    /**
+     * Whether the task has finished or was canceled, so that only its entry in the {@code rbd_task} object remains to
+     * be removed.
+     */
+    boolean ended;
+
+    boolean running;
+    double progress;
+    private int attempts;
+    private Instant retryAt = Instant.EPOCH;
+    private String retryMessage = "";
+
+    QueuedRemovalTask(ImageRemovalTask task, CompletableFuture<Void> stored) {
+        this.task = task;
+        this.stored = stored;
+    }
+
+    boolean isDue(Instant now) {
+        return stored.state() == Future.State.SUCCESS && !now.isBefore(retryAt);
+    }
+
+    void retryLater(String why, Instant now) {
+        attempts++;
+        retryMessage = why;
+        retryAt = now.plus(RETRY_STEP.multipliedBy(Math.min(attempts, RETRY_STEPS_MAX)));
+    }
+
+    /** Returns the task as {@code rbd task add} shows it. */
+    String line() {
+        return ImageRemovalTask.line(task.json().putAll(CommandOutputs.object(state())));
+    }
+
+    /** Returns the task as {@code rbd task list} shows it, with sorted keys. */
+    Json listed() {
+        Map<String, Object> members = new TreeMap<>(state());
+        members.put("sequence", task.sequence());
+        members.put("id", task.id());
+        members.put("message", task.message());
+        members.put("refs", CommandOutputs.object(new TreeMap<>(task.refs())));
+        return CommandOutputs.object(members);
+    }
+
+    private Map<String, Object> state() {
+        Map<String, Object> state = new LinkedHashMap<>();
+        if (attempts > 0) {
+            state.put("retry_message", retryMessage);
+            state.put("retry_attempts", attempts);
+            state.put("retry_time", TIME.format(retryAt));
+        }
+        if (running) {
+            state.put("in_progress", true);
+            state.put("progress", Json.raw(Double.toString(progress)));
+        }
+        if (canceled) {
+            state.put("canceled", true);
+        }
+        return state;
+    }
+}

@@ -1,0 +1,97 @@
+package io.spirula.mgr.rbd;
+
+import io.spirula.common.command.CommandException;
+import io.spirula.common.config.Config;
+import io.spirula.common.env.Clock;
+import io.spirula.common.message.mgr.RbdImageIoStats;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.DoubleConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asynchronous operations on a cluster's rbd images and on the rbd tasks that its pools store. No method blocks. The
+ * futures complete on any thread, and fail with a {@link io.spirula.common.command.CommandException} if a request to
+ * the cluster fails or times out.
+ */
+public interface RbdBackend {
+    /** The number of tasks that may wait in one namespace of a pool. */
+    int TASKS_OF_A_NAMESPACE_MAX = 2_500;
+
+    /** The maximum size of an encoded rbd task, in bytes. */
+    int TASK_BYTES_MAX = 4096;
+
+    /** Creates the backend through which the manager works on a cluster's rbd images. */
+    @FunctionalInterface
+    interface Connector {
+        /**
+         * Creates the backend without blocking. {@code client} holds the entity name, the cephx key and the monitor
+         * addresses.
+         */
+        RbdBackend connect(Config client, Clock clock);
+    }
+
+    /**
+     * The rbd tasks that a pool stores, in all namespaces.
+     *
+     * @param lastSequence the highest sequence number in use, including tasks of unsupported kinds
+     */
+    record StoredTasks(List<ImageRemovalTask> tasks, long lastSequence) {}
+
+    /**
+     * The result of looking up an rbd image before a removal task is created for it.
+     *
+     * @param id empty if there is no such image
+     * @param refusal the reason why no new task may remove the image, or null
+     */
+    record ImageLookup(String id, @Nullable CommandException refusal) {}
+
+    /** The final result of an image removal. A removal that should be retried fails its future instead. */
+    enum RemovalResult {
+        REMOVED,
+        NO_IMAGE,
+        CANCELED
+    }
+
+    CompletableFuture<StoredTasks> stored(String pool);
+
+    /** Returns the names of a pool's images in all namespaces, up to {@link RbdImageIoStats#IMAGES_MAX}. */
+    CompletableFuture<Map<RbdImageIoStats.ImageId, String>> names(String pool);
+
+    CompletableFuture<ImageLookup> find(ImageSpec spec, boolean inTrash);
+
+    CompletableFuture<Void> store(ImageRemovalTask task);
+
+    /** Removes a task from its pool. Succeeds if the task or the pool does not exist. */
+    CompletableFuture<Void> deleteTask(ImageRemovalTask task);
+
+    /**
+     * Removes an rbd task's image, or resumes an interrupted removal. Both callbacks run on another thread.
+     *
+     * @param progress receives the completed fraction, from 0 to 1
+     */
+    CompletableFuture<RemovalResult> remove(ImageRemovalTask task, BooleanSupplier canceled, DoubleConsumer progress);
+
+    /** An rbd image with snapshot-based mirroring enabled. */
+    record MirroredImage(ImageSpec spec, String id, boolean isPrimary) {}
+
+    /** The mirrored rbd images of a pool, with the error for each namespace that could not be listed completely. */
+    record MirroredImageListing(List<MirroredImage> images, Map<String, String> incomplete) {}
+
+    /** Returns the images of a pool that are mirrored by snapshots, in all namespaces. */
+    CompletableFuture<MirroredImageListing> mirrored(String pool);
+
+    /**
+     * Checks that a mirror snapshot schedule can be set on an image, or on a namespace if the image name is empty.
+     * Completes with the image's id, or an empty string for a namespace. Fails with EINVAL if it cannot.
+     */
+    CompletableFuture<String> schedulable(ImageSpec spec);
+
+    /** Takes a mirror snapshot. Does nothing if the image is gone, or is not primary any more. */
+    CompletableFuture<Void> snapshot(MirroredImage image);
+
+    /** Cancels the image removals in flight and disconnects from the cluster. */
+    void close();
+}

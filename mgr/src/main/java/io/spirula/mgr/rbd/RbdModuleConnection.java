@@ -1,0 +1,192 @@
+package io.spirula.mgr.rbd;
+
+import static io.spirula.common.config.ClientConf.RBD_MIRRORING_MAX_MIRRORING_SNAPSHOTS;
+import static io.spirula.common.config.ClientConf.RBD_MOVE_TO_TRASH_ON_REMOVE;
+
+import io.spirula.common.auth.CryptoKey;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.config.Config;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.message.mgr.RbdImageIoStats;
+import io.spirula.common.mgrlink.ModuleClient;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.cluster.MonitorClient;
+import io.spirula.mgr.module.AsyncModuleCommandHandler;
+import io.spirula.mgr.module.ModuleCephxKey;
+import io.spirula.mgr.module.ModuleCommandQueue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connection through which the module rbd_support works on rbd images. Its cephx key is created on first use. All
+ * methods run on the reactor.
+ */
+public final class RbdModuleConnection {
+
+    private static final int RUNNING_OF_A_KEY_MAX = 4;
+    private static final Outcome NOT_READY =
+            Outcome.refused(Errno.EAGAIN, "rbd_support module is not ready, try again");
+
+    private final RbdBackend.Connector connector;
+    private final ClusterView cluster;
+    private final MonitorClient monitor;
+    private final Config config;
+    private final Reactor reactor;
+    private final ModuleCephxKey moduleKey;
+    private final List<Runnable> stopListeners = new ArrayList<>();
+    private final ModuleCommandQueue commands;
+
+    private @Nullable RbdBackend images;
+
+    /** The cephx key with which {@link #images} was connected. */
+    private @Nullable CryptoKey key;
+
+    public RbdModuleConnection(
+            RbdBackend.Connector connector,
+            ClusterView cluster,
+            MonitorClient monitor,
+            Config config,
+            Reactor reactor) {
+        commands = new ModuleCommandQueue(reactor, monitor, RUNNING_OF_A_KEY_MAX);
+        this.connector = connector;
+        this.cluster = cluster;
+        this.monitor = monitor;
+        this.config = config;
+        this.reactor = reactor;
+        moduleKey = new ModuleCephxKey(cluster, monitor, ModuleClient.RBD);
+    }
+
+    /**
+     * Wraps an asynchronous rbd command as a queued handler. The command receives a predicate that tests the sender's
+     * caps for an image.
+     */
+    AsyncModuleCommandHandler handler(
+            BiFunction<CommandCall, Predicate<ImageSpec>, CompletableFuture<Outcome>> command) {
+        return (call, allowed, reply) -> {
+            if (!cluster.isActive()) {
+                reply.accept(NOT_READY);
+                return;
+            }
+            Supplier<CompletableFuture<Outcome>> work = () -> CompletableFuture.completedFuture(call)
+                    .thenCompose(c -> command.apply(c, spec -> allowed.test(spec.capsArguments())))
+                    .exceptionally(error -> {
+                        CommandException refusal = RbdTaskQueue.refusal(error);
+                        return Outcome.refused(refusal.errno(), CommandCall.shown(refusal.text()));
+                    });
+            commands.submit(call, work, reply);
+        };
+    }
+
+    /**
+     * Runs {@code change} and commits the changes that it stages to the monitor. The future fails with a Refusal if the
+     * monitor rejects them.
+     */
+    CompletableFuture<Outcome> commit(Runnable change) {
+        change.run();
+        return monitor.commit();
+    }
+
+    private static CommandException notReady() {
+        return new CommandException(Errno.EAGAIN, NOT_READY.text());
+    }
+
+    /** Returns a future of the rbd backend, which completes once the module's cephx key has been committed. */
+    CompletableFuture<RbdBackend> connect() {
+        return moduleKey.created().thenApply(created -> {
+            RbdBackend connected = images();
+            if (connected == null) {
+                throw notReady();
+            }
+            return connected;
+        });
+    }
+
+    /**
+     * Runs a request on the rbd backend, connecting first if necessary. The future completes on the reactor, and never
+     * after {@link #stop}.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the result gets the error
+    <T> CompletableFuture<T> ask(Function<RbdBackend, CompletableFuture<T>> request) {
+        return connect().thenCompose(asked -> {
+            CompletableFuture<T> result = new CompletableFuture<>();
+            request.apply(asked)
+                    .whenComplete((value, error) -> reactor.execute(() -> {
+                        if (!asked.equals(images)) {
+                            return;
+                        }
+                        if (error == null) {
+                            result.complete(value);
+                        } else {
+                            result.completeExceptionally(error);
+                        }
+                    }));
+            return result;
+        });
+    }
+
+    /** Returns the names of a pool's images. The result completes on any thread. */
+    public CompletableFuture<Map<RbdImageIoStats.ImageId, String>> names(String pool) {
+        return connect().thenCompose(connected -> connected.names(pool));
+    }
+
+    /** Returns the rbd backend, or null if the module has no cephx key yet. Reconnects if the key has changed. */
+    @Nullable
+    RbdBackend images() {
+        CryptoKey current = moduleKey.committed();
+        if (images != null && !Objects.equals(current, key)) {
+            stop();
+        }
+        if (images == null && current != null) {
+            key = current;
+            Map<String, String> options = Map.of(
+                    RBD_MOVE_TO_TRASH_ON_REMOVE.name(),
+                    Boolean.toString(config.get(RBD_MOVE_TO_TRASH_ON_REMOVE)),
+                    RBD_MIRRORING_MAX_MIRRORING_SNAPSHOTS.name(),
+                    Long.toString(config.get(RBD_MIRRORING_MAX_MIRRORING_SNAPSHOTS)));
+            images = connector.connect(moduleKey.config(config, current).with(options), reactor.clock());
+        }
+        return images;
+    }
+
+    /** Returns the names of the pools with the application {@code rbd}, by pool id. */
+    public Map<Long, String> pools() {
+        OsdMap map = cluster.osdMap();
+        Map<Long, String> names = new TreeMap<>();
+        map.pools().forEach((id, pool) -> {
+            if (pool.applications().containsKey("rbd")) {
+                names.put(id, Objects.requireNonNull(map.poolName(id)));
+            }
+        });
+        return names;
+    }
+
+    void whenStopped(Runnable listener) {
+        stopListeners.add(listener);
+    }
+
+    /**
+     * Aborts all rbd commands and disconnects, because the manager is no longer active or the module's cephx key has
+     * changed.
+     */
+    public void stop() {
+        stopListeners.forEach(Runnable::run);
+        if (images != null) {
+            images.close();
+            images = null;
+        }
+        commands.abort(NOT_READY);
+    }
+}

@@ -1,0 +1,147 @@
+package io.spirula.mgr.rbd;
+
+import static io.spirula.common.config.ClientConf.RBD_DEFAULT_POOL;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.config.Config;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.types.Errno;
+import io.spirula.mgr.cluster.ClusterView;
+import io.spirula.mgr.module.ManagerCommandDispatcher;
+import io.spirula.mgr.progress.ProgressTracker;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands of {@code ceph rbd task} that remove images, list tasks and cancel them. Source: the manager's module
+ * {@code rbd_support}.
+ *
+ * <p>As long as the cephx key of the {@link RbdModuleConnection} does not exist, no pool is searched for tasks.
+ */
+public final class RbdTaskCommands {
+    private final RbdModuleConnection client;
+    private final ClusterView cluster;
+    private final ProgressTracker progress;
+    private final Config config;
+    private final Reactor reactor;
+    private final RandomGenerator random;
+    private @Nullable RbdTaskQueue queue;
+
+    public RbdTaskCommands(
+            RbdModuleConnection client,
+            ClusterView cluster,
+            ProgressTracker progress,
+            Config config,
+            Reactor reactor,
+            RandomGenerator random) {
+        this.client = client;
+        this.cluster = cluster;
+        this.progress = progress;
+        this.config = config;
+        this.reactor = reactor;
+        this.random = random;
+        client.whenStopped(this::stop);
+    }
+
+    public void register(ManagerCommandDispatcher commands) {
+        commands.delegate(
+                "rbd task add remove", client.handler((call, may) -> add(call.string("image_spec"), false, may)));
+        commands.delegate(
+                "rbd task add trash remove",
+                client.handler((call, may) -> add(call.string("image_id_spec"), true, may)));
+        commands.delegate("rbd task list", client.handler(this::list));
+        commands.delegate("rbd task cancel", client.handler(this::cancel));
+    }
+
+    private CompletableFuture<Outcome> add(String text, boolean fromTrash, Predicate<ImageSpec> allowed) {
+        ImageSpec spec = ImageSpec.parse(text, config.get(RBD_DEFAULT_POOL));
+        spec.authorize(allowed);
+        refuseIf(
+                cluster.osdMap().poolId(spec.pool()) < 0,
+                Errno.ENOENT,
+                "[errno 2] RADOS object not found (error opening pool '" + spec.pool() + "')");
+        return client.connect()
+                .thenCompose(images -> queue(images).add(spec, fromTrash))
+                .thenApply(task -> Outcome.output(task.line()));
+    }
+
+    private CompletableFuture<Outcome> list(CommandCall call, Predicate<ImageSpec> allowed) {
+        String id = call.string("task_id", "");
+        return visible(allowed)
+                .thenApply(tasks -> id.isEmpty()
+                        ? Json.list(tasks, QueuedRemovalTask::listed)
+                        : named(tasks, id).listed())
+                .thenApply(json -> CommandOutputs.indented(json));
+    }
+
+    private CompletableFuture<Outcome> cancel(CommandCall call, Predicate<ImageSpec> allowed) {
+        return visible(allowed)
+                .thenApply(tasks -> named(tasks, call.string("task_id")))
+                .thenCompose(task -> Objects.requireNonNull(queue).cancel(task))
+                .thenApply(canceled -> Outcome.text(""));
+    }
+
+    private CompletableFuture<List<QueuedRemovalTask>> visible(Predicate<ImageSpec> allowed) {
+        RbdTaskQueue tasks = queue();
+        return tasks == null
+                ? CompletableFuture.completedFuture(List.of())
+                : tasks.load(imagePools())
+                        .thenApply(loaded -> tasks.all()
+                                .filter(q -> allowed.test(q.task.spec()))
+                                .toList());
+    }
+
+    private static QueuedRemovalTask named(List<QueuedRemovalTask> tasks, String id) {
+        return tasks.stream()
+                .filter(q -> q.task.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new CommandException(Errno.ENOENT, "No such task " + id));
+    }
+
+    private List<String> imagePools() {
+        return List.copyOf(client.pools().values());
+    }
+
+    /** Returns the rbd task queue, or null if the module has no cephx key yet. */
+    private @Nullable RbdTaskQueue queue() {
+        RbdBackend images = client.images();
+        return images == null ? null : queue(images);
+    }
+
+    private RbdTaskQueue queue(RbdBackend images) {
+        if (queue == null) {
+            queue = new RbdTaskQueue(images, progress, reactor, random);
+        }
+        return queue;
+    }
+
+    /**
+     * Loads the rbd tasks that earlier managers have left in the pools, and runs or retries the tasks that are due.
+     * Called in the active manager.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the next tick reads the pools that have not answered
+    public void tick() {
+        RbdTaskQueue tasks = queue();
+        if (tasks != null) {
+            tasks.load(imagePools());
+            tasks.runNext();
+        }
+    }
+
+    /** Closes the rbd task queue. The tasks stay stored in their pools for the next active manager. */
+    private void stop() {
+        if (queue != null) {
+            queue.close();
+            queue = null;
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package io.spirula.mgr.rbd.client;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.pg.ObjectStats;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.IoCtx;
+import io.spirula.librados.PoolUsage;
+import io.spirula.librados.RadosException;
+import io.spirula.librados.RadosInternals;
+import io.spirula.mgr.client.RadosCalls;
+import java.util.ArrayDeque;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.DoubleConsumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds and removes the data objects and journal objects of an rbd image. */
+record ImageObjectRemover(BooleanSupplier canceled) {
+    private static final int IN_FLIGHT_MAX = 16;
+    /** The maximum number of objects in an object map that is loaded. Such a map takes 16 MiB. */
+    private static final long MAPPED_OBJECTS_MAX = 64L << 20;
+    /** The number of objects that can be listed for the price of one removal. */
+    private static final long LISTED_PER_REMOVAL = 20;
+    /**
+     * The object count up to which an image's objects are removed by trying every name, without considering a listing
+     * of the pool.
+     */
+    private static final long FEW = 1024;
+
+    private static final int PROGRESS_STEPS = 200;
+    private static final long JOURNAL_OBJECTS_MAX = 1 << 20;
+
+    /**
+     * Aborts the removal if its task has been canceled.
+     *
+     * @throws CancellationException if it has
+     */
+    void checkCanceled() {
+        if (canceled.getAsBoolean()) {
+            throw new CancellationException();
+        }
+    }
+
+    /** Removes the data of an image that has no snapshots. The caller holds the image's lock, if it has one. */
+    void removeData(RbdImage image, DoubleConsumer progress) {
+        RbdPool data = image.dataPool();
+        if (data == null) {
+            return;
+        }
+        String prefix = image.query("get_object_prefix").string() + ".";
+        // The prefix itself is checked, because a client could replace the header between two queries.
+        if (data.io().poolId() != image.pool().io().poolId() && !prefix.equals(image.dataPoolPrefix())) {
+            throw new RadosException(Errno.EPERM, "the header of " + image.id() + " names the data of another image");
+        }
+        Supplier<LongStream> numbers = candidates(image, data, prefix);
+        long total = numbers.get().count();
+        long step = Math.max(1, total / PROGRESS_STEPS);
+        remove(
+                data.io().withSnapContext(image.snapContext()),
+                numbers.get().mapToObj(number -> prefix + HexFormat.of().toHexDigits(number)),
+                started -> {
+                    if (started % step == 0) {
+                        progress.accept(Math.min(1, (double) started / Math.max(1, total)));
+                    }
+                });
+    }
+
+    /**
+     * Returns the numbers of the image's data objects that may exist: from a valid object map, otherwise all numbers or
+     * a listing of the pool, whichever is cheaper.
+     */
+    private Supplier<LongStream> candidates(RbdImage image, RbdPool data, String prefix) {
+        long count = objectCount(image);
+        Bytes states = objectStates(image, count);
+        if (states != null) {
+            // A byte has the states of four objects, the first one in its highest bits. Zero stands for no object.
+            return () -> LongStream.range(0, count)
+                    .filter(n -> ((states.get((int) (n / 4)) >> (6 - 2 * (int) (n % 4))) & 3) != 0);
+        }
+        if (count <= FEW || count <= objectsIn(data) / LISTED_PER_REMOVAL) {
+            return () -> LongStream.range(0, count);
+        }
+        Pattern name = Pattern.compile(Pattern.quote(prefix) + "[0-9a-f]{16}");
+        return () -> data.io()
+                .objects()
+                .map(object -> {
+                    checkCanceled();
+                    return object.name().utf8();
+                })
+                .filter(name.asMatchPredicate())
+                .mapToLong(object -> HexFormat.fromHexDigitsToLong(object.substring(prefix.length())));
+    }
+
+    private static long objectsIn(RbdPool pool) {
+        String name = pool.io().poolName();
+        PoolUsage usage = pool.rados().poolUsage(List.of(name));
+        return RadosInternals.statistics(usage, name).stats().get(ObjectStats.Counter.OBJECTS);
+    }
+
+    /**
+     * Returns the number of data objects that an image can have, rounded up to whole object sets because of striping.
+     */
+    private static long objectCount(RbdImage image) {
+        Decoder size = image.query("get_size", RbdImage.HEAD);
+        int order = size.u8();
+        long bytes = size.u64();
+        long objects = bytes == 0 ? 0 : ((bytes - 1) >>> order) + 1;
+        long set = image.has(RbdImage.STRIPING)
+                ? image.query("get_stripe_unit_count").skip(8).u64()
+                : 1;
+        return Math.ceilDiv(objects, set) * set;
+    }
+
+    /** Returns the states in the image's object map, or null if it has none that is valid and covers all objects. */
+    private static @Nullable Bytes objectStates(RbdImage image, long count) {
+        if (count > MAPPED_OBJECTS_MAX || !image.has(RbdImage.OBJECT_MAP) || !image.hasValidObjectMap(RbdImage.HEAD)) {
+            return null;
+        }
+        Decoder map = loadMap(image, RbdImage.HEAD);
+        if (map == null) {
+            return null;
+        }
+        long mapped = new Decoder(map.bytes()).struct(1, (in, version) -> in.u64());
+        return mapped < count ? null : map.raw((int) Math.ceilDiv(count, 4));
+    }
+
+    /** Returns an encoded object map, or null if it is missing, damaged or too large. */
+    static @Nullable Decoder loadMap(RbdImage image, long snapshot) {
+        String object = image.objectMap(snapshot);
+        Supplier<@Nullable Decoder> load = () -> image.pool().find(object, "object_map_load", RbdPool.NO_INPUT);
+        return RadosCalls.unless(Errno.E2BIG, () -> RadosCalls.unless(Errno.EINVAL, load));
+    }
+
+    /** Removes an image's journal, if it has one. Ceph: journal/JournalTrimmer.cc. */
+    void removeJournal(RbdImage image) {
+        RbdPool pool = image.pool();
+        String header = "journal." + image.id();
+        if (!image.hasObject(header)) {
+            return;
+        }
+        Function<String, Decoder> get =
+                method -> new Decoder(pool.io().exec(Bytes.of(header), "journal", method, Bytes.EMPTY));
+        long poolId = get.apply("get_pool_id").u64();
+        RbdPool data = poolId < 0 ? pool : pool.other(poolId, pool.io().namespace());
+        if (data != null) {
+            int width = get.apply("get_splay_width").u8();
+            long first = get.apply("get_minimum_set").u64() * width;
+            // A writer may have begun the set after the active one.
+            long end = (get.apply("get_active_set").u64() + 2) * width;
+            if (first < end && Long.compareUnsigned(end - first, JOURNAL_OBJECTS_MAX) > 0) {
+                throw new RadosException(Errno.E2BIG, "the journal is too long: use the rbd tool");
+            }
+            String prefix = "journal_data." + pool.io().poolId() + "." + image.id() + ".";
+            remove(data.io(), LongStream.range(first, end).mapToObj(number -> prefix + number), started -> {});
+        }
+        pool.remove(header);
+    }
+
+    /** @param started receives the number of removals that have been started, before each further one */
+    private void remove(IoCtx io, Stream<String> objects, LongConsumer started) {
+        ArrayDeque<CompletableFuture<Void>> inFlight = new ArrayDeque<>();
+        long count = 0;
+        for (Iterator<String> names = objects.iterator(); names.hasNext(); ) {
+            checkCanceled();
+            if (inFlight.size() == IN_FLIGHT_MAX) {
+                await(inFlight.remove());
+            }
+            started.accept(count++);
+            inFlight.add(io.async().remove(Bytes.of(names.next())));
+        }
+        inFlight.forEach(ImageObjectRemover::await);
+    }
+
+    private static void await(CompletableFuture<Void> removal) {
+        RadosCalls.ifExists(() -> RadosCalls.await(removal));
+    }
+}

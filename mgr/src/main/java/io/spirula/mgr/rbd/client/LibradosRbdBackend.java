@@ -1,0 +1,435 @@
+package io.spirula.mgr.rbd.client;
+
+import static io.spirula.common.config.ClientConf.RBD_MIRRORING_MAX_MIRRORING_SNAPSHOTS;
+import static io.spirula.common.config.ClientConf.RBD_MOVE_TO_TRASH_ON_REMOVE;
+import static io.spirula.common.config.GlobalConf.KEY;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
+import io.spirula.common.config.Config;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.env.Clock;
+import io.spirula.common.message.mgr.RbdImageIoStats;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.IoCtx;
+import io.spirula.librados.Rados;
+import io.spirula.librados.RadosException;
+import io.spirula.librados.RadosInternals;
+import io.spirula.librados.ReadOperation;
+import io.spirula.librados.WriteOperation;
+import io.spirula.mgr.client.RadosCalls;
+import io.spirula.mgr.rbd.ImageRemovalTask;
+import io.spirula.mgr.rbd.ImageSpec;
+import io.spirula.mgr.rbd.RbdBackend;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.DoubleConsumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Implements the manager's operations on rbd images with librados. Each call runs on its own virtual thread; the caller
+ * limits their number.
+ */
+public final class LibradosRbdBackend implements RbdBackend {
+    private static final Logger LOG = LoggerFactory.getLogger(LibradosRbdBackend.class);
+    private static final Bytes TASKS = Bytes.of("rbd_task");
+    private static final int IMAGES_A_PAGE = 1024;
+
+    /**
+     * The maximum combined length of an image's name, id and namespace, which clients choose. Images above it get no
+     * metrics.
+     */
+    private static final int MAX_LABELS_LENGTH = 400;
+
+    /** The maximum number of rbd tasks that are loaded from one pool, because its clients can store any number. */
+    private static final int STORED_MAX = 10_000;
+
+    private static final int QUERIES_OF_A_POOL_MAX = 4;
+
+    /** The errors that affect a whole pool, not the contents of one namespace, and therefore abort a listing. */
+    private static final Set<Integer> TEMPORARY =
+            Set.of(Errno.ETIMEDOUT, Errno.ESHUTDOWN, Errno.EINTR, Errno.EAGAIN, Errno.EPERM, Errno.EACCES);
+
+    /**
+     * The maximum number of equal shares into which {@link #NAMES_MAX} is divided among a pool's namespaces when
+     * mirrored images are listed.
+     */
+    private static final int SHARES_MAX = 10;
+
+    /** The maximum number of namespaces, and of mirrored images, that are read from one pool. */
+    private static final int NAMES_MAX = 100_000;
+
+    private final Config config;
+    private final Clock clock;
+    private final Map<Long, Semaphore> queries = new ConcurrentHashMap<>();
+    private @Nullable Rados rados;
+    private volatile boolean closed;
+
+    public LibradosRbdBackend(Config config, Clock clock) {
+        this.clock = clock;
+        this.config = config.with(Map.of("client_mount_timeout", "30", "rados_mon_op_timeout", "30"));
+    }
+
+    @Override
+    public CompletableFuture<StoredTasks> stored(String pool) {
+        return call(client -> {
+            List<ImageRemovalTask> tasks = new ArrayList<>();
+            AtomicLong last = new AtomicLong();
+            AtomicInteger read = new AtomicInteger();
+            Map<String, String> incomplete = readEach(namespaces(open(client, pool, "")), namespace -> {
+                IoCtx io = open(client, pool, namespace).io();
+                Map.Entry<Bytes, Bytes> entry = next(io, Bytes.EMPTY);
+                int end = Math.min(STORED_MAX, read.get() + TASKS_OF_A_NAMESPACE_MAX);
+                for (; entry != null && read.get() < end; entry = next(io, entry.getKey())) {
+                    read.incrementAndGet();
+                    String key = entry.getKey().utf8();
+                    last.accumulateAndGet(key.matches("0[0-9A-F]{15}") ? Long.parseLong(key, 16) : 0, Math::max);
+                    ImageRemovalTask task =
+                            entry.getValue().size() > TASK_BYTES_MAX ? null : ImageRemovalTask.decode(entry.getValue());
+                    // A client that may write here must not get images elsewhere removed.
+                    if (task != null
+                            && task.key().equals(entry.getKey())
+                            && task.spec().pool().equals(pool)
+                            && task.spec().namespace().equals(namespace)) {
+                        tasks.add(task);
+                    }
+                }
+            });
+            int ignored = read.get() - tasks.size();
+            if (ignored > 0) {
+                LOG.warn("ignoring {} tasks in pool {}: they remove no image of their namespace", ignored, pool);
+            }
+            if (!incomplete.isEmpty()) {
+                LOG.warn("cannot read all tasks of {} namespaces in pool {}", incomplete.size(), pool);
+            }
+            return new StoredTasks(tasks, last.get());
+        });
+    }
+
+    /**
+     * Calls {@code reader} for each namespace and continues after errors, so that one corrupt namespace cannot hide the
+     * others. Returns the errors by namespace.
+     */
+    private static Map<String, String> readEach(List<String> namespaces, Consumer<String> reader) {
+        Map<String, String> errors = new TreeMap<>();
+        for (String namespace : namespaces) {
+            try {
+                reader.accept(namespace);
+            } catch (RadosException | MalformedInput e) {
+                if (e instanceof RadosException failure && TEMPORARY.contains(failure.errno())) {
+                    throw e;
+                }
+                errors.put(namespace, CommandCall.shown(String.valueOf(e.getMessage())));
+                LOG.debug("cannot read the namespace {}", CommandCall.shown(namespace), e);
+            }
+        }
+        return errors;
+    }
+
+    /**
+     * Returns the stored task after a key, or null. Tasks are read one by one, because a client may store huge ones.
+     */
+    private static Map.@Nullable Entry<Bytes, Bytes> next(IoCtx io, Bytes after) {
+        ReadOperation operation = new ReadOperation();
+        var page = operation.omap(after, Bytes.EMPTY, 1);
+        var found = RadosCalls.orNull(() -> io.operate(TASKS, operation).get(page));
+        return found == null
+                ? null
+                : found.entries().entrySet().stream().findFirst().orElse(null);
+    }
+
+    /** Returns the namespaces of a pool that may have images, including the default one. */
+    private static List<String> namespaces(RbdPool pool) {
+        List<String> all = new ArrayList<>(List.of(""));
+        all.addAll(pool.names("rbd_namespace", "namespace_list", NAMES_MAX, in -> in.list(Decoder::string)));
+        return all;
+    }
+
+    @Override
+    public CompletableFuture<Map<RbdImageIoStats.ImageId, String>> names(String pool) {
+        return call(client -> {
+            Map<RbdImageIoStats.ImageId, String> names = new LinkedHashMap<>();
+            readEach(namespaces(open(client, pool, "")), namespace -> {
+                RbdPool directory = open(client, pool, namespace);
+                Bytes after = Bytes.EMPTY;
+                for (int left = RbdImageIoStats.IMAGES_MAX - names.size(); left > 0; left -= IMAGES_A_PAGE) {
+                    Map<Bytes, String> page = images(directory, after, Math.min(left, IMAGES_A_PAGE));
+                    for (Map.Entry<Bytes, String> image : page.entrySet()) {
+                        after = image.getKey();
+                        if (after.size() + image.getValue().length() + namespace.length() <= MAX_LABELS_LENGTH) {
+                            names.put(
+                                    new RbdImageIoStats.ImageId(directory.io().poolId(), namespace, image.getValue()),
+                                    after.utf8());
+                        }
+                    }
+                    if (page.size() < IMAGES_A_PAGE) {
+                        break;
+                    }
+                }
+            });
+            return names;
+        });
+    }
+
+    /** Returns the ids of the images whose names follow {@code after}, in the order of the names. */
+    private static Map<Bytes, String> images(RbdPool pool, Bytes after, int count) {
+        Decoder page =
+                pool.find(RbdPool.DIRECTORY, "dir_list", in -> in.bytes(after).u64(count));
+        return page == null ? Map.of() : new TreeMap<>(page.map(Decoder::name, Decoder::string));
+    }
+
+    @Override
+    public CompletableFuture<ImageLookup> find(ImageSpec spec, boolean inTrash) {
+        return call(client -> {
+            RbdPool pool = open(client, spec.pool(), spec.namespace());
+            return inTrash ? findTrashed(new RbdImage(pool, spec.image())) : findNamed(pool, spec);
+        });
+    }
+
+    private static ImageLookup findTrashed(RbdImage image) {
+        if (TrashEntry.of(image) == null) {
+            return new ImageLookup("", asPython(Errno.ENOENT, "error retrieving image from trash"));
+        }
+        return new ImageLookup(image.id(), image.isMirrored() ? unsupported("mirrored images") : null);
+    }
+
+    private ImageLookup findNamed(RbdPool pool, ImageSpec spec) {
+        RbdImage image = new RbdImage(pool, pool.lookUp(RbdPool.DIRECTORY, "dir_get_id", spec.image()));
+        if (image.id().isEmpty()) {
+            boolean isOld = image.hasObject(spec.image() + ".rbd");
+            return new ImageLookup(
+                    "",
+                    isOld
+                            ? unsupported("images of format 1")
+                            : asPython(Errno.ENOENT, "Image " + spec + " does not exist"));
+        }
+        CommandException refusal = null;
+        List<Long> snapshots = RadosCalls.orNull(image::snapshotIds);
+        if (image.isMirrored()) {
+            refusal = unsupported("mirrored images");
+        } else if (snapshots != null && !snapshots.isEmpty()) {
+            refusal = asPython(Errno.EBUSY, "Image " + spec + " has snapshots");
+        } else if (movesToTrash(open(pool.rados(), spec.pool(), ""))) {
+            refusal = unsupported("pools with " + RBD_MOVE_TO_TRASH_ON_REMOVE.name());
+        }
+        return new ImageLookup(image.id(), refusal);
+    }
+
+    private boolean movesToTrash(RbdPool pool) {
+        String ofPool = pool.lookUp("rbd_info", "metadata_get", "conf_" + RBD_MOVE_TO_TRASH_ON_REMOVE.name());
+        return ofPool.isEmpty() ? config.get(RBD_MOVE_TO_TRASH_ON_REMOVE) : !ofPool.matches("(?i)false|0");
+    }
+
+    /** Returns an EOPNOTSUPP error with the message that makes ceph-csi fall back to removing the image itself. */
+    private static CommandException unsupported(String what) {
+        return new CommandException(Errno.EOPNOTSUPP, "No handler found for tasks of " + what + ": use the rbd tool");
+    }
+
+    /** Returns an error whose message is formatted like an exception of Ceph's Python binding {@code rbd}. */
+    private static CommandException asPython(int errno, String what) {
+        String kind = switch (errno) {
+            case Errno.EPERM -> "permission error";
+            case Errno.ENOENT -> "image not found";
+            case Errno.EBUSY -> "image is busy";
+            case Errno.EROFS -> "read-only image";
+            case Errno.ENOTEMPTY -> "image has snapshots";
+            case Errno.EOPNOTSUPP -> "operation not supported";
+            default -> "";
+        };
+        return new CommandException(
+                errno, "[errno " + errno + "] " + (kind.isEmpty() ? what : "RBD " + kind + " (" + what + ")"));
+    }
+
+    @Override
+    public CompletableFuture<Void> store(ImageRemovalTask task) {
+        return run(client -> open(client, task).io().setOmap(TASKS, Map.of(task.key(), task.encode())));
+    }
+
+    @Override
+    public CompletableFuture<Void> deleteTask(ImageRemovalTask task) {
+        WriteOperation removal = new WriteOperation().removeOmap(List.of(task.key()));
+        return run(client -> RadosCalls.ifExists(() -> open(client, task).io().operate(TASKS, removal)));
+    }
+
+    @Override
+    public CompletableFuture<RemovalResult> remove(
+            ImageRemovalTask task, BooleanSupplier canceled, DoubleConsumer progress) {
+        return call(client -> {
+            RbdPool pool = RadosCalls.orNull(() -> open(client, task));
+            if (pool == null) {
+                return RemovalResult.NO_IMAGE;
+            }
+            RbdImage image = new RbdImage(pool, task.imageId());
+            ImageRemoval removal = new ImageRemoval(clock, () -> closed || canceled.getAsBoolean());
+            try {
+                boolean found = task.fromTrash()
+                        ? removal.removeTrashed(image, progress)
+                        : removal.removeNamed(image, task.spec().image(), progress);
+                return found ? RemovalResult.REMOVED : RemovalResult.NO_IMAGE;
+            } catch (CancellationException e) {
+                return RemovalResult.CANCELED;
+            } catch (CommandException why) {
+                String what = task.fromTrash() ? "error deleting image from trash" : "error removing image";
+                throw new CommandException(
+                        why.errno(), asPython(why.errno(), what).text() + ": " + why.text());
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<MirroredImageListing> mirrored(String pool) {
+        return call(client -> {
+            List<MirroredImage> all = new ArrayList<>();
+            List<String> namespaces = namespaces(open(client, pool, ""));
+            int share = NAMES_MAX / Math.min(SHARES_MAX, namespaces.size());
+            Map<String, String> incomplete = readEach(namespaces, namespace -> {
+                RbdPool here = open(client, pool, namespace);
+                MirroringSettings mirroring = new MirroringSettings(here);
+                int most = Math.min(share, NAMES_MAX - all.size());
+                List<String> ids = mirroring.images(most + 1);
+                for (String id : ids.subList(0, Math.min(most, ids.size()))) {
+                    if (id.length() > MAX_LABELS_LENGTH || mirroring.globalId(id) == null) {
+                        continue;
+                    }
+                    String name = new RbdImage(here, id).name();
+                    Boolean isNonPrimary = RadosCalls.orNull(() -> new RbdImage(here, id).has(RbdImage.NON_PRIMARY));
+                    if (isNonPrimary != null && !name.isEmpty() && id.length() + name.length() <= MAX_LABELS_LENGTH) {
+                        all.add(new MirroredImage(new ImageSpec(pool, namespace, name), id, !isNonPrimary));
+                    }
+                }
+                if (ids.size() > most) {
+                    throw new RadosException(Errno.E2BIG, "too many mirrored images");
+                }
+            });
+            return new MirroredImageListing(all, incomplete);
+        });
+    }
+
+    @Override
+    public CompletableFuture<String> schedulable(ImageSpec spec) {
+        return call(client -> {
+            RbdPool pool = open(client, spec.pool(), spec.namespace());
+            String namespace = "namespace " + spec.namespace();
+            if (!spec.namespace().isEmpty()) {
+                require(
+                        namespaces(open(client, spec.pool(), "")).contains(spec.namespace()),
+                        namespace + " does not exist");
+                require(new MirroringSettings(pool).isByImage(), namespace + " is not in mirror image mode");
+            }
+            if (spec.image().isEmpty()) {
+                return "";
+            }
+            String id = pool.lookUp(RbdPool.DIRECTORY, "dir_get_id", spec.image());
+            require(!id.isEmpty() && id.length() <= MAX_LABELS_LENGTH, "image " + spec.image() + " does not exist");
+            require(
+                    new MirroringSettings(pool).globalId(id) != null,
+                    "image " + spec.image() + " is not in snapshot mirror mode");
+            return id;
+        });
+    }
+
+    private static void require(boolean condition, String complaint) {
+        if (!condition) {
+            throw new CommandException(Errno.EINVAL, complaint);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> snapshot(MirroredImage mirrored) {
+        return run(client -> {
+            RbdPool top = open(client, mirrored.spec().pool(), "");
+            RbdPool pool = open(client, mirrored.spec().pool(), mirrored.spec().namespace());
+            RbdImage image = new RbdImage(pool, mirrored.id());
+            String globalId = new MirroringSettings(pool).globalId(image.id());
+            if (globalId != null && image.exists()) {
+                String option = "conf_" + RBD_MIRRORING_MAX_MIRRORING_SNAPSHOTS.name();
+                long kept = Stream.of(
+                                pool.lookUp(image.header(), "metadata_get", option),
+                                top.lookUp("rbd_info", "metadata_get", option))
+                        .filter(value -> value.matches("[0-9]{1,9}"))
+                        .mapToLong(Long::parseLong)
+                        .findFirst()
+                        .orElse(config.get(RBD_MIRRORING_MAX_MIRRORING_SNAPSHOTS));
+                new MirrorSnapshotCreator(
+                                image, globalId, new MirroringSettings(top).receivers(), Bytes.of(config.get(KEY)))
+                        .take(Math.clamp(kept, 3, 1000));
+            }
+        });
+    }
+
+    private RbdPool open(Rados client, ImageRemovalTask task) {
+        return open(client, task.spec().pool(), task.spec().namespace());
+    }
+
+    private RbdPool open(Rados client, String pool, String namespace) {
+        IoCtx io = RbdPool.within(client.ioCtx(pool), Bytes.of(namespace));
+        return new RbdPool(
+                client, io, queries.computeIfAbsent(io.poolId(), _ -> new Semaphore(QUERIES_OF_A_POOL_MAX, true)));
+    }
+
+    private CompletableFuture<Void> run(Consumer<Rados> work) {
+        return CompletableFuture.allOf(call(client -> {
+            work.accept(client);
+            return true;
+        }));
+    }
+
+    private <T> CompletableFuture<T> call(Function<Rados, T> work) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    Rados client = null;
+                    try {
+                        client = connected();
+                        client.waitForLatestOsdMap(); // A pool's name may stand for another pool by now.
+                        return work.apply(client);
+                    } catch (RadosException e) {
+                        if (client != null && e.is(Errno.ESHUTDOWN)) {
+                            disconnect(client); // The client is on the blocklist. The next one has another address.
+                        }
+                        throw new CommandException(e.errno(), "[errno " + e.errno() + "] " + e.getMessage());
+                    }
+                },
+                Thread::startVirtualThread);
+    }
+
+    private synchronized Rados connected() {
+        if (closed) {
+            throw new RadosException(Errno.EAGAIN, "this manager is not active");
+        }
+        if (rados == null) {
+            rados = RadosInternals.connect(config);
+        }
+        return rados;
+    }
+
+    private synchronized void disconnect(@Nullable Rados which) {
+        if (rados != null && (which == null || which.equals(rados))) {
+            rados.close();
+            rados = null;
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        Thread.startVirtualThread(() -> disconnect(null));
+    }
+}

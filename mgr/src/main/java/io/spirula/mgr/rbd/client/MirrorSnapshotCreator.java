@@ -1,0 +1,253 @@
+package io.spirula.mgr.rbd.client;
+
+import io.spirula.common.auth.CryptoKey;
+import io.spirula.common.command.CommandException;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.RadosException;
+import io.spirula.mgr.client.RadosCalls;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * Takes one mirror snapshot of a primary image, and removes those that no peer needs. If a client owns the exclusive
+ * lock, it is asked to do both, so that its writes continue. Ceph: librbd's mirror/snapshot/CreatePrimaryRequest.cc,
+ * UnlinkPeerRequest.cc and SetImageStateRequest.cc, and operation/SnapshotCreateRequest.cc.
+ *
+ * <p>The header of an image can name any snapshot id of any data pool, also one where its writer has no rights. So the
+ * name of a snapshot that this class takes contains a signature, without which it frees no id in another pool.
+ */
+final class MirrorSnapshotCreator {
+    /**
+     * The rbd features that are not mirrored, because each site sets them implicitly. Ceph:
+     * RBD_FEATURES_IMPLICIT_ENABLE.
+     */
+    private static final long LOCAL_FEATURES = RbdImage.STRIPING
+            | RbdImage.FAST_DIFF
+            | RbdImage.DATA_POOL
+            | RbdImage.OPERATIONS
+            | RbdImage.MIGRATING
+            | RbdImage.NON_PRIMARY
+            | RbdImage.DIRTY_CACHE;
+
+    private static final int ATTEMPTS = 10;
+    private static final int METADATA_A_PAGE = 64;
+    private static final long METADATA_BYTES_MAX = 16 << 20;
+
+    private final RbdImage image;
+    private final RbdPool pool;
+    private final ImageWatcherNotifier clients;
+    private final String prefix;
+    private final List<String> peers;
+    private final Bytes secret;
+
+    /**
+     * Prepares a mirror snapshot of an image.
+     *
+     * @param peers the ids of the mirror peers that must sync it
+     * @param secret the HMAC key that signs snapshot names
+     */
+    MirrorSnapshotCreator(RbdImage image, String globalId, List<String> peers, Bytes secret) {
+        this.image = image;
+        this.peers = peers;
+        this.secret = secret;
+        pool = image.pool();
+        clients = new ImageWatcherNotifier(image);
+        prefix = ".mirror.primary." + globalId + ".";
+    }
+
+    /**
+     * Creates the mirror snapshot, unless the image is not primary. A failed request throws RadosException.
+     *
+     * @param kept the maximum number of mirror snapshots that are kept for one peer
+     * @throws CommandException if the image's state or its lock owner prevents the snapshot
+     */
+    void take(int kept) {
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            // The lock of a non-primary image belongs to rbd-mirror, and is not touched.
+            if (!MirroringSettings.isPrimary(image)) {
+                return;
+            }
+            if (peers.isEmpty()) {
+                throw new CommandException(Errno.EINVAL, "its pool has no peer to send to");
+            }
+            boolean needsLock = image.has(RbdImage.EXCLUSIVE_LOCK);
+            try (ImageExclusiveLock lock = needsLock ? ImageExclusiveLock.tryTake(image) : null) {
+                if (lock != null || !needsLock) {
+                    takeHere(kept);
+                    return;
+                }
+            }
+            if (takeByHolder(kept)) {
+                return;
+            }
+        }
+        throw new CommandException(
+                Errno.EBUSY, "the client that holds its lock neither takes the snapshot nor releases the lock");
+    }
+
+    /**
+     * Asks the owner of the exclusive lock to create the mirror snapshot and to remove obsolete ones. Returns false if
+     * no client created it.
+     */
+    private boolean takeByHolder(int kept) {
+        Bytes name = Bytes.of(prefix + UUID.randomUUID());
+        int result = clients.createSnapshot(name, MirrorSnapshotNamespace.fresh(peers));
+        if (MirroringSettings.mirrorSnapshots(image).stream()
+                .anyMatch(m -> m.complete() && m.snapshot().name().equals(name))) {
+            obsolete(kept).forEach(clients::removeSnapshot);
+            return true;
+        }
+        if (result == -Errno.EOPNOTSUPP) {
+            clients.requestLock(); // The kernel's client takes no snapshots.
+        } else if (result < 0) {
+            throw new CommandException(-result, "the client that holds its lock answers with error " + -result);
+        }
+        return false;
+    }
+
+    private void takeHere(int kept) {
+        if (!MirroringSettings.isPrimary(image)) {
+            return;
+        }
+        if (image.hasUnknownFeatures() || image.has(RbdImage.JOURNALING | RbdImage.DIRTY_CACHE | RbdImage.MIGRATING)) {
+            throw new CommandException(
+                    Errno.EOPNOTSUPP, "it has a journal, a dirty cache or a migration, and no client holds its lock");
+        }
+        RbdPool data = image.dataPool();
+        if (data == null) {
+            throw new CommandException(Errno.ENOENT, "its data pool does not exist");
+        }
+        long id = clients.whileQuiesced(() -> add(data));
+        pool.io().writeFull(Bytes.of(stateObject(id, 0)), state());
+        image.change(
+                "mirror_image_snapshot_set_copy_progress",
+                in -> in.u64(id).bool(true).u64(0));
+        clients.headerChanged();
+        for (RbdImage.Snapshot old : obsolete(kept)) {
+            if (data.io().poolId() == pool.io().poolId() || old.name().equals(signedName(data, old.id()))) {
+                for (int part = 0; image.hasObject(stateObject(old.id(), part)); part++) {
+                    pool.remove(stateObject(old.id(), part));
+                }
+                new CloneDetacher(parent -> {}).removeSnapshot(image, data, old.id());
+                clients.headerChanged();
+            }
+        }
+    }
+
+    /** Adds the snapshot to the header and the object maps, and returns its id. */
+    private long add(RbdPool data) {
+        long id = data.io().createSelfManagedSnapshot();
+        boolean isMapped = image.has(RbdImage.OBJECT_MAP);
+        Decoder map = isMapped ? ImageObjectRemover.loadMap(image, RbdImage.HEAD) : null;
+        if (map != null) {
+            pool.change(image.objectMap(id), "object_map_save", in -> in.raw(map.rest()));
+        }
+        try {
+            image.change(
+                    "snapshot_add",
+                    in -> in.bytes(signedName(data, id)).u64(id).raw(MirrorSnapshotNamespace.fresh(peers)));
+        } catch (RadosException e) {
+            if (e.is(Errno.ESTALE) || e.is(Errno.EDQUOT) || e.is(Errno.ENOENT)) {
+                pool.remove(image.objectMap(id));
+                data.io().removeSelfManagedSnapshot(id);
+            }
+            throw e;
+        }
+        if (map != null && image.has(RbdImage.FAST_DIFF)) {
+            pool.change(image.objectMap(RbdImage.HEAD), "object_map_snap_add", RbdPool.NO_INPUT);
+        } else if (map == null && isMapped) {
+            image.invalidateObjectMap(id);
+        }
+        // Writers without a lock must know the snapshot before it is complete and a peer copies it.
+        clients.headerChanged();
+        return id;
+    }
+
+    private Bytes signedName(RbdPool data, long id) {
+        Bytes signed = new Encoder().u64(data.io().poolId()).u64(id).toBytes();
+        Decoder signature = new Decoder(Bytes.wrap(CryptoKey.hmacSha256(secret, signed.toArray(), signed.size())));
+        return Bytes.of(prefix + new UUID(signature.u64(), signature.u64()));
+    }
+
+    private String stateObject(long snapshot, int part) {
+        return "rbd_mirror_snapshot." + image.id() + "." + snapshot + "." + part;
+    }
+
+    /**
+     * Encodes the image state that a peer syncs with a mirror snapshot: name, features, user snapshots and metadata.
+     * Ceph: ImageStateHeader, ImageState.
+     */
+    private Bytes state() {
+        List<RbdImage.Snapshot> ofUser =
+                image.snapshots().stream().filter(RbdImage.Snapshot::isOfUser).toList();
+        Consumer<Encoder> state = out -> out.string(image.name())
+                .u64(image.query("get_features", RbdImage.HEAD).u64() & ~LOCAL_FEATURES)
+                .u64(image.query("snapshot_get_limit").u64())
+                .list(ofUser, this::encodeState)
+                .map(metadata(), (key, o) -> o.bytes(key), (value, o) -> o.bytes(value));
+        return new Encoder().struct(1, 1, out -> out.u32(1)).struct(1, 1, state).toBytes();
+    }
+
+    private void encodeState(RbdImage.Snapshot snapshot, Encoder out) {
+        int protection = image.query("get_protection_status", snapshot.id()).u8();
+        out.u64(snapshot.id());
+        out.struct(1, 1, o -> o.raw(snapshot.namespace()).bytes(snapshot.name()).u8(protection));
+    }
+
+    /** Returns the image's metadata without the keys that are librbd's own. */
+    private Map<Bytes, Bytes> metadata() {
+        TreeMap<Bytes, Bytes> all = new TreeMap<>();
+        long bytes = 0;
+        for (boolean more = true; more; ) {
+            Decoder page = pool.query(
+                    image.header(),
+                    "metadata_list",
+                    in -> in.bytes(all.isEmpty() ? Bytes.EMPTY : all.lastKey()).u64(METADATA_A_PAGE));
+            bytes += page.remaining();
+            if (bytes > METADATA_BYTES_MAX) {
+                throw new CommandException(Errno.E2BIG, "it has more than 16 MiB of metadata");
+            }
+            Map<Bytes, Bytes> pairs = page.map(Decoder::name, Decoder::bytes);
+            all.putAll(pairs);
+            more = pairs.size() == METADATA_A_PAGE;
+        }
+        all.keySet().removeIf(key -> key.startsWith(Bytes.of(".rbd")));
+        return all;
+    }
+
+    /**
+     * Unlinks each peer from incomplete mirror snapshots and from those beyond the limit {@code kept}, then returns the
+     * snapshots that no peer needs. A peer keeps its oldest snapshots, which it may be syncing, and the newest.
+     */
+    private List<RbdImage.Snapshot> obsolete(int kept) {
+        List<MirrorSnapshotNamespace> marks = MirroringSettings.mirrorSnapshots(image);
+        List<MirrorSnapshotNamespace> older = marks.subList(0, Math.max(0, marks.size() - 1));
+        for (String peer : peers) {
+            int waiting = 0;
+            for (MirrorSnapshotNamespace mark : older) {
+                if (!mark.isPrimary()) {
+                    waiting = 0; // Only the snapshots since the last promotion count.
+                } else if (mark.peers().contains(peer) && (!mark.complete() || ++waiting >= kept)) {
+                    RadosCalls.ifExists(() -> image.change(
+                            "mirror_image_snapshot_unlink_peer",
+                            in -> in.u64(mark.snapshot().id()).string(peer)));
+                }
+            }
+        }
+        return older.stream()
+                .map(mark -> image.snapshot(mark.snapshot().id()))
+                .filter(Objects::nonNull)
+                .map(MirrorSnapshotNamespace::of)
+                .filter(Objects::nonNull)
+                .filter(mark -> mark.peers().isEmpty() && mark.snapshot().children() == 0)
+                .map(MirrorSnapshotNamespace::snapshot)
+                .toList();
+    }
+}

@@ -1,0 +1,189 @@
+package io.spirula.mgr.volumes.client;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.config.Config;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
+import io.spirula.common.env.Futures;
+import io.spirula.common.maps.fs.FsMap;
+import io.spirula.common.maps.fs.MdsInfo;
+import io.spirula.common.mgrlink.SubvolumeLocation;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.Rados;
+import io.spirula.librados.RadosInternals;
+import io.spirula.mgr.volumes.SubvolumeBackend;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Implements the manager's subvolume operations with requests to the metadata servers. The jobs of a volume run
+ * sequentially on virtual threads, each with a new {@link MdsClient}; the caller limits their number.
+ */
+public final class CephFsSubvolumeBackend implements SubvolumeBackend {
+    private static final Logger LOG = LoggerFactory.getLogger(CephFsSubvolumeBackend.class);
+
+    /** The time slice for copying clones, and again for purging the trash. The volume's commands wait meanwhile. */
+    private static final Duration SLICE = Duration.ofSeconds(1);
+
+    private final Config config;
+    private final Clock clock;
+    private final Supplier<Rados> osds;
+
+    /** The tail of each volume's job queue, by file system id. Only the caller's reactor uses it. */
+    private final Map<Integer, CompletableFuture<?>> last = new HashMap<>();
+
+    /** The progress of each volume's clones. Only the caller's reactor uses the map. */
+    private final Map<Integer, SubvolumeCloner> cloners = new HashMap<>();
+
+    /** The MDS client that all in-flight {@code tell} commands share. It is closed when the last one completes. */
+    private CompletableFuture<MdsClient> tellClient = new CompletableFuture<>();
+
+    private int tells;
+    private volatile boolean closed;
+
+    public CephFsSubvolumeBackend(Config config, Clock clock) {
+        this(config, clock, () -> RadosInternals.connect(config.with(Map.of("client_mount_timeout", "30"))));
+    }
+
+    /** @param osds connects a new librados client, with which clones copy file data */
+    CephFsSubvolumeBackend(Config config, Clock clock, Supplier<Rados> osds) {
+        this.config = config;
+        this.clock = clock;
+        this.osds = osds;
+    }
+
+    @Override
+    public CompletableFuture<Outcome> run(Volume volume, CommandCall call) {
+        String[] words = call.prefix().split(" ", 3);
+        return job(volume, client -> {
+            VolumeDirectoryTree tree = new VolumeDirectoryTree(client, volume, call);
+            return switch (words[1]) {
+                case "subvolumegroup" -> new SubvolumeGroupCommand(tree, call).run(words[2]);
+                case "clone" -> new SubvolumeCommand(tree, call).clone(words[2]);
+                default -> new SubvolumeCommand(tree, call).run(words[2]);
+            };
+        });
+    }
+
+    @Override
+    public CompletableFuture<SubvolumeLocation> locate(Volume volume, CommandCall call) {
+        return job(volume, client -> new SubvolumeCommand(new VolumeDirectoryTree(client, volume, call), call).place());
+    }
+
+    @Override
+    public CompletableFuture<List<String>> paths(Volume volume, List<CommandCall> calls) {
+        if (calls.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return job(volume, client -> {
+            CephFsDirectory root = CephFsDirectory.root(client);
+            return calls.stream()
+                    .map(call -> new SubvolumeCommand(new VolumeDirectoryTree(volume, call, root, "group_name"), call)
+                            .place()
+                            .path())
+                    .toList();
+        });
+    }
+
+    @Override
+    public synchronized CompletableFuture<Outcome> tell(MdsInfo daemon, Json command, Duration timeout) {
+        if (tells++ == 0) {
+            tellClient = CompletableFuture.supplyAsync(
+                    () -> MdsClient.connect(config, FsMap.NONE), Thread::startVirtualThread);
+        }
+        String json = Json.render(command, "json").utf8();
+        return tellClient
+                .thenCompose(client -> client.tellLater(daemon, json, Bytes.EMPTY, timeout))
+                .whenComplete((outcome, error) -> tellCompleted());
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The commands have got the error of a failed connection.
+    private synchronized void tellCompleted() {
+        if (--tells == 0) {
+            tellClient.thenAcceptAsync(MdsClient::close, Thread::startVirtualThread);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Optional<VolumeUsage>> usage(Volume volume) {
+        return job(
+                volume,
+                client -> volumes(client)
+                        .map(d -> new VolumeUsage(d.stat().tree().bytes(), new SubvolumeTrash(d).size())));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> work(Volume volume) {
+        SubvolumeCloner cloner = cloners.computeIfAbsent(volume.id(), id -> new SubvolumeCloner(clock, osds));
+        return job(volume, client -> volumes(client).map(d -> work(cloner, d)).orElse(true));
+    }
+
+    private boolean work(SubvolumeCloner cloner, CephFsDirectory volumes) {
+        SubvolumeCloner.State clones = cloner.work(volumes, SLICE);
+        long start = clock.nanoTime();
+        boolean purged = new SubvolumeTrash(volumes).purge(() -> closed || clock.nanoTime() - start > SLICE.toNanos());
+        if (purged && clones == SubvolumeCloner.State.STALLED) {
+            throw new CommandException(Errno.EAGAIN, "the clones wait for their OSDs");
+        }
+        return purged && clones == SubvolumeCloner.State.IDLE;
+    }
+
+    private static Optional<CephFsDirectory> volumes(MdsClient client) {
+        return Optional.ofNullable(CephFsDirectory.root(client).find(VolumeDirectoryTree.VOLUMES));
+    }
+
+    private <T> CompletableFuture<T> job(Volume volume, Function<MdsClient, T> work) {
+        return enqueue(volume.id(), () -> {
+            if (closed) {
+                throw new CommandException(Errno.EAGAIN, "this manager is not active");
+            }
+            try (MdsClient client = MdsClient.connect(config, volume.id())) {
+                return work.apply(client);
+            }
+        });
+    }
+
+    private <T> CompletableFuture<T> enqueue(int volume, Supplier<T> work) {
+        last.values().removeIf(CompletableFuture::isDone);
+        CompletableFuture<T> job = last.getOrDefault(volume, CompletableFuture.allOf())
+                .handleAsync((before, error) -> work.get(), Thread::startVirtualThread);
+        last.put(volume, job);
+        return job;
+    }
+
+    @Override
+    public void retain(Set<Integer> volumes) {
+        cloners.forEach((id, cloner) -> {
+            if (!volumes.contains(id)) {
+                CompletableFuture<?> disconnected = enqueue(id, () -> {
+                    cloner.disconnect();
+                    return id;
+                });
+                Futures.whenDone(disconnected, (x, error) -> {
+                    if (error != null) {
+                        LOG.warn("cannot close the client that clones subvolumes of file system {}", id, error);
+                    }
+                });
+            }
+        });
+        cloners.keySet().retainAll(volumes);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        retain(Set.of());
+    }
+}

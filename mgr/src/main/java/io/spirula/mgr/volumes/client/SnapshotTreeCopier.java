@@ -1,0 +1,324 @@
+package io.spirula.mgr.volumes.client;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.pool.SnapContext;
+import io.spirula.common.message.cephfs.CapBits;
+import io.spirula.common.message.cephfs.ClientReply;
+import io.spirula.common.message.cephfs.ClientRequest;
+import io.spirula.common.message.cephfs.FileLayout;
+import io.spirula.common.message.cephfs.FilePath;
+import io.spirula.common.message.cephfs.InlineData;
+import io.spirula.common.message.cephfs.InodeStat;
+import io.spirula.common.message.cephfs.LeaseStat;
+import io.spirula.common.message.cephfs.MdsOp;
+import io.spirula.common.message.cephfs.ModeAndOwner;
+import io.spirula.common.message.cephfs.ReaddirPage;
+import io.spirula.common.message.cephfs.RequestArgs;
+import io.spirula.common.message.cephfs.SnapRealm;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.IoCtx;
+import io.spirula.librados.Rados;
+import io.spirula.librados.RadosException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+
+/**
+ * Copies a directory tree from a snapshot into an empty directory, in short steps. Inodes are created one readdir page
+ * at a time, and data is copied object by object, so a file keeps its striping and its holes.
+ */
+final class SnapshotTreeCopier {
+    private static final int PIECE_BYTES = 2 << 20;
+    private static final int PIECES_IN_FLIGHT_MAX = 8;
+    /**
+     * The maximum size of the directory stack {@link #levels}. It takes a full readdir page of subdirectories at each
+     * of 64 depths to reach it.
+     */
+    private static final int LEVELS_MAX = 16_384;
+
+    /** The maximum length of a source directory's path. Ceph's MDS has no such limit. */
+    private static final int PATH_BYTES_MAX = 4096;
+
+    /** The getattr arguments that request all attributes and the inline data. */
+    private static final RequestArgs WHOLE = new RequestArgs.Getattr(CapBits.ANY_SHARED | CapBits.FILE_READ);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final int OWNER_AND_TIMES = RequestArgs.Setattr.MODE
+            | RequestArgs.Setattr.UID
+            | RequestArgs.Setattr.GID
+            | RequestArgs.Setattr.MTIME
+            | RequestArgs.Setattr.ATIME;
+
+    /** A directory whose entries are being copied. */
+    private record DirectoryFrame(
+            FilePath path, RequestArgs attributes, long target, ReaddirCursor pages, long entries) {
+        DirectoryFrame(FilePath path, InodeStat source, long target) {
+            this(
+                    path,
+                    SnapshotTreeCopier.attributes(OWNER_AND_TIMES, source),
+                    target,
+                    new ReaddirCursor(MdsOp.READDIR, path),
+                    source.files() + source.subdirectories());
+        }
+    }
+
+    /** A file whose data is being copied. The snap context keeps older snapshots from retaining the new objects. */
+    private record FileCopy(InodeStat source, InodeStat target, SnapContext context) {}
+
+    /**
+     * The stack of directories that are not completely copied yet. The last one is processed first, so a directory
+     * finishes before its parent.
+     */
+    private final ArrayDeque<DirectoryFrame> levels = new ArrayDeque<>();
+
+    private final List<FileCopy> files = new ArrayList<>();
+    private Position position = Position.START;
+    private long quotaLeftBytes;
+
+    /** The next piece of data: an index into {@link #files}, an object of that file, and an offset in the object. */
+    private record Position(int file, long object, long offset) {
+        static final Position START = new Position(0, 0, 0);
+    }
+
+    /**
+     * @param quotaLeftBytes the maximum total size of the copied files, because CephFS leaves quota enforcement to
+     *     clients
+     */
+    SnapshotTreeCopier(FilePath path, InodeStat source, long target, long quotaLeftBytes) {
+        this.quotaLeftBytes = quotaLeftBytes;
+        levels.add(new DirectoryFrame(path, source, target));
+    }
+
+    boolean isDone() {
+        return levels.isEmpty();
+    }
+
+    /** Returns whether the next step copies data. Only such a step may be repeated after it has failed. */
+    boolean isAtData() {
+        return position.file < files.size();
+    }
+
+    void step(MdsClient client, Supplier<Rados> rados) {
+        if (isAtData()) {
+            copyPieces(rados);
+            return;
+        }
+        DirectoryFrame level = levels.getLast();
+        if (levels.size() > LEVELS_MAX) {
+            throw new CommandException(Errno.E2BIG, "the tree is too deep and too wide");
+        } else if (level.path.path().size() > PATH_BYTES_MAX) {
+            throw new CommandException(Errno.ENAMETOOLONG, "a path in the snapshot is too long");
+        } else if (level.pages.hasNext()) {
+            copyEntries(client, level, completed(client, level.path, level.pages.next(client)));
+        } else {
+            requireIntact(client, level::path, level.pages.count() == level.entries);
+            client.call(setattr(client, level.attributes, level.target));
+            levels.removeLast();
+        }
+    }
+
+    /**
+     * Returns a readdir page in which possibly stale inodes have been fetched again with getattr. Ceph's MDS lists an
+     * inode before its writer has flushed it for the snapshot, and shows that by withholding capabilities. It may also
+     * omit inline data.
+     */
+    private static List<ReaddirPage.Entry> completed(
+            MdsClient client, FilePath directory, List<ReaddirPage.Entry> page) {
+        List<ReaddirPage.Entry> entries = new ArrayList<>();
+        List<Bytes> doubtful = new ArrayList<>();
+        for (ReaddirPage.Entry entry : page) {
+            InodeStat inode = entry.inode();
+            if ((inode.cap().caps() & CapBits.ANY_SHARED) == CapBits.ANY_SHARED
+                    && !inode.inline().equals(InlineData.OMITTED)) {
+                entries.add(entry);
+            } else {
+                doubtful.add(entry.name());
+            }
+        }
+        List<ClientReply> replies =
+                client.callAll(doubtful, name -> client.request(MdsOp.GETATTR, WHOLE, below(directory, name)));
+        for (int i = 0; i < replies.size(); i++) {
+            entries.add(new ReaddirPage.Entry(doubtful.get(i), LeaseStat.NONE, CephFsDirectory.target(replies.get(i))));
+        }
+        return entries;
+    }
+
+    /** Returns the attributes of an inode in a snapshot with getattr, which includes what writers had yet to flush. */
+    static InodeStat stat(MdsClient client, FilePath path) {
+        InodeStat inode = CephFsDirectory.target(client.call(client.request(MdsOp.GETATTR, WHOLE, path)));
+        requireVersion(client, () -> path, inode);
+        return inode;
+    }
+
+    /**
+     * Fails the copy with EIO if an inode's version in the snapshot was lost: after a metadata repair, older snapshots
+     * show the inode's current size and owner.
+     */
+    private static void requireVersion(MdsClient client, Supplier<FilePath> path, InodeStat inode) {
+        requireIntact(client, path, !inode.snapTime().equals(Instant.EPOCH));
+    }
+
+    /**
+     * Fails the copy with EIO if {@code isIntact} is false. Does nothing with Ceph's MDS, because only Spirula's
+     * guarantees exact counts and times in snapshots.
+     */
+    private static void requireIntact(MdsClient client, Supplier<FilePath> path, boolean isIntact) {
+        if (!isIntact && client.isServedBySpirula()) {
+            throw new CommandException(
+                    Errno.EIO,
+                    "the snapshot is damaged at "
+                            + CommandCall.shown(path.get().path().utf8()));
+        }
+    }
+
+    private void copyEntries(MdsClient client, DirectoryFrame level, List<ReaddirPage.Entry> entries) {
+        entries.forEach(e -> requireVersion(client, () -> below(level.path, e.name()), e.inode()));
+        client.callAll(entries, e -> creation(client, level.target, e));
+        // A safe reply does not describe the new inode.
+        List<ClientReply> created = client.callAll(
+                entries,
+                e -> client.request(MdsOp.LOOKUP, CephFsDirectory.EVERYTHING, new FilePath(level.target, e.name())));
+        files.clear();
+        position = Position.START;
+        List<ClientRequest> layouts = new ArrayList<>();
+        List<ClientRequest> sizes = new ArrayList<>();
+        List<ClientRequest> owners = new ArrayList<>();
+        for (int i = 0; i < entries.size(); i++) {
+            InodeStat source = entries.get(i).inode();
+            InodeStat target = CephFsDirectory.target(created.get(i));
+            if (source.isDirectory()) {
+                levels.add(new DirectoryFrame(below(level.path, entries.get(i).name()), source, target.ino()));
+                continue;
+            }
+            owners.add(setattr(client, attributes(OWNER_AND_TIMES, source), target.ino()));
+            if (source.owner().type() == ModeAndOwner.FILE && source.size().bytes() > 0) {
+                if (target.inline().isInline()) {
+                    throw new CommandException(
+                            Errno.EOPNOTSUPP, "Ceph's metadata server keeps the data of new files inline");
+                }
+                if (source.size().bytes() > quotaLeftBytes) {
+                    throw new CommandException(
+                            Errno.EDQUOT, "the snapshot does not fit into the quota of the subvolume group");
+                }
+                quotaLeftBytes -= source.size().bytes();
+                Bytes striping = striping(source.layout());
+                if (!striping.equals(striping(target.layout()))) {
+                    layouts.add(client.setxattr(target.ino(), "ceph.file.layout", striping));
+                }
+                sizes.add(setattr(client, attributes(RequestArgs.Setattr.LENGTH, source), target.ino()));
+                files.add(new FileCopy(source, target, context(created.get(i))));
+            }
+        }
+        // The sizes precede the data, so that the removal of an unfinished copy finds all objects.
+        List.of(layouts, sizes, owners).forEach(requests -> client.callAll(requests, request -> request));
+    }
+
+    static FilePath below(FilePath directory, Bytes name) {
+        return new FilePath(directory.ino(), Bytes.concat(List.of(directory.path(), Bytes.of("/"), name)));
+    }
+
+    /** Returns the request that creates an inode like that of an entry, with its extended attributes. */
+    static ClientRequest creation(MdsClient client, long directory, ReaddirPage.Entry entry) {
+        InodeStat source = entry.inode();
+        FilePath path = new FilePath(directory, entry.name());
+        return source.owner().type() == ModeAndOwner.SYMLINK
+                ? client.request(
+                        MdsOp.SYMLINK, RequestArgs.NONE, path, new FilePath(0, source.symlink()), source.xattrs())
+                : client.request(
+                        source.isDirectory() ? MdsOp.MKDIR : MdsOp.MKNOD,
+                        new RequestArgs.MknodMkdir(source.owner().mode(), source.rdev()),
+                        path,
+                        FilePath.NONE,
+                        source.xattrs());
+    }
+
+    private static RequestArgs attributes(int mask, InodeStat source) {
+        return new RequestArgs.Setattr(
+                mask,
+                source.owner(),
+                source.times().mtime(),
+                source.times().atime(),
+                source.times().btime(),
+                source.size().bytes(),
+                0);
+    }
+
+    private static ClientRequest setattr(MdsClient client, RequestArgs args, long target) {
+        return client.request(MdsOp.SETATTR, args, FilePath.of(target));
+    }
+
+    private static Bytes striping(FileLayout layout) {
+        return Bytes.of("stripe_unit=" + layout.stripeUnit() + " stripe_count=" + layout.stripeCount() + " object_size="
+                + layout.objectSize());
+    }
+
+    private static SnapContext context(ClientReply reply) {
+        List<SnapRealm> realms = SnapRealm.TRACE.fromBytes(reply.snapTrace());
+        return new SnapContext(realms.stream().mapToLong(SnapRealm::seq).max().orElse(0), List.of());
+    }
+
+    private void copyPieces(Supplier<Rados> rados) {
+        try {
+            List<CompletableFuture<Void>> pieces = new ArrayList<>();
+            Position at = position;
+            while (at.file < files.size() && pieces.size() < PIECES_IN_FLIGHT_MAX) {
+                FileCopy file = files.get(at.file);
+                FileLayout layout = file.source.layout();
+                long size = file.source.size().bytes();
+                long left = layout.objectBytes(at.object, size) - at.offset;
+                pieces.add(copy(rados.get(), file, at, (int) Math.min(left, PIECE_BYTES)));
+                if (file.source.inline().isInline()
+                        || (left <= PIECE_BYTES && at.object + 1 >= layout.objectCount(size))) {
+                    at = new Position(at.file + 1, 0, 0);
+                } else if (left <= PIECE_BYTES) {
+                    at = new Position(at.file, at.object + 1, 0);
+                } else {
+                    at = new Position(at.file, at.object, at.offset + PIECE_BYTES);
+                }
+            }
+            CompletableFuture.allOf(pieces.toArray(CompletableFuture<?>[]::new)).join();
+            position = at;
+        } catch (CompletionException | RadosException e) {
+            RadosException cause = RadosException.of(e);
+            throw new CommandException(cause.errno(), "cannot copy data: " + cause.getMessage());
+        }
+    }
+
+    private static CompletableFuture<Void> copy(Rados rados, FileCopy file, Position at, int length) {
+        InodeStat source = file.source;
+        CompletableFuture<Bytes> read = source.inline().isInline()
+                ? CompletableFuture.completedFuture(source.inline().data())
+                : pool(rados, source)
+                        .atSnapshot(source.snap())
+                        .async()
+                        .read(Bytes.of(FileLayout.objectName(source.ino(), at.object)), at.offset, length)
+                        .exceptionally(SnapshotTreeCopier::hole);
+        AsyncIoCtx target =
+                pool(rados, file.target).withSnapContext(file.context).async();
+        return read.thenCompose(data -> data.isEmpty()
+                ? CompletableFuture.allOf()
+                : target.write(Bytes.of(FileLayout.objectName(file.target.ino(), at.object)), at.offset, data));
+    }
+
+    private static Bytes hole(Throwable error) {
+        RadosException cause = RadosException.of(error);
+        if (!cause.is(Errno.ENOENT)) {
+            throw cause;
+        }
+        return Bytes.EMPTY;
+    }
+
+    private static IoCtx pool(Rados rados, InodeStat file) {
+        return rados.ioCtx(file.layout().pool())
+                .withNamespace(file.layout().namespace())
+                .withTimeout(TIMEOUT);
+    }
+}

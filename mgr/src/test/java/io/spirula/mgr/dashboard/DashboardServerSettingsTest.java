@@ -1,0 +1,19 @@
+package io.spirula.mgr.dashboard;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+class DashboardServerSettingsTest {
+    private static DashboardServerSettings at(String address) {
+        return new DashboardServerSettings(address, 8080, false, 1, null, null);
+    }
+
+    @Test
+    void theMonitorLooksUpNoNames() {
+        assertTrue(at("::").socketAddress().getAddress().isAnyLocalAddress());
+        assertTrue(at("::1").socketAddress().getAddress().isLoopbackAddress());
+        assertThrows(IllegalArgumentException.class, at("localhost")::socketAddress);
+    }
+}

@@ -1,0 +1,68 @@
+package io.spirula.mgr.stats;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.command.Json;
+import io.spirula.common.env.ManualReactor;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityName;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class ServiceDaemonRegistryTest {
+    private static final Duration GRACE = Duration.ofSeconds(60);
+
+    private final ManualReactor reactor = new ManualReactor();
+    private final ServiceDaemonRegistry daemons = new ServiceDaemonRegistry(reactor.clock());
+
+    private static ServiceDaemonRegistry.DaemonName name(int id) {
+        return new ServiceDaemonRegistry.DaemonName("rbd-mirror", Integer.toString(id));
+    }
+
+    private boolean register(int id, String host) {
+        return register("a", id, host);
+    }
+
+    private boolean register(String key, int id, String host) {
+        return daemons.register(
+                name(id), EntityName.client(key), id, EntityAddr.NONE, Map.of("hostname", host), Map.of());
+    }
+
+    @Test
+    void onlyItsOwnKeyReplacesAnEntry() {
+        register(1, "one");
+        assertThat(register("b", 1, "two")).isFalse();
+        assertThat(register(1, "two")).isTrue();
+    }
+
+    @Test
+    void aDaemonStaysUntilItLeavesOrFallsSilent() {
+        register(1, "one");
+        register(2, "one");
+        register(3, "two");
+        daemons.unregister(name(3), 1); // Only the daemon itself may do this.
+        assertThat(daemons.statusText()).isEqualTo("\n    rbd-mirror: 3 daemons active (2 hosts)");
+        daemons.unregister(name(3), 3);
+        assertThat(daemons.reported(name(1), 1, Map.of("json", "fine"))).isTrue();
+        reactor.pass(GRACE);
+        daemons.reported(name(1), 1, null);
+        reactor.pass(Duration.ofSeconds(1));
+        daemons.expire(GRACE);
+        assertThat(daemons.statusText()).isEqualTo("\n    rbd-mirror: 1 daemon active (1 hosts)");
+        assertThat(Json.render(daemons.status(), "json").utf8()).contains("\"status\":{\"json\":\"fine\"}");
+        assertThat(daemons.reported(name(2), 2, null)).isFalse();
+    }
+
+    @Test
+    void theMemoryIsBounded() {
+        String large = "x".repeat(1_000_000);
+        assertThat(register(1, large)).isTrue();
+        assertThat(register(2, large)).isFalse();
+        for (int id = 2; id <= 17; id++) {
+            assertThat(register("key" + id, id, large)).isEqualTo(id < 17);
+        }
+        daemons.clear();
+        assertThat(register(2, large)).isTrue();
+    }
+}

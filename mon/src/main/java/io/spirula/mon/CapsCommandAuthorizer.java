@@ -1,0 +1,141 @@
+package io.spirula.mon;
+
+import io.spirula.common.auth.caps.MgrCaps;
+import io.spirula.common.auth.caps.MonCaps;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandSpec;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.control.CommandAuthorizer;
+import io.spirula.common.control.ConfigAccessPolicy;
+import io.spirula.common.control.ManagerModules;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.mgrlink.ModuleClient;
+import io.spirula.common.types.Errno;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the commands sent to a monitor or the manager against the sender's mon and mgr caps. Ceph:
+ * Monitor::_allowed_command, DaemonServer::_allowed_command.
+ */
+public record CapsCommandAuthorizer(Destination destination, MonCaps mon, MgrCaps mgr) implements CommandAuthorizer {
+    private static final String NO_MGR_CAPS = "access denied: does your client key have mgr caps? "
+            + "See http://docs.ceph.com/en/latest/mgr/administrator/#client-authentication";
+
+    /** The receiver of a command. {@code ceph tell} addresses a process. */
+    public enum Destination {
+        MONITORS,
+        MANAGER,
+        MONITOR_PROCESS,
+        MANAGER_PROCESS
+    }
+
+    @Override
+    public @Nullable Outcome refusal(CommandSpec spec, CommandCall call) {
+        Map<String, String> arguments = call.texts();
+        String denial = switch (destination) {
+            case MONITORS ->
+                !mon.allows(spec.module(), spec.prefix(), arguments, spec.requiredPermission())
+                        ? "access denied"
+                        : !spec.isForManager() || managerAllows(spec, arguments) ? null : NO_MGR_CAPS;
+            case MANAGER -> managerAllows(spec, arguments) ? null : NO_MGR_CAPS;
+            case MONITOR_PROCESS -> mon.allows("mon", call.prefix(), arguments, "rwx") ? null : "insufficient caps";
+            case MANAGER_PROCESS -> mgr.allowsAll() ? null : NO_MGR_CAPS;
+        };
+        if (denial != null) {
+            return Outcome.refused(Errno.EACCES, denial);
+        }
+        if (destination == Destination.MANAGER && !spec.isForManager()) {
+            return unknown(call);
+        }
+        return !mon.managesKeys() && canEscalatePrivileges(spec, call.input(), arguments)
+                ? Outcome.refused(Errno.EACCES, "access denied: this needs the mon caps of 'ceph auth', too")
+                : null;
+    }
+
+    /** Returns the error for an unknown command. The manager's text is Ceph's, because go-ceph matches on it. */
+    @Override
+    public Outcome unknown(CommandCall call) {
+        return destination == Destination.MANAGER
+                ? Outcome.refused(Errno.EINVAL, "No handler found for '" + CommandCall.shown(call.prefix()) + "'")
+                : CommandAuthorizer.super.unknown(call);
+    }
+
+    @Override
+    public boolean allows(CommandSpec spec, Map<String, String> arguments) {
+        String module = ManagerModules.moduleOf(spec.prefix());
+        if (module.equals("rbd_support")) {
+            return mgr.allows("", module, "", arguments, spec.requiredPermission());
+        }
+        return managerAllows(spec, arguments)
+                && (destination != Destination.MONITORS
+                        || mon.allows(spec.module(), spec.prefix(), arguments, spec.requiredPermission()));
+    }
+
+    private boolean managerAllows(CommandSpec spec, Map<String, String> arguments) {
+        String module = ManagerModules.moduleOf(spec.prefix());
+        // Monitor commands need no mgr caps, so that the manager reports them as unknown instead of denied.
+        String permission = spec.isForManager() ? spec.requiredPermission() : "";
+        return mgr.allows(module.isEmpty() ? spec.module() : "py", module, spec.prefix(), arguments, permission);
+    }
+
+    private boolean canEscalatePrivileges(CommandSpec spec, Bytes input, Map<String, String> arguments) {
+        String first = spec.words().getFirst();
+        if (destination == Destination.MONITOR_PROCESS || destination == Destination.MANAGER_PROCESS) {
+            return first.equals("config") || first.equals("injectargs");
+        }
+        return switch (spec.prefix()) {
+            case "config set", "config rm" ->
+                isSet(arguments, "force")
+                        || !ConfigAccessPolicy.isTuning(
+                                        arguments.getOrDefault("name", "").replace(' ', '_'))
+                                && !namesArgument(spec, arguments, "name");
+            case "auth get-or-create" -> ModuleClient.isReserved(arguments.getOrDefault("entity", ""));
+            case "auth rotate" ->
+                ModuleClient.isReserved(arguments.getOrDefault("entity", ""))
+                        || !namesArgument(spec, arguments, "entity");
+            case "fs authorize" -> {
+                // Daemons trust each other by the type of their names, whatever their capabilities are.
+                String entity = arguments.getOrDefault("entity", "");
+                yield !entity.startsWith("client.") || ModuleClient.isReserved(entity);
+            }
+            case "fs subvolume authorize" ->
+                ModuleClient.isReserved("client." + arguments.get("auth_id")) || isSet(arguments, "allow_existing_id");
+            // OSD capabilities refer to the names and tags of pools. Gateways give new pools their first tag.
+            case "osd pool rename",
+                    "fs rename",
+                    "fs volume rename",
+                    "osd pool application set",
+                    "osd pool application rm",
+                    "osd pool application disable" -> !namesCommand(spec, arguments);
+            case "fs volume create" -> // It would tag pools that exist already.
+                !arguments.getOrDefault("data_pool", "").isEmpty()
+                        && !mon.allows("fs", "rw")
+                        && !namesCommand(spec, arguments);
+            case "osd pool application enable" ->
+                isSet(arguments, "yes_i_really_mean_it") && !namesCommand(spec, arguments);
+            case "osd new" -> !input.isEmpty() && !namesCommand(spec, arguments); // OSD keys can use any pool.
+            default -> first.equals("dashboard") || first.equals("config") && spec.isWrite();
+        };
+    }
+
+    private static boolean isSet(Map<String, String> arguments, String flag) {
+        return !arguments.getOrDefault(flag, "false").equals("false");
+    }
+
+    /**
+     * Returns whether an {@code allow command} grant in the sender's mon caps permits the call. Meaningful only for
+     * senders without the caps for {@code ceph auth}.
+     */
+    private boolean namesCommand(CommandSpec spec, Map<String, String> arguments) {
+        return mon.allows("auth", spec.prefix(), arguments, "rwx");
+    }
+
+    /** Returns whether an {@code allow command} grant permits the call and constrains the given argument. */
+    private boolean namesArgument(CommandSpec spec, Map<String, String> arguments, String argument) {
+        Map<String, String> others = new TreeMap<>(arguments);
+        others.remove(argument);
+        return namesCommand(spec, arguments) && !namesCommand(spec, others);
+    }
+}

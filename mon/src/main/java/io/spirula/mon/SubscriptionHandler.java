@@ -1,0 +1,118 @@
+package io.spirula.mon;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.message.mon.MonSubscribe;
+import io.spirula.common.message.mon.ServiceMapMessage;
+import io.spirula.common.types.EntityName;
+import io.spirula.mon.config.ConfigKeyService;
+import io.spirula.mon.config.ConfigService;
+import io.spirula.mon.log.LogService;
+import io.spirula.mon.mdsmap.MdsmapService;
+import io.spirula.mon.mgrmap.MgrmapService;
+import io.spirula.mon.monmap.MonmapService;
+import io.spirula.mon.osdmap.OsdmapService;
+import io.spirula.mon.session.MonSession;
+import io.spirula.mon.session.MonSessionMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks the subscriptions that sessions ask for, and sends their first data.
+ *
+ * @param closer ends a session for a reason
+ */
+record SubscriptionHandler(
+        MonmapService monmap,
+        OsdmapService osdmap,
+        MdsmapService mdsmap,
+        MgrmapService mgrmap,
+        ConfigService options,
+        ConfigKeyService configKeys,
+        LogService log,
+        MonSessionMap sessions,
+        CommandRunner commands,
+        BiConsumer<MonSession, String> closer) {
+    private static final Logger LOG = LoggerFactory.getLogger(SubscriptionHandler.class);
+    private static final int MAX_NAME = 256;
+    private static final int LOG_SUBSCRIPTIONS_OF_A_KEY_MAX = 16;
+
+    void subscribe(MonSession session, MonSubscribe m) {
+        if (m.what().size() > MonSession.MAX_SUBSCRIPTIONS
+                || m.hostname().length() > MAX_NAME
+                || m.what().keySet().stream().anyMatch(what -> what.length() > MAX_NAME)) {
+            closer.accept(session, "its subscriptions are too large");
+            return;
+        }
+        if (!m.hostname().isEmpty()) {
+            session.hostname(m.hostname());
+        }
+        for (Map.Entry<String, MonSubscribe.Item> e : m.what().entrySet()) {
+            String what = e.getKey();
+            // A refused subscription is removed, so that the client does not receive later changes either.
+            if (!SubscriptionRequiredCap.of(what).isGrantedBy(session.caps())) {
+                commands.denied(session.caller(), "subscribe=" + what);
+                continue;
+            }
+            if (LogService.isLogSubscription(what)) {
+                if (!session.caps().managesKeys()
+                        && logSubscriptions(session.name()) >= LOG_SUBSCRIPTIONS_OF_A_KEY_MAX) {
+                    closer.accept(session, "too many of its sessions watch the log");
+                    return;
+                }
+                log.subscribed(session, what);
+                continue;
+            }
+            if (!session.subscribe(what, e.getValue().start(), e.getValue().onetime())) {
+                closer.accept(session, "it has too many subscriptions");
+                return;
+            }
+            send(session, what);
+        }
+    }
+
+    private long logSubscriptions(EntityName key) {
+        return sessions.all().stream()
+                .filter(s -> s.name().equals(key))
+                .flatMap(s -> s.subscriptions().keySet().stream())
+                .filter(LogService::isLogSubscription)
+                .count();
+    }
+
+    /** Sends the current data for a new subscription, if there is any. */
+    private void send(MonSession session, String what) {
+        switch (what) {
+            case "monmap" -> monmap.sendMap(session);
+            case "osdmap" -> osdmap.sendMaps(session);
+            case "mgrmap" -> mgrmap.sendMap(session);
+            case "osd_pg_creates" -> osdmap.sendCreates(session);
+            case "config" -> {
+                options.send(session);
+                session.sent("config", options.version());
+            }
+            case "servicemap" -> {
+                session.send(new ServiceMapMessage(emptyServiceMap()));
+                session.sent(what, 1);
+            }
+            default -> {
+                if (ConfigKeyService.isSubscription(what)) {
+                    configKeys.send(session, what);
+                } else if (MdsmapService.isSubscription(what)) {
+                    mdsmap.send(session, what);
+                } else {
+                    session.subscriptions().remove(what);
+                    LOG.debug("{} subscribes to {}, which does not exist", session.name(), what);
+                }
+            }
+        }
+    }
+
+    /** Returns an empty service map. Ceph: ServiceMap, version 1. */
+    private Bytes emptyServiceMap() {
+        Encoder out = new Encoder();
+        out.struct(1, 1, o -> o.u64(1).time(monmap.map().created()).u32(0));
+        return out.toBytes();
+    }
+}

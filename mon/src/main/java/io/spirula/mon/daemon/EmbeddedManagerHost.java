@@ -1,0 +1,286 @@
+package io.spirula.mon.daemon;
+
+import static io.spirula.common.config.MgrConf.MGR_NAME;
+
+import io.spirula.common.auth.caps.MonCaps;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandTable;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.config.Config;
+import io.spirula.common.control.CommandAuthorizer;
+import io.spirula.common.control.ReportedDaemonConfigs;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.mgr.MgrMap;
+import io.spirula.common.message.Message;
+import io.spirula.common.message.mon.LogEntry;
+import io.spirula.common.metrics.PerfCounterSample;
+import io.spirula.common.metrics.PerfCounters;
+import io.spirula.common.metrics.PerfRegistry;
+import io.spirula.common.mgrlink.ManagerLink;
+import io.spirula.common.mgrlink.ManagerReport;
+import io.spirula.common.mgrlink.MonitorChange;
+import io.spirula.common.mgrlink.MonitorLink;
+import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.monclient.ClusterLogClient;
+import io.spirula.common.types.EntityAddrs;
+import io.spirula.common.types.EntityId;
+import io.spirula.common.types.EntityName;
+import io.spirula.common.types.EntityType;
+import io.spirula.common.types.Errno;
+import io.spirula.mon.CommandRunner;
+import io.spirula.mon.election.Elector;
+import io.spirula.mon.log.LogService;
+import io.spirula.mon.mgrmap.ManagerReportCache;
+import io.spirula.mon.mgrmap.MgrmapService;
+import io.spirula.mon.monmap.MonmapService;
+import io.spirula.mon.service.PaxosProposalQueue;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * The monitor's end of the link to the manager in its process. Activates the manager while the monitor leads, passes it
+ * the monitor's state and its commands, and serves its requests. For other daemons and clients the manager is a
+ * separate daemon, {@code mgr.x}. Ceph: MgrMonitor.
+ */
+final class EmbeddedManagerHost {
+    private final String monitor;
+    private final Reactor reactor;
+    private final Config config;
+    private final MonmapService monmap;
+    private final MgrmapService mgrmap;
+    private final LogService log;
+    private final ManagerReportCache reports;
+    private final ReportedDaemonConfigs monitorConfigs;
+    private final PaxosProposalQueue proposals;
+    private final MonitorStateSnapshotter states;
+    private final ManagerChangeApplier changes;
+    private final CommandRunner commands;
+    private final PerfRegistry counters;
+    private final Supplier<Json> monStatus;
+    private final ManagerLink manager;
+    private final ManagerCommandGate clients;
+    private final ClusterLogClient managerLog;
+    private EntityAddrs addrs = EntityAddrs.NONE;
+    private MonitorState.Role role = MonitorState.Role.STANDBY;
+    private boolean leading;
+    private long term;
+    private long sentVersion;
+    private volatile boolean stopped;
+
+    /**
+     * @param managerConfig the monitor's configuration under the manager's name
+     * @param counters the monitor's performance counters
+     */
+    EmbeddedManagerHost(
+            String monitor,
+            MonDaemon.Env env,
+            Config managerConfig,
+            MonmapService monmap,
+            MgrmapService mgrmap,
+            LogService log,
+            ManagerReportCache reports,
+            ReportedDaemonConfigs monitorConfigs,
+            PaxosProposalQueue proposals,
+            MonitorStateSnapshotter states,
+            ManagerChangeApplier changes,
+            PerfRegistry counters,
+            Supplier<Json> monStatus) {
+        this.monitor = monitor;
+        reactor = env.reactor();
+        config = env.config();
+        this.monmap = monmap;
+        this.mgrmap = mgrmap;
+        this.log = log;
+        this.reports = reports;
+        this.monitorConfigs = monitorConfigs;
+        this.proposals = proposals;
+        this.states = states;
+        this.changes = changes;
+        commands = changes.commands();
+        this.counters = counters;
+        this.monStatus = monStatus;
+        var context = new ManagerLink.Context(monitor, config, managerConfig, states.read(role, term));
+        manager = env.manager().create(new ReactorMonitorLink(), context);
+        clients = new ManagerCommandGate(changes.auth(), commands, manager.processCommands(), context.authSettings());
+        EntityId id = new EntityId(EntityType.MGR, MonitorLink.MANAGER_GLOBAL_ID);
+        managerLog = log.client(managerConfig.name(), () -> id, () -> addrs, reactor);
+    }
+
+    /** Adds the manager's commands to the monitor's table, which describes them. {@link #run} runs them. */
+    void describe(CommandTable table) {
+        manager.commands()
+                .forEach(spec ->
+                        table.add(spec, call -> Outcome.refused(Errno.EINVAL, "this is the manager's command")));
+    }
+
+    /** Starts the manager on a port of the monitor's host. */
+    void start(String host) {
+        sendState();
+        manager.start(host);
+    }
+
+    /**
+     * Called when this monitor has won an election. The manager accepts sessions, but may not change the cluster yet.
+     */
+    void elected() {
+        leading = true;
+        reports.activate();
+        become(MonitorState.Role.PAUSED);
+    }
+
+    /**
+     * Allows the manager to change the cluster. Called after this leader has recovered all commits of earlier leaders.
+     */
+    void activate() {
+        become(MonitorState.Role.ACTIVE);
+    }
+
+    /** Pauses the manager after this monitor has left the quorum, because another manager may take over its work. */
+    void pause() {
+        if (leading) {
+            leading = false;
+            term++;
+            become(MonitorState.Role.PAUSED);
+        }
+    }
+
+    /** Deactivates the manager after another monitor has become the leader. */
+    void deactivate() {
+        pause();
+        reports.deactivate();
+        monitorConfigs.clear();
+        become(MonitorState.Role.STANDBY);
+    }
+
+    private void become(MonitorState.Role next) {
+        role = next;
+        sendState();
+    }
+
+    /** Passes the monitor's state to the manager if a commit has changed it. */
+    void committed() {
+        if (states.version() != sentVersion) {
+            sendState();
+        }
+    }
+
+    void sendState() {
+        sentVersion = states.version();
+        manager.update(states.read(role, term));
+    }
+
+    /** Puts the manager's address into the manager map if it is not there. Must be called while Paxos is writeable. */
+    void publish() {
+        MgrMap map = mgrmap.latest();
+        if (!addrs.equals(EntityAddrs.NONE)
+                && !(map.available() && map.activeAddrs().equals(addrs))) {
+            String name = config.ifSet(MGR_NAME).orElse(monmap.map().size() > 1 ? monitor : "x");
+            log.info("Activating manager daemon " + name);
+            mgrmap.activate(name, MonitorLink.MANAGER_GLOBAL_ID, addrs, Elector.FEATURES);
+            proposals.whenCommitted(() -> log.info("Manager daemon " + name + " is now available"));
+        }
+    }
+
+    /** Sends the manager's entries for the cluster log after a quorum has formed. */
+    void quorumFormed() {
+        managerLog.sessionOpened();
+    }
+
+    void audit(LogEntry.Level level, String text) {
+        managerLog.log(level, text, LogEntry.AUDIT);
+    }
+
+    /** Passes a command to the manager. {@code reply} is called on the monitor's reactor. */
+    void run(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply) {
+        // Commands run only after the recovery, and those that have waited for it come before the call of activate.
+        become(leading ? MonitorState.Role.ACTIVE : role);
+        manager.run(call, allowed, outcome -> post(() -> reply.accept(outcome)));
+    }
+
+    /** Asks the manager for a report. The reply comes on the monitor's reactor. */
+    void requestReport(boolean withPgDump, Consumer<ManagerReport> reply) {
+        manager.requestReport(withPgDump, report -> post(() -> reply.accept(report)));
+    }
+
+    void stop() {
+        stopped = true;
+        reports.stop();
+        manager.stop();
+    }
+
+    private void post(Runnable task) {
+        if (!stopped) {
+            reactor.execute(() -> {
+                if (!stopped) {
+                    task.run();
+                }
+            });
+        }
+    }
+
+    /** Moves the manager's calls to the monitor's reactor. */
+    private final class ReactorMonitorLink implements MonitorLink {
+        @Override
+        public void listening(EntityAddrs bound) {
+            post(() -> {
+                addrs = bound;
+                // The monitor may have become the leader before its manager listens.
+                proposals.whenWriteable(EmbeddedManagerHost.this::publish);
+            });
+        }
+
+        @Override
+        public void report(ManagerReport report) {
+            post(() -> reports.received(report));
+        }
+
+        @Override
+        public void submit(List<MonitorChange> wanted, Consumer<Outcome> reply) {
+            post(() -> changes.submit(wanted, reply));
+        }
+
+        @Override
+        public void clientCommand(CommandSender client, Message command, Consumer<Outcome> reply) {
+            post(() -> clients.submit(client, command, reply));
+        }
+
+        @Override
+        public void run(CommandCall call, CommandAuthorizer permit, Consumer<Outcome> reply) {
+            post(() -> commands.run(call, permit, reply));
+        }
+
+        @Override
+        public void denied(CommandCall.Caller sender, String request) {
+            post(() -> commands.denied(sender, request));
+        }
+
+        @Override
+        public void charge(EntityName key, long nanos) {
+            post(() -> commands.queue().chargeTime(key, nanos));
+        }
+
+        @Override
+        public void log(LogEntry.Level level, String channel, String text) {
+            post(() -> managerLog.log(level, text, channel));
+        }
+
+        @Override
+        public void readLog(String channel, int count, Consumer<List<LogEntry>> reply) {
+            post(() -> reply.accept(log.last(count, LogEntry.Level.DEBUG.code(), channel, MonCaps.ALL)));
+        }
+
+        @Override
+        public void readMonStatus(Consumer<Json> reply) {
+            post(() -> reply.accept(monStatus.get()));
+        }
+
+        @Override
+        public void readCounters(Consumer<List<PerfCounterSample>> reply) {
+            post(() -> reply.accept(counters.read(PerfCounters.SHOWN)));
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.spirula.mon.daemon;
+
+import static io.spirula.common.config.ClientConf.MON_HOST;
+import static io.spirula.common.config.GlobalConf.PUBLIC_ADDR;
+import static io.spirula.common.config.GlobalConf.PUBLIC_ADDRV;
+import static io.spirula.common.config.GlobalConf.PUBLIC_BIND_ADDR;
+import static io.spirula.common.config.MonConf.MON_ADDR;
+
+import io.spirula.common.config.Config;
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.config.LiteralNameService;
+import io.spirula.common.config.MonHostParser;
+import io.spirula.common.config.Setting;
+import io.spirula.common.maps.mon.MonInfo;
+import io.spirula.common.maps.mon.MonMap;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityAddrs;
+import io.spirula.mon.store.StoreFailure;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The addresses of one monitor. Ceph: ceph_mon.cc.
+ *
+ * @param announced the addresses in the monitor map, by which clients and other monitors connect
+ * @param listening the address to listen on; it differs from the announced one if {@code public_bind_addr} is set
+ */
+record LocalMonAddresses(EntityAddrs announced, EntityAddr listening) {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalMonAddresses.class);
+    /**
+     * The options with the address of a monitor that is not in the map yet. The last one is from releases before
+     * nautilus.
+     */
+    private static final List<Setting<String>> OPTIONS = List.of(PUBLIC_ADDRV, PUBLIC_ADDR, MON_ADDR);
+
+    /**
+     * Returns the addresses of a monitor. Those of the monitor map have priority, because clients use them; the
+     * configuration applies only if the map has none. Throws StoreFailure if neither has any.
+     */
+    static LocalMonAddresses of(String name, MonMap map, Config config) {
+        MonInfo mapped = map.monitors().get(name);
+        EntityAddrs announced;
+        if (mapped != null && mapped.isPlaced()) {
+            announced = mapped.addrs();
+            warnOfOthers(name, announced, config);
+        } else {
+            announced = configured(config);
+            if (announced.isEmpty()) {
+                throw new StoreFailure("no monitor '" + name + "' in the monitor map " + map.ranks()
+                        + ": start it with the name it was made with (-i), or say where a new one listens"
+                        + " (--public-addr)");
+            }
+            LOG.info("mon.{} has no address in the monitor map and will ask to be added with {}", name, announced);
+        }
+        EntityAddr msgr2 = announced.msgr2();
+        if (msgr2 == null) {
+            throw new StoreFailure("monitor '" + name + "' has no address that speaks msgr2: " + announced);
+        }
+        EntityAddrs bind = configured(config, PUBLIC_BIND_ADDR);
+        return new LocalMonAddresses(announced, bind.isEmpty() ? msgr2 : bind.front());
+    }
+
+    /**
+     * Returns this monitor's addresses from the configuration, possibly none. Throws ConfigException if they are
+     * invalid.
+     */
+    static EntityAddrs configured(Config config) {
+        return OPTIONS.stream()
+                .map(option -> configured(config, option))
+                .filter(addrs -> !addrs.isEmpty())
+                .findFirst()
+                .orElse(EntityAddrs.NONE);
+    }
+
+    private static EntityAddrs configured(Config config, Setting<String> option) {
+        String text = config.get(option);
+        if (text.isBlank() || text.equals("-") || text.equals("[]")) {
+            return EntityAddrs.NONE;
+        }
+        try {
+            for (EntityAddrs addrs : MonHostParser.all(text, new LiteralNameService())) {
+                EntityAddrs msgr2 = MonHostParser.onlyMsgr2(MonHostParser.withUsualPort(addrs));
+                if (!msgr2.isEmpty()) {
+                    return msgr2;
+                }
+            }
+        } catch (ConfigException e) {
+            throw new ConfigException(option + " = '" + text + "' is not an address: " + e.getMessage(), e);
+        }
+        throw new ConfigException(option + " = '" + text + "' is not an address for msgr2, like v2:10.0.0.1:3300");
+    }
+
+    /**
+     * Logs a warning if the configuration has another address for this monitor than the map. The monitor starts
+     * nevertheless.
+     */
+    private static void warnOfOthers(String name, EntityAddrs mapped, Config config) {
+        String hosts = config.get(MON_HOST);
+        try {
+            EntityAddrs configured = configured(config);
+            if (!configured.isEmpty() && !isAmong(mapped, configured)) {
+                warn(name, mapped, "this monitor's address is " + configured + " in the configuration");
+            } else if (!hosts.isBlank()
+                    && MonHostParser.all(hosts, new LiteralNameService()).stream()
+                            .map(MonHostParser::withUsualPort)
+                            .noneMatch(host -> isAmong(mapped, host))) {
+                warn(name, mapped, "mon_host = '" + hosts + "' does not name that address");
+            }
+        } catch (ConfigException e) {
+            LOG.debug("the address in the monitor map is not compared with the configuration: {}", e.getMessage());
+        }
+    }
+
+    private static boolean isAmong(EntityAddrs mapped, EntityAddrs configured) {
+        return mapped.list().stream().anyMatch(a -> configured.list().contains(a.withNonce(0)));
+    }
+
+    private static void warn(String name, EntityAddrs mapped, String instead) {
+        LOG.warn(
+                "WARNING: mon.{} listens at {}, where the monitor map has it, but {}: to move it, change the map (ceph"
+                        + " mon set-addrs, or --extract-monmap and --inject-monmap where there is no quorum)",
+                name,
+                mapped,
+                instead);
+    }
+}

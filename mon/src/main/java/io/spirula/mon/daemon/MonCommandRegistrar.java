@@ -1,0 +1,160 @@
+package io.spirula.mon.daemon;
+
+import io.spirula.common.config.Config;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.ReadBalance;
+import io.spirula.common.env.Clock;
+import io.spirula.mon.auth.AuthCommands;
+import io.spirula.mon.auth.AuthService;
+import io.spirula.mon.auth.KeyTypeCommands;
+import io.spirula.mon.config.ConfigCommands;
+import io.spirula.mon.config.ConfigHistoryCommands;
+import io.spirula.mon.config.ConfigKeyCommands;
+import io.spirula.mon.config.ConfigKeyService;
+import io.spirula.mon.config.ConfigService;
+import io.spirula.mon.crush.CrushBucketCommands;
+import io.spirula.mon.crush.CrushClassCommands;
+import io.spirula.mon.crush.CrushDeviceCommands;
+import io.spirula.mon.crush.CrushMapCommands;
+import io.spirula.mon.crush.CrushQueryCommands;
+import io.spirula.mon.crush.CrushRuleCommands;
+import io.spirula.mon.crush.CrushTunableCommands;
+import io.spirula.mon.crush.CrushWeightSetCommands;
+import io.spirula.mon.crush.PendingCrushEditor;
+import io.spirula.mon.fs.FsAuthorizeCommand;
+import io.spirula.mon.fs.FsCommands;
+import io.spirula.mon.fs.FsLookup;
+import io.spirula.mon.fs.FsQueryCommands;
+import io.spirula.mon.fs.FsSettingCommands;
+import io.spirula.mon.fs.MdsCommands;
+import io.spirula.mon.health.HealthService;
+import io.spirula.mon.log.LogService;
+import io.spirula.mon.mdsmap.MdsmapService;
+import io.spirula.mon.mgrmap.ManagerReportCache;
+import io.spirula.mon.mgrmap.MgrmapService;
+import io.spirula.mon.monitors.MgrmapCommands;
+import io.spirula.mon.monitors.MonmapCommands;
+import io.spirula.mon.monitors.MonmapSettingCommands;
+import io.spirula.mon.monitors.QuorumCommands;
+import io.spirula.mon.monmap.MonmapService;
+import io.spirula.mon.osd.BlocklistCommands;
+import io.spirula.mon.osd.OsdFlagCommands;
+import io.spirula.mon.osd.OsdGroupFlagCommands;
+import io.spirula.mon.osd.OsdLifecycleCommands;
+import io.spirula.mon.osd.OsdLimitCommands;
+import io.spirula.mon.osd.OsdQueryCommands;
+import io.spirula.mon.osd.OsdSecrets;
+import io.spirula.mon.osd.OsdStateCommands;
+import io.spirula.mon.osdmap.OsdmapService;
+import io.spirula.mon.paxos.PaxosDriver;
+import io.spirula.mon.pg.PgPlacementCommands;
+import io.spirula.mon.pool.CacheTierCommands;
+import io.spirula.mon.pool.ErasureCodeCommands;
+import io.spirula.mon.pool.PoolApplicationCommands;
+import io.spirula.mon.pool.PoolCommands;
+import io.spirula.mon.pool.PoolCreateCommand;
+import io.spirula.mon.pool.PoolGetCommand;
+import io.spirula.mon.pool.PoolQuotaCommands;
+import io.spirula.mon.pool.PoolSetCommand;
+import io.spirula.mon.pool.PoolSnapCommands;
+import io.spirula.mon.pool.PoolSnaps;
+import io.spirula.mon.quorum.QuorumStatus;
+import io.spirula.mon.quorum.TimeCheck;
+import io.spirula.mon.session.MonSessionMap;
+import io.spirula.mon.status.StatusCommands;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Registers the handlers of the monitors' commands from all packages. */
+record MonCommandRegistrar(
+        String name,
+        MonmapService monmap,
+        OsdmapService osdmap,
+        MdsmapService mdsmap,
+        MgrmapService mgrmap,
+        AuthService auth,
+        ConfigService options,
+        ConfigKeyService configKeys,
+        LogService log,
+        HealthService health,
+        ManagerReportCache reports,
+        MonSessionMap sessions,
+        PaxosDriver paxos,
+        Supplier<QuorumStatus> quorum,
+        Supplier<TimeCheck.Status> clocks,
+        Config config,
+        Clock clock,
+        Map<String, String> metadata) {
+
+    void register(CommandCatalog commands) {
+        new StatusCommands(
+                        monmap, osdmap, mdsmap, mgrmap, auth, log, health, reports, sessions, paxos, quorum, clocks,
+                        clock, metadata)
+                .register(commands);
+        new AuthCommands(auth, options).register(commands);
+        new KeyTypeCommands(auth, options, monmap, quorum).register(commands);
+        new QuorumCommands(name, monmap, sessions, quorum, clocks).register(commands);
+        new MonmapCommands(monmap, quorum).register(commands);
+        new MonmapSettingCommands(monmap, osdmap).register(commands);
+        new MgrmapCommands(monmap, mgrmap, quorum, metadata).register(commands);
+        ReadBalance readBalance = new ReadBalance();
+        osds(commands, readBalance);
+        crush(commands);
+        pools(commands, readBalance);
+        new ConfigCommands(options, monmap::map).register(commands);
+        new ConfigHistoryCommands(options).register(commands);
+        new ConfigKeyCommands(configKeys, config).register(commands);
+        fileSystems(commands);
+        new CacheTierCommands(osdmap).register(commands);
+    }
+
+    private void fileSystems(CommandCatalog commands) {
+        FsLookup lookup = new FsLookup(mdsmap);
+        new FsQueryCommands(osdmap, mdsmap, lookup).register(commands);
+        new FsCommands(osdmap, mdsmap, auth, options, configKeys, health, reports, lookup).register(commands);
+        new FsSettingCommands(mdsmap, lookup).register(commands);
+        commands.on("fs authorize", new FsAuthorizeCommand(mdsmap, auth, options)::handle);
+        new MdsCommands(mdsmap, log, lookup).register(commands);
+    }
+
+    private OsdLifecycleCommands life() {
+        OsdSecrets secrets = new OsdSecrets(auth, configKeys);
+        return new OsdLifecycleCommands(osdmap, secrets, new PendingCrushEditor(osdmap), config);
+    }
+
+    private void osds(CommandCatalog commands, ReadBalance readBalance) {
+        new OsdQueryCommands(osdmap, health, reports, readBalance).register(commands);
+        new OsdFlagCommands(osdmap).register(commands);
+        new OsdGroupFlagCommands(osdmap).register(commands);
+        new OsdStateCommands(osdmap, log).register(commands);
+        life().register(commands);
+        new OsdLimitCommands(osdmap, sessions).register(commands);
+        new BlocklistCommands(osdmap, auth, reports, sessions, config, clock).register(commands);
+        new PgPlacementCommands(osdmap).register(commands);
+    }
+
+    private void crush(CommandCatalog commands) {
+        PendingCrushEditor crush = new PendingCrushEditor(osdmap);
+        new CrushQueryCommands(crush).register(commands);
+        commands.on("osd setcrushmap", new CrushMapCommands(osdmap, crush)::handle);
+        new CrushBucketCommands(crush).register(commands);
+        new CrushDeviceCommands(osdmap, crush, config).register(commands);
+        new CrushClassCommands(osdmap, crush).register(commands);
+        new CrushRuleCommands(osdmap, crush, config).register(commands);
+        new CrushWeightSetCommands(osdmap, crush).register(commands);
+        new CrushTunableCommands(crush).register(commands);
+    }
+
+    private void pools(CommandCatalog commands, ReadBalance readBalance) {
+        new PoolCommands(osdmap, mdsmap, config, readBalance).register(commands);
+        commands.on(
+                "osd pool create",
+                new PoolCreateCommand(osdmap, new PendingCrushEditor(osdmap), config, clock)::handle);
+        commands.on("osd pool get", new PoolGetCommand(osdmap)::handle);
+        commands.on("osd pool set", new PoolSetCommand(osdmap, config)::handle);
+        new PoolQuotaCommands(osdmap, reports).register(commands);
+        new PoolApplicationCommands(osdmap).register(commands);
+        new PoolSnapCommands(osdmap, mdsmap, new PoolSnaps(osdmap, clock)).register(commands);
+        new ErasureCodeCommands(osdmap, config).register(commands);
+    }
+}

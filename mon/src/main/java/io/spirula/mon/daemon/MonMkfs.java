@@ -1,0 +1,209 @@
+package io.spirula.mon.daemon;
+
+import static io.spirula.common.config.ClientConf.MON_HOST;
+import static io.spirula.common.config.MonConf.MON_ELECTION_DEFAULT_STRATEGY;
+
+import io.spirula.common.auth.EntityAuth;
+import io.spirula.common.auth.Keyring;
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.config.MonHostParser;
+import io.spirula.common.config.NameService;
+import io.spirula.common.daemon.BindAddressPicker;
+import io.spirula.common.daemon.DaemonOptions;
+import io.spirula.common.maps.mon.MonInfo;
+import io.spirula.common.maps.mon.MonMap;
+import io.spirula.common.monclient.InitialMonitors;
+import io.spirula.common.msgr.LocalAddresses;
+import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.store.DirectoryFsync;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityAddrs;
+import io.spirula.common.types.EntityName;
+import io.spirula.common.types.EntityType;
+import io.spirula.common.types.Uuid;
+import io.spirula.mon.store.RocksKeyValueStore;
+import io.spirula.mon.store.StoreFailure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** Creates the store of a monitor ({@code ceph-mon --mkfs}). */
+final class MonMkfs {
+    /** The exit code of upstream ceph-mon if the fsid is missing. */
+    private static final int NO_FSID = 10;
+
+    private final DaemonOptions options;
+    private final String name;
+    private final Path directory;
+    private final NameService names;
+
+    MonMkfs(DaemonOptions options, String name, Path directory, NameService names) {
+        this.options = options;
+        this.name = name;
+        this.directory = directory;
+        this.names = new SingleIpFamilyNameService(names);
+    }
+
+    /** Creates the store and returns the exit code. */
+    int make() {
+        Path store = directory.resolve("store.db");
+        if (RocksKeyValueStore.exists(store)) {
+            // Opening the store reports if it is damaged, incomplete or another program's.
+            RocksKeyValueStore.open(store).close();
+            System.err.println("'" + directory + "' already exists and is not empty: monitor may already exist");
+            return 0;
+        }
+        MonMap map = monMap();
+        Uuid fsid = options.fsid();
+        if (fsid != null) {
+            map = map.withFsid(fsid);
+        }
+        if (map.fsid().isZero()) {
+            System.err.println("ceph-mon: generated monmap has no fsid; use '--fsid'");
+            return NO_FSID;
+        }
+        Keyring keyring = keyring();
+        try (RocksKeyValueStore disk = RocksKeyValueStore.create(store)) {
+            MonDaemon.makeStore(disk, map, keyring);
+        }
+        try {
+            keepOwnKey(keyring);
+            DirectoryFsync.sync(directory);
+        } catch (IOException e) {
+            throw new StoreFailure("cannot make the store in '" + directory + "' durable: " + e.getMessage(), e);
+        }
+        return 0;
+    }
+
+    /** Returns the monitor map that the monitor starts with. Throws ConfigException if there is none. */
+    MonMap monMap() {
+        String file = options.values().get("--monmap");
+        if (file == null) {
+            int strategy = options.config().get(MON_ELECTION_DEFAULT_STRATEGY).intValue();
+            return MonMap.of(Uuid.ZERO, 0, NettyReactor.SYSTEM_CLOCK.now(), configured())
+                    .withElections(strategy, Collections.emptyNavigableSet());
+        }
+        MonMap given = new MonMapFile(Path.of(file)).read("error reading");
+        return given.withEpoch(0, given.lastChanged()); // The map's epoch in another cluster does not matter here.
+    }
+
+    /**
+     * Returns the monitors from the configuration or the DNS, including this one. Only the names of this monitor and of
+     * those with a section {@code [mon.NAME]} are certain. The names of others are learned when they are contacted.
+     * Source: MonMap::build_initial and ceph_mon.cc.
+     */
+    private List<MonInfo> configured() {
+        EntityAddrs own = LocalMonAddresses.configured(BindAddressPicker.withPublic(options.config()));
+        List<MonInfo> known = others(own);
+        List<EntityAddrs> addrs = known.stream().map(MonInfo::addrs).toList();
+        int self = IntStream.range(0, known.size())
+                .filter(i -> isCertain(known.get(i)) && known.get(i).name().equals(name))
+                .findFirst()
+                .orElseGet(() -> own.isEmpty() ? onThisHost(addrs) : at(own, addrs));
+        List<MonInfo> infos = new ArrayList<>();
+        for (int i = 0; i < addrs.size(); i++) {
+            MonInfo other = isCertain(known.get(i)) ? known.get(i) : MonInfo.unnamed(i, addrs.get(i));
+            infos.add(i == self ? MonInfo.of(name, addrs.get(i)) : other);
+        }
+        if (self < 0 && !own.isEmpty()) {
+            infos.add(MonInfo.of(name, own));
+        }
+        return infos;
+    }
+
+    /** Returns the monitors from the configuration with their msgr2 addresses. This monitor may be among them. */
+    private List<MonInfo> others(EntityAddrs own) {
+        List<MonInfo> found;
+        try {
+            found = InitialMonitors.find(options.config(), names);
+        } catch (ConfigException e) {
+            if (own.isEmpty() || !options.config().get(MON_HOST).isBlank()) {
+                throw e;
+            }
+            System.err.println("ceph-mon: found no other monitor than mon." + name + ": " + e.getMessage());
+            return List.of();
+        }
+        Set<EntityAddrs> seen = new HashSet<>();
+        return found.stream()
+                .map(m -> m.withAddrs(MonHostParser.onlyMsgr2(m.addrs())))
+                .filter(m -> !m.addrs().isEmpty() && seen.add(m.addrs()))
+                .toList();
+    }
+
+    private boolean isCertain(MonInfo monitor) {
+        return options.config().file().sectionNames().contains("mon." + monitor.name());
+    }
+
+    /**
+     * Returns the index of this monitor's configured address, or -1. The port must match if there are several monitors
+     * on the host.
+     */
+    private static int at(EntityAddrs own, List<EntityAddrs> addrs) {
+        EntityAddr wanted = own.front();
+        List<Integer> sameHost = IntStream.range(0, addrs.size())
+                .filter(i -> addrs.get(i).front().host().equals(wanted.host()))
+                .boxed()
+                .toList();
+        for (int i : sameHost) {
+            if (addrs.get(i).front().port() == wanted.port()) {
+                return i;
+            }
+        }
+        return sameHost.size() == 1 && wanted.port() == MonHostParser.DEFAULT_PORT ? sameHost.getFirst() : -1;
+    }
+
+    /**
+     * Returns the index of the address that belongs to this host, or -1. If there is not exactly one, and the
+     * configuration names as many initial members as there are addresses, both lists are assumed to be in the same
+     * order.
+     */
+    private int onThisHost(List<EntityAddrs> addrs) {
+        List<Integer> local = IntStream.range(0, addrs.size())
+                .filter(i -> LocalAddresses.contains(
+                        addrs.get(i).front().toSocketAddress().getAddress()))
+                .boxed()
+                .toList();
+        if (local.size() == 1) {
+            return local.getFirst();
+        }
+        List<String> members = MonDaemon.firstMembers(options.config());
+        return members.size() == addrs.size() ? members.indexOf(name) : -1;
+    }
+
+    private Keyring keyring() {
+        Keyring keyring = options.keyring(directory.resolve("keyring").toString());
+        keyring.requireUsable(new EntityName(EntityType.MON, ""));
+        keyring.unusable().values().forEach(complaint -> System.err.println("ceph-mon: left out " + complaint));
+        if (options.usesCephx() && keyring.key(new EntityName(EntityType.MON, "")) == null) {
+            throw new ConfigException("the keyring has no key for mon.: make one with ceph-authtool");
+        }
+        return keyring;
+    }
+
+    /**
+     * Writes the key {@code mon.} to a keyring in the monitor's directory. Administrators and deployment tools use it
+     * when {@code client.admin} is not available. Source: Monitor::extract_save_mon_key.
+     */
+    private void keepOwnKey(Keyring keyring) throws IOException {
+        EntityName mon = new EntityName(EntityType.MON, "");
+        EntityAuth own = keyring.find(mon);
+        Path file = directory.resolve("keyring");
+        Keyring there = Files.exists(file) ? Keyring.load(file) : Keyring.EMPTY;
+        if (own == null || own.equals(there.find(mon))) {
+            return;
+        }
+        Path complete = directory.resolve("keyring.new");
+        Files.deleteIfExists(complete);
+        Files.createFile(complete, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.writeString(complete, there.requireAllUsable().with(mon, own).print());
+        Files.move(complete, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+    }
+}

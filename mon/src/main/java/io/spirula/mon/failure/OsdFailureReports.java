@@ -1,0 +1,146 @@
+package io.spirula.mon.failure;
+
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdXInfo;
+import io.spirula.crush.AbstractCrushMap;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The OSDs' reports about peers that do not answer. Decides whether they suffice to mark an OSD down. Ceph:
+ * failure_info_t, OSDMonitor::check_failure.
+ */
+public final class OsdFailureReports {
+    /**
+     * The time since which each reporter has had no heartbeat reply, by reported OSD and then by reporter, in monotonic
+     * nanoseconds.
+     */
+    private final TreeMap<Integer, TreeMap<Integer, Long>> reports = new TreeMap<>();
+
+    /**
+     * The decision to mark an OSD down.
+     *
+     * @param subtrees the number of CRUSH subtrees that contain its reporters
+     */
+    public record MarkDownDecision(int osd, int subtrees, Duration failedFor, Duration grace) {}
+
+    /** Adds a report. If the reporter has reported the OSD before, its first report remains. */
+    public void add(int target, int reporter, long failedSinceNanos) {
+        reports.computeIfAbsent(target, t -> new TreeMap<>()).putIfAbsent(reporter, failedSinceNanos);
+    }
+
+    public void cancel(int target, int reporter) {
+        Map<Integer, Long> reporters = reports.get(target);
+        if (reporters != null && reporters.remove(reporter) != null && reporters.isEmpty()) {
+            reports.remove(target);
+        }
+    }
+
+    /** Removes all reports about an OSD. */
+    public void forget(int target) {
+        reports.remove(target);
+    }
+
+    public void forgetAll() {
+        reports.clear();
+    }
+
+    public boolean isEmpty() {
+        return reports.isEmpty();
+    }
+
+    /** Removes the failure reports about OSDs that are down in a new OSD map. */
+    public void follow(OsdMap map) {
+        reports.keySet().removeIf(map::isDown);
+    }
+
+    /**
+     * Returns the reported OSDs to mark down now. Removes reports that have had no effect for a long time, because
+     * their reporters may not have been able to withdraw them.
+     */
+    public List<MarkDownDecision> judge(OsdMap map, CurrentTime now, FailureSettings settings) {
+        List<MarkDownDecision> verdicts = new ArrayList<>();
+        Duration stale = settings.heartbeatGrace().plus(settings.heartbeatStale());
+        for (int target : List.copyOf(reports.keySet())) {
+            boolean may = OsdMarkPolicy.mayMarkDown(map, target, verdicts.size(), settings);
+            MarkDownDecision verdict = may ? judge(map, target, now, settings) : null;
+            TreeMap<Integer, Long> reporters = reports.get(target);
+            if (verdict != null) {
+                verdicts.add(verdict);
+            } else if (reporters != null && now.since(failedSince(reporters)).compareTo(stale) >= 0) {
+                reports.remove(target);
+            }
+        }
+        return verdicts;
+    }
+
+    /** Returns the decision to mark an OSD down, or null if the reports do not suffice. */
+    public @Nullable MarkDownDecision judge(OsdMap map, int target, CurrentTime now, FailureSettings settings) {
+        TreeMap<Integer, Long> reporters = reports.get(target);
+        if (reporters == null || map.isDown(target)) {
+            return null;
+        }
+        reporters.keySet().removeIf(reporter -> !map.exists(reporter));
+        if (reporters.isEmpty()) {
+            reports.remove(target);
+            return null;
+        }
+        TreeSet<String> subtrees = new TreeSet<>();
+        reporters.keySet().forEach(reporter -> subtrees.add(subtree(map, reporter, settings.reporterSubtreeLevel())));
+        if (subtrees.size() < settings.minDownReporters()) {
+            return null;
+        }
+        Duration failedFor = now.since(failedSince(reporters));
+        Duration grace = grace(map, target, reporters, failedFor, now.wall(), settings);
+        return failedFor.compareTo(grace) >= 0 ? new MarkDownDecision(target, subtrees.size(), failedFor, grace) : null;
+    }
+
+    /**
+     * Returns the latest failed-since time of an OSD's failure reports, because every reporter must have waited for the
+     * grace period.
+     */
+    private static long failedSince(TreeMap<Integer, Long> reporters) {
+        return reporters.values().stream().mapToLong(Long::longValue).max().orElseThrow();
+    }
+
+    /** Returns the name of the OSD's CRUSH ancestor of the given type, or the OSD's own name if there is none. */
+    private static String subtree(OsdMap map, int osd, String type) {
+        for (AbstractCrushMap.Location above : map.crushMap().fullLocation(osd)) {
+            if (above.type().equals(type)) {
+                return above.name();
+            }
+        }
+        return "osd." + osd;
+    }
+
+    /**
+     * Returns the time to wait before an OSD is marked down. It is longer for an OSD that was laggy before. It is also
+     * longer if the reporters were laggy, because the same part of the network may have problems.
+     */
+    private static Duration grace(
+            OsdMap map,
+            int target,
+            TreeMap<Integer, Long> reporters,
+            Duration failedFor,
+            Instant now,
+            FailureSettings settings) {
+        Duration grace = settings.heartbeatGrace();
+        if (!settings.adjustHeartbeatGrace()) {
+            return grace;
+        }
+        Duration own = LaggyHistory.extraGrace(map.osd(target).xinfo(), failedFor, settings.laggy());
+        Duration peers = Duration.ZERO;
+        for (int reporter : reporters.keySet()) {
+            OsdXInfo xinfo = map.osd(reporter).xinfo();
+            peers = peers.plus(
+                    LaggyHistory.extraGrace(xinfo, Duration.between(xinfo.downStamp(), now), settings.laggy()));
+        }
+        return grace.plus(own).plus(peers.dividedBy(reporters.size()));
+    }
+}

@@ -1,0 +1,39 @@
+package io.spirula.mon.failure;
+
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdRestrictionFlag;
+
+/**
+ * Decides whether an OSD may be marked down, up, out or in, given the flags (nodown and so on), mon_osd_min_up_ratio
+ * and mon_osd_min_in_ratio. If too many OSDs seem to have failed, the monitors themselves are probably disconnected.
+ * Callers pass the pending map, so that earlier decisions count.
+ */
+public final class OsdMarkPolicy {
+    private OsdMarkPolicy() {}
+
+    public static boolean mayMarkDown(OsdMap map, int osd, FailureSettings settings) {
+        return mayMarkDown(map, osd, 0, settings);
+    }
+
+    /** Returns whether an OSD may be marked down in addition to {@code decided} others. */
+    static boolean mayMarkDown(OsdMap map, int osd, int decided, FailureSettings settings) {
+        int all = map.numOsds();
+        return !OsdRestrictionFlag.NODOWN.holds(map, osd)
+                && all > 0
+                && (float) (map.numUpOsds() - decided) / all >= (float) settings.minUpRatio();
+    }
+
+    public static boolean mayMarkUp(OsdMap map, int osd) {
+        return !OsdRestrictionFlag.NOUP.holds(map, osd);
+    }
+
+    public static boolean mayMarkIn(OsdMap map, int osd) {
+        return !OsdRestrictionFlag.NOIN.holds(map, osd);
+    }
+
+    /** Returns whether another OSD may be marked out in addition to {@code decided} others. */
+    static boolean mayMarkMoreOut(OsdMap map, int decided, FailureSettings settings) {
+        int all = map.numOsds();
+        return all > 0 && (float) (map.numInOsds() - decided) / all >= (float) settings.minInRatio();
+    }
+}

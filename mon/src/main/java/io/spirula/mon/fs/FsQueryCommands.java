@@ -1,0 +1,172 @@
+package io.spirula.mon.fs;
+
+import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.control.ClusterMapJson;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.control.FsMapJson;
+import io.spirula.common.control.FsMapText;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.fs.FsFeatures;
+import io.spirula.common.maps.fs.FsMap;
+import io.spirula.common.maps.fs.MdsInfo;
+import io.spirula.common.maps.fs.MdsMap;
+import io.spirula.common.message.CompatSet;
+import io.spirula.common.types.Errno;
+import io.spirula.mon.mdsmap.MdsmapService;
+import io.spirula.mon.osdmap.OsdmapService;
+import io.spirula.mon.service.DaemonMetadata;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** The commands that show file systems and metadata servers. Replies follow Ceph's mon/MDSMonitor.cc. */
+public record FsQueryCommands(OsdmapService osdmap, MdsmapService mdsmap, FsLookup lookup) {
+
+    public void register(CommandCatalog commands) {
+        commands.on("mds stat", this::stat);
+        commands.on("fs dump", this::dump);
+        commands.on("mds metadata", this::metadata);
+        commands.on("mds count-metadata", c -> count(c, c.string("property")));
+        commands.on("mds versions", c -> count(c, "ceph_version"));
+        commands.on("mds ok-to-stop", this::okToStop);
+        commands.on("mds compat show", c -> compat(c, mdsmap.map().defaultCompat()));
+        commands.on(
+                "fs compat show",
+                c -> compat(c, mdsmap.map().fileSystem(named(c)).compat()));
+        commands.on("fs ls", this::list);
+        commands.on("fs get", this::get);
+        commands.on("fs feature ls", FsQueryCommands::features);
+    }
+
+    /** Returns {@code text} for the plain format and {@code value} as JSON otherwise, terminated by a newline. */
+    private static Outcome answer(CommandCall call, String text, Object value) {
+        String out = call.format().equals("plain")
+                ? text
+                : Json.render(value, call.format()).utf8();
+        return Outcome.output(out.isEmpty() || out.endsWith("\n") ? out : out + "\n");
+    }
+
+    private static Outcome json(CommandCall call, Object value) {
+        return answer(call, Json.render(value, "json-pretty").utf8(), value);
+    }
+
+    private int named(CommandCall call) {
+        int id = lookup.committed(call).idOf(call.string("fs_name"));
+        refuseIf(id == FsMap.NONE, Errno.ENOENT, "filesystem '" + call.string("fs_name") + "' not found");
+        return id;
+    }
+
+    private Outcome stat(CommandCall call) {
+        FsMap map = lookup.committed(call);
+        return answer(
+                call, FsMapText.summary(map), FsMapJson.withEpochs(map, mdsmap.firstCommitted(), mdsmap.version()));
+    }
+
+    private Outcome dump(CommandCall call) {
+        long epoch = ClusterMapJson.epoch(call, mdsmap.map().epoch());
+        FsMap stored = orMissing(mdsmap.mapOf(epoch), "there is no map for epoch " + epoch);
+        FsMap map = lookup.visible(call, stored);
+        return answer(call, FsMapText.of(map), FsMapJson.of(map)).withText("dumped fsmap epoch " + epoch);
+    }
+
+    private Outcome get(CommandCall call) {
+        int id = named(call);
+        return answer(call, FsMapText.of(mdsmap.map(), id), FsMapJson.of(mdsmap.map(), id));
+    }
+
+    private static Outcome compat(CommandCall call, CompatSet compat) {
+        return answer(call, FsMapText.of(compat), FsMapJson.of(compat));
+    }
+
+    private Outcome list(CommandCall call) {
+        OsdMap pools = osdmap.map();
+        StringBuilder text = new StringBuilder();
+        List<Object> list = new ArrayList<>();
+        for (MdsMap fs : lookup.committed(call).fileSystems().values()) {
+            List<String> data = fs.dataPools().stream()
+                    .map(id -> String.valueOf(pools.poolName(id)))
+                    .toList();
+            String metadata = String.valueOf(pools.poolName(fs.metadataPool()));
+            text.append("name: " + fs.name() + ", metadata pool: " + metadata + ", data pools: ["
+                    + String.join(" ", data) + " ]\n");
+            list.add(Json.object()
+                    .put("name", fs.name())
+                    .put("metadata_pool", metadata)
+                    .put("metadata_pool_id", fs.metadataPool())
+                    .put("data_pool_ids", fs.dataPools())
+                    .put("data_pools", data));
+        }
+        return answer(call, list.isEmpty() ? "No filesystems enabled" : text.toString(), list);
+    }
+
+    private static Outcome features(CommandCall call) {
+        List<Object> list = new ArrayList<>();
+        StringBuilder text = new StringBuilder();
+        FsFeatures.of(-1).forEach((bit, name) -> {
+            list.add(Json.object().put("index", bit).put("name", name));
+            text.append(bit).append(' ').append(name).append('\n');
+        });
+        return answer(call, text.toString(), list);
+    }
+
+    private Outcome metadata(CommandCall call) {
+        FsMap map = lookup.committed(call);
+        if (!call.has("who")) {
+            return json(
+                    call,
+                    Json.list(
+                            map.daemons().values(),
+                            d -> Json.object().put("name", d.name()).putAll(metadata(d))));
+        }
+        MdsInfo daemon = FsLookup.daemon(map, call.string("who"));
+        return daemon == null
+                ? new Outcome(-Errno.EINVAL, FsLookup.noDaemon(call.string("who")), Bytes.of("{}\n"), false)
+                : json(call, metadata(daemon));
+    }
+
+    private Json metadata(MdsInfo daemon) {
+        return CommandOutputs.object(mdsmap.metadata(daemon.gid()));
+    }
+
+    private Outcome count(CommandCall call, String property) {
+        Set<Long> gids = mdsmap.map().daemons().keySet();
+        return json(
+                call, DaemonMetadata.count(gids.stream().map(mdsmap::metadata).toList(), property));
+    }
+
+    private Outcome okToStop(CommandCall call) {
+        FsMap map = lookup.committed(call);
+        if (map.fileSystems().values().stream().anyMatch(MdsMap::isDegraded)) {
+            return Outcome.refused(Errno.EBUSY, "one or more filesystems is currently degraded");
+        }
+        List<MdsInfo> stopping = call.strings("ids").stream()
+                .flatMap(id -> Stream.ofNullable(FsLookup.daemon(map, id)))
+                .distinct()
+                .toList();
+        Set<Long> active = new TreeSet<>();
+        Set<Long> standby = new TreeSet<>();
+        for (MdsInfo daemon : stopping) {
+            MdsInfo follower = map.viewOf(daemon.gid()).follower(daemon.rank());
+            if (daemon.rank() == MdsInfo.NO_RANK) {
+                standby.add(daemon.gid());
+            } else if (daemon.holdsRank() && (follower == null || stopping.contains(follower))) {
+                active.add(daemon.gid());
+            }
+        }
+        refuseIf(
+                map.standbys().size() - standby.size() < active.size(),
+                Errno.EBUSY,
+                "insufficent standby MDS daemons to stop active gids " + CommandOutputs.joined(active)
+                        + " and/or standby gids " + CommandOutputs.joined(standby));
+        return Outcome.text("should be safe to stop [" + String.join(",", call.strings("ids")) + "]");
+    }
+}

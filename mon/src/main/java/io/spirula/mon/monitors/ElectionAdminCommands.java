@@ -1,0 +1,43 @@
+package io.spirula.mon.monitors;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandTable;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.control.ClusterMapJson;
+import io.spirula.mon.election.ConnectivityScoreStore;
+import io.spirula.mon.quorum.QuorumMembership;
+
+/**
+ * The commands about elections for this particular monitor: its connectivity scores, and whether it takes part. Source:
+ * mon/Monitor.cc, do_admin_command.
+ */
+public record ElectionAdminCommands(ConnectivityScoreStore connectivity, QuorumMembership membership) {
+    public void register(CommandTable table) {
+        String scores = "the scores used in connectivity-based elections";
+        table.add("connection scores dump", "show " + scores, "mon", "rwx", this::dump);
+        table.add("connection scores reset", "reset " + scores, "mon", "rwx", this::reset);
+        table.add("quorum enter", "force monitor back into quorum", "mon", "rw", this::enter);
+        table.add("quorum exit", "force monitor out of the quorum", "mon", "rw", this::exit);
+    }
+
+    private Outcome dump(CommandCall call) {
+        return Json.answer(
+                call, ClusterMapJson.dumped(f -> connectivity.tracker().dump(f, connectivity.persistInterval())));
+    }
+
+    private Outcome reset(CommandCall call) {
+        connectivity.forget();
+        return Outcome.text("");
+    }
+
+    private Outcome enter(CommandCall call) {
+        membership.enterQuorum();
+        return Outcome.output("started responding to quorum, initiated new election\n");
+    }
+
+    private Outcome exit(CommandCall call) {
+        membership.exitQuorum();
+        return Outcome.output("stopped responding to quorum, initiated new election\n");
+    }
+}

@@ -1,0 +1,187 @@
+package io.spirula.mon.monitors;
+
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.orMissing;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
+
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.maps.mon.MonInfo;
+import io.spirula.common.maps.mon.MonMap;
+import io.spirula.common.types.EntityAddrs;
+import io.spirula.common.types.Errno;
+import io.spirula.mon.monmap.MonmapService;
+import io.spirula.mon.osdmap.OsdmapService;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
+
+/**
+ * The commands that change settings in the monitor map: features, the election strategy, and a monitor's rank, weight,
+ * addresses and location. Replies follow Ceph's mon/MonmapMonitor.cc.
+ */
+public record MonmapSettingCommands(MonmapService monmap, OsdmapService osdmap) {
+    private static final List<String> STRATEGIES = List.of("", "classic", "disallow", "connectivity");
+
+    public void register(CommandCatalog commands) {
+        commands.on("mon feature ls", this::features);
+        commands.on("mon feature set", this::setFeature);
+        commands.on("mon set-rank", this::rank);
+        commands.on("mon set-weight", this::weight);
+        commands.on("mon set-addrs", this::addrs);
+        commands.on("mon set_location", c -> change(c, m -> m.withLocation(location(c, "args"))));
+        // Spirula's monitors always use msgr2, so there is nothing to do.
+        commands.on("mon enable-msgr2", c -> Outcome.text(""));
+        commands.on("mon set election_strategy", this::strategy);
+        commands.on("mon add disallowed_leader", c -> disallow(c.string("name"), true));
+        commands.on("mon rm disallowed_leader", c -> disallow(c.string("name"), false));
+        // Stretch mode is not supported, so this command is refused.
+        commands.on("mon enable_stretch_mode", this::beginStretching);
+    }
+
+    private Outcome beginStretching(CommandCall call) {
+        call.require("tiebreaker_mon", "new_crush_rule", "dividing_bucket");
+        for (String argument : List.of("tiebreaker_mon", "dividing_bucket")) {
+            call.string(argument);
+        }
+        int rule = osdmap.map().crushMap().ruleId(call.string("new_crush_rule"));
+        return rule < 0
+                ? Outcome.refused(Errno.ENOENT, "unrecognized crush rule " + -Errno.ENOENT)
+                : Outcome.refused(Errno.EINVAL, "Monitors must use the connectivity strategy to enable stretch mode");
+    }
+
+    private Outcome features(CommandCall call) {
+        boolean plain = call.format().equals("plain");
+        boolean values = call.string("with_value").equals("--with-value");
+        List<String> all = LongStream.range(0, MonMap.FEATURE_NAMES.size())
+                .mapToObj(bit -> MonMap.FEATURE_NAMES.get((int) bit) + (values ? "(" + (1L << bit) + ")" : ""))
+                .toList();
+        if (!plain) {
+            Json here = Json.object()
+                    .put("persistent", all)
+                    .put("optional", List.of())
+                    .put("required", all);
+            return Json.answer(
+                    call,
+                    Json.object()
+                            .put("all", Json.object().put("supported", all).put("persistent", all))
+                            .put("monmap", here));
+        }
+        String list = "[" + String.join(",", all) + "]";
+        return Outcome.output("all features\n\tsupported: " + list + "\n\tpersistent: " + list
+                + "\non current monmap (epoch " + monmap.map().epoch() + ")\n\tpersistent: " + list
+                + "\n\trequired: " + list + "\n");
+    }
+
+    /** Handles {@code mon feature set}. The monitor map always has all known features. */
+    private Outcome setFeature(CommandCall call) {
+        call.require("feature_name");
+        String feature = call.string("feature_name");
+        refuseIf(!MonMap.FEATURE_NAMES.contains(feature), Errno.ENOENT, "unknown feature '" + feature + "'");
+        String shown = "feature 'mon_feature_t([" + feature + "])'";
+        return call.flag("yes_i_really_mean_it")
+                ? Outcome.text("setting " + shown)
+                : Outcome.refused(
+                        Errno.EPERM,
+                        "please specify '--yes-i-really-mean-it' if you really, **really** want to set " + shown
+                                + " in the monmap.");
+    }
+
+    /** Parses a location of words such as {@code rack=one}. */
+    static NavigableMap<String, String> location(CommandCall call, String argument) {
+        TreeMap<String, String> location = new TreeMap<>();
+        for (String word : call.strings(argument)) {
+            int equals = word.indexOf('=');
+            if (equals > 0 && equals < word.length() - 1) {
+                location.put(word.substring(0, equals), word.substring(equals + 1));
+            }
+        }
+        invalidIf(
+                location.isEmpty(),
+                "We could not parse your input location to anything real; [" + String.join(",", call.strings(argument))
+                        + "] turned into an empty map!");
+        return Collections.unmodifiableNavigableMap(location);
+    }
+
+    private static MonInfo known(MonMap map, String name) {
+        return orMissing(map.monitors().get(name), "mon." + name + " does not exist");
+    }
+
+    private Outcome change(CommandCall call, UnaryOperator<MonInfo> how) {
+        call.require("name");
+        MonMap map = monmap.pendingMap();
+        MonInfo before = known(map, call.string("name"));
+        MonInfo after = how.apply(before);
+        return after.equals(before) ? Outcome.text("") : commit(map.replacing(after));
+    }
+
+    private Outcome weight(CommandCall call) {
+        call.require("name", "weight");
+        long weight = call.integer("weight", 0);
+        return change(call, m -> m.withWeight((int) weight));
+    }
+
+    private Outcome addrs(CommandCall call) {
+        call.require("name", "addrs");
+        MonMap map = monmap.pendingMap();
+        String name = call.string("name");
+        String text = call.string("addrs");
+        known(map, name);
+        List<EntityAddrs> parsed = MonmapCommands.literals(text);
+        invalidIf(parsed.isEmpty() || parsed.get(0).msgr2() == null, "failed to parse addrs '" + text + "'");
+        EntityAddrs addrs = parsed.get(0);
+        int other = map.rank(addrs);
+        if (other >= 0 && !map.ranks().get(other).equals(name)) {
+            return Outcome.refused(
+                    Errno.EEXIST, "mon." + map.ranks().get(other) + " already exists at address " + addrs);
+        }
+        return change(call, m -> m.withAddrs(addrs));
+    }
+
+    private Outcome rank(CommandCall call) {
+        call.require("name", "rank");
+        MonMap map = monmap.pendingMap();
+        String name = call.string("name");
+        long rank = call.integer("rank", 0);
+        refuseIf(map.rank(name) < 0, Errno.ENOENT, "mon." + name + " does not exist in monmap");
+        List<String> ranks = new ArrayList<>(map.ranks());
+        ranks.remove(name);
+        ranks.add(Math.clamp(rank, 0, ranks.size()), name);
+        return ranks.equals(map.ranks()) ? Outcome.text("") : commit(map.withRanks(ranks));
+    }
+
+    private Outcome strategy(CommandCall call) {
+        int strategy = STRATEGIES.indexOf(call.string("strategy"));
+        invalidIf(strategy <= 0, "");
+        MonMap map = monmap.pendingMap();
+        return strategy == map.strategy()
+                ? Outcome.text("")
+                : commit(map.withElections(strategy, map.disallowedLeaders()));
+    }
+
+    private Outcome disallow(String name, boolean disallowed) {
+        MonMap map = monmap.pendingMap();
+        invalidIf(map.strategy() == MonMap.CLASSIC, "You cannot disallow monitors in your current election mode");
+        known(map, name);
+        NavigableSet<String> names = new TreeSet<>(map.disallowedLeaders());
+        boolean changed = disallowed ? names.add(name) : names.remove(name);
+        if (!changed) {
+            return Outcome.text("mon." + name + (disallowed ? " is already disallowed" : " is already allowed"));
+        }
+        invalidIf(names.size() >= map.size(), "mon." + name + " is the only remaining allowed leader!");
+        return commit(map.withElections(map.strategy(), Collections.unmodifiableNavigableSet(names)));
+    }
+
+    private Outcome commit(MonMap changed) {
+        monmap.change(changed);
+        return Outcome.committed("");
+    }
+}

@@ -1,0 +1,139 @@
+package io.spirula.mon.osd;
+
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
+
+import io.spirula.common.auth.caps.MonCaps;
+import io.spirula.common.auth.caps.OsdCaps;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.mgrlink.ModuleClient;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.common.types.EntityName;
+import io.spirula.common.types.EntityType;
+import io.spirula.common.types.Errno;
+import io.spirula.mon.auth.AuthService;
+import io.spirula.mon.mgrmap.ManagerReportCache;
+import io.spirula.mon.session.MonSessionMap;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Restricts clients that may add blocklist entries only to fence lock holders, as with {@code profile rbd}. A connected
+ * client may be blocklisted only if it can write the same objects as the sender. Every OSD map carries the entries, so
+ * their number is limited.
+ */
+final class BlocklistFencingPolicy {
+    private static final int ENTRIES_MAX = 10_000;
+    private static final int ENTRIES_OF_A_KEY_MAX = 1_000;
+    private static final int ENTRIES_OF_A_NAMESPACE_MAX = 250;
+    private static final int ENTRIES_GUARANTEED = 16;
+    private static final Duration EXPIRY_MAX = Duration.ofDays(366);
+
+    /**
+     * The client that adds a blocklist entry. The manager breaks locks that tenants have written, so it acts for one
+     * namespace, which it names in the command's input as {@code POOL_ID/NAMESPACE}. For other senders, {@code pool} is
+     * empty.
+     */
+    private record Sender(EntityName key, String pool, String namespace) {
+        static Sender of(CommandCall call) {
+            EntityName key = call.sender().name();
+            if (!key.equals(ModuleClient.RBD.entity())) {
+                return new Sender(key, "", "");
+            }
+            String[] place = call.input().utf8().split("/", 2);
+            refuseIf(place.length < 2, Errno.EACCES, "access denied: the manager must name a namespace");
+            return new Sender(key, place[0], place[1]);
+        }
+
+        boolean actsIn(long id, OsdCaps.ObjectScope part) {
+            return pool.isEmpty()
+                    || pool.equals(Long.toString(id))
+                            && part.contains(new OsdCaps.ObjectScope(namespace, part.prefix()));
+        }
+    }
+
+    private final AuthService auth;
+    private final ManagerReportCache reports;
+    private final MonSessionMap sessions;
+
+    /** The senders of the entries that were added through this monitor. */
+    private final Map<EntityAddr, Sender> addedBy = new LinkedHashMap<>();
+
+    BlocklistFencingPolicy(AuthService auth, ManagerReportCache reports, MonSessionMap sessions) {
+        this.auth = auth;
+        this.reports = reports;
+        this.sessions = sessions;
+    }
+
+    /**
+     * Charges a new blocklist entry to its sender's quota. Throws a Refusal if the sender may not blocklist the address
+     * or exceeds the quota.
+     */
+    void admit(CommandCall call, EntityAddr addr, double seconds, OsdMap map) {
+        Sender sender = Sender.of(call);
+        refuseIf(addr.port() != 0, Errno.EACCES, "access denied: an address with a port is a daemon's");
+        refuseIf(
+                reports.latest().serviceMap().isGateway(addr),
+                Errno.EACCES,
+                "access denied: this is the address of a gateway");
+        refuseIf(
+                !sessions.keysAt(addr).stream().allMatch(key -> mayFence(sender, key, map)),
+                Errno.EACCES,
+                "access denied: this client is connected, and shares no images with this key");
+        refuseIf(
+                seconds > EXPIRY_MAX.toSeconds(),
+                Errno.EACCES,
+                "access denied: this key may blocklist for at most " + EXPIRY_MAX.toDays() + " days");
+        if (!map.blocklist().containsKey(addr)) {
+            addedBy.keySet().retainAll(map.blocklist().keySet());
+            refuseIf(!isWithinQuota(sender, map), Errno.EDQUOT, "too many blocklist entries; wait until some expire");
+            addedBy.put(addr, sender);
+        }
+    }
+
+    private boolean isWithinQuota(Sender sender, OsdMap map) {
+        List<Sender> own = addedBy.values().stream()
+                .filter(other -> other.key.equals(sender.key) && other.pool.equals(sender.pool))
+                .toList();
+        return own.size() < (map.blocklist().size() < ENTRIES_MAX ? ENTRIES_OF_A_KEY_MAX : ENTRIES_GUARANTEED)
+                && (sender.pool.isEmpty() || Collections.frequency(own, sender) < ENTRIES_OF_A_NAMESPACE_MAX);
+    }
+
+    private boolean mayFence(Sender sender, EntityName target, OsdMap map) {
+        return target.equals(sender.key)
+                || target.type() == EntityType.CLIENT && !isGatewayKey(target) && sharesObjects(sender, target, map);
+    }
+
+    /**
+     * Returns whether a key's caps look like an RGW's: it may create pools and write all of them, but is neither an
+     * administrator nor an rbd client.
+     */
+    private boolean isGatewayKey(EntityName key) {
+        MonCaps mon = MonCaps.of(auth.caps(key, "mon"), key, null);
+        String osd = auth.caps(key, "osd");
+        return mon.allows("osd", "w")
+                && !mon.managesKeys()
+                && !osd.contains("profile rbd")
+                && !OsdCaps.fromAnyAddress(osd).writableScopes(null, Map.of()).isEmpty();
+    }
+
+    private boolean sharesObjects(Sender sender, EntityName target, OsdMap map) {
+        OsdCaps own = OsdCaps.fromAnyAddress(auth.caps(sender.key, "osd"));
+        OsdCaps other = OsdCaps.fromAnyAddress(auth.caps(target, "osd"));
+        for (Map.Entry<Long, PgPool> pool : map.pools().entrySet()) {
+            String name = map.poolName(pool.getKey());
+            var tags = pool.getValue().applications();
+            for (OsdCaps.ObjectScope part : other.writableScopes(name, tags)) {
+                if (sender.actsIn(pool.getKey(), part)
+                        && own.writableScopes(name, tags).stream().anyMatch(part::overlaps)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,236 @@
+package io.spirula.mon.osd;
+
+import static io.spirula.common.config.MonConf.MON_MAX_OSD;
+import static io.spirula.common.control.CommandPreconditions.invalidIf;
+import static io.spirula.common.control.CommandPreconditions.refuseIf;
+import static io.spirula.common.control.CommandPreconditions.requireSure;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spirula.common.command.CommandCall;
+import io.spirula.common.command.CommandException;
+import io.spirula.common.command.Json;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.config.Config;
+import io.spirula.common.control.CommandCatalog;
+import io.spirula.common.control.OsdIds;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.json.Jackson;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
+import io.spirula.common.maps.OsdState;
+import io.spirula.common.types.Errno;
+import io.spirula.common.types.Uuid;
+import io.spirula.mon.crush.PendingCrushEditor;
+import io.spirula.mon.osdmap.OsdmapService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+
+/** The commands that create, destroy, purge and remove OSDs. Replies follow Ceph's mon/OSDMonitor.cc. */
+public record OsdLifecycleCommands(OsdmapService osdmap, OsdSecrets keys, PendingCrushEditor crush, Config config) {
+    private static final String SURE =
+            "Are you SURE?  Did you verify with 'ceph osd safe-to-destroy'?  This will mean real, permanent data loss, as"
+                    + " well as deletion of cephx and lockbox keys. Pass --yes-i-really-mean-it if you really do.";
+
+    public void register(CommandCatalog commands) {
+        commands.on("osd setmaxosd", this::setMaxOsd);
+        commands.on("osd create", this::create);
+        commands.on("osd new", this::makeNew);
+        commands.on("osd rm", this::remove);
+        commands.on("osd destroy-actual", c -> ifDown(c, this::destroyed));
+        commands.on("osd purge-actual", c -> ifDown(c, this::purged));
+        commands.on("osd purge-new", c -> ifDown(c, this::purgeNew));
+    }
+
+    private Outcome setMaxOsd(CommandCall call) {
+        call.require("newmax");
+        long count = call.integer("newmax", -1);
+        long most = config.get(MON_MAX_OSD);
+        refuseIf(
+                count > most,
+                Errno.ERANGE,
+                "cannot set max_osd to " + count + " which is > conf.mon_max_osd (" + most + ")");
+        OsdMap map = osdmap.pendingMap();
+        for (int osd = (int) count; osd < map.maxOsd(); osd++) {
+            refuseIf(
+                    map.exists(osd),
+                    Errno.EBUSY,
+                    "cannot shrink max_osd to " + count + " because osd." + osd
+                            + " (and possibly others) still in use");
+        }
+        osdmap.change(inc -> inc.newMaxOsd((int) count));
+        return Outcome.committed("set new max_osd = " + count);
+    }
+
+    /** Returns the OSD with a UUID, or -1. */
+    private static int identified(OsdMap map, Uuid uuid) {
+        List<Integer> found = OsdIds.existing(map, osd -> map.osd(osd).uuid().equals(uuid));
+        return found.isEmpty() ? -1 : found.getFirst();
+    }
+
+    private Outcome create(CommandCall call) {
+        OsdMap map = osdmap.pendingMap();
+        Uuid uuid = call.has("uuid") ? Uuid.parse(call.string("uuid")) : Uuid.ZERO;
+        int wanted = call.has("id") ? OsdIds.of(call) : -1;
+        if (call.has("id") && wanted < 0) {
+            return Outcome.refused(Errno.EINVAL, "invalid osd id value '" + call.integer("id", -1) + "'");
+        }
+        int known = uuid.isZero() ? -1 : identified(map, uuid);
+        if (known >= 0) {
+            invalidIf(wanted >= 0 && wanted != known, "uuid " + uuid + " already in use for different id " + known);
+            return Outcome.output(created(call, known));
+        }
+        invalidIf(
+                wanted >= 0 && map.exists(wanted), "id " + wanted + " already in use and does not match uuid " + uuid);
+        int osd = wanted >= 0 ? wanted : free(map);
+        add(map, osd, uuid);
+        return Outcome.committed("", created(call, osd));
+    }
+
+    private int free(OsdMap map) {
+        int free = 0;
+        while (map.exists(free)) {
+            free++;
+        }
+        return free;
+    }
+
+    private void add(OsdMap map, int osd, Uuid uuid) {
+        refuseIf(osd >= config.get(MON_MAX_OSD), Errno.ERANGE, "osd id " + osd + " is out of range");
+        osdmap.change(inc -> {
+            if (osd >= map.maxOsd()) {
+                inc.newMaxOsd(osd + 1);
+            }
+            int state = osd < map.maxOsd() ? map.osd(osd).state() : 0;
+            int destroyed = state & OsdState.DESTROYED;
+            inc.xorState(osd, (OsdState.EXISTS | OsdState.NEW) & ~state | destroyed);
+            if (!uuid.isZero()) {
+                inc.putUuid(osd, uuid);
+            }
+        });
+    }
+
+    private static Bytes created(CommandCall call, int osd) {
+        return call.format().equals("plain")
+                ? Bytes.of(osd + "\n")
+                : Json.render(Json.object().put("osdid", osd), call.format());
+    }
+
+    /** Handles {@code osd new}. Unlike {@code osd create}, it requires a UUID and can store keys for the OSD. */
+    private Outcome makeNew(CommandCall call) {
+        OsdMap map = osdmap.pendingMap();
+        Uuid uuid = Uuid.parse(call.string("uuid"));
+        long wanted = call.has("id") ? OsdIds.of(call) : -1;
+        invalidIf(call.has("id") && wanted < 0, "invalid OSD id; must be greater or equal than zero.");
+        JsonNode secrets = secrets(call.input());
+        OsdSecrets.SuppliedSecrets given = OsdSecrets.SuppliedSecrets.of(secrets);
+        int known = identified(map, uuid);
+        if (known >= 0) {
+            refuseIf(
+                    wanted >= 0 && wanted != known,
+                    Errno.EEXIST,
+                    "uuid " + uuid + " already in use for different id " + known);
+            keys.check(known, uuid, given, false);
+            return Outcome.output(created(call, known));
+        }
+        if (wanted >= 0 && map.exists((int) wanted) && !map.osd((int) wanted).has(OsdState.DESTROYED)) {
+            return Outcome.refused(Errno.EINVAL, "id " + wanted + " already in use and does not match uuid " + uuid);
+        }
+        int osd = wanted >= 0 ? (int) wanted : free(map);
+        keys.check(osd, uuid, given, true);
+        add(map, osd, uuid);
+        keys.store(osd, uuid, given);
+        String deviceClass = secrets.path("crush_device_class").asText("");
+        if (!deviceClass.isEmpty()) {
+            crush.apply(e -> e.setItemClass(osd, deviceClass));
+        }
+        return Outcome.committed("", created(call, osd));
+    }
+
+    private static JsonNode secrets(Bytes input) {
+        try {
+            return Jackson.mapper().readTree(input.isEmpty() ? "{}" : input.utf8());
+        } catch (JsonProcessingException e) {
+            throw new CommandException(Errno.EINVAL, "error parsing secrets JSON");
+        }
+    }
+
+    private Outcome remove(CommandCall call) {
+        OsdMap map = osdmap.pendingMap();
+        StringBuilder text = new StringBuilder();
+        List<String> removed = new ArrayList<>();
+        for (int osd : OsdIds.all(call.strings("ids"), map)) {
+            if (!map.exists(osd)) {
+                text.append("osd.").append(osd).append(" does not exist. ");
+            } else if (map.isUp(osd)) {
+                text.append("osd.").append(osd).append(" is still up; must be down before removal. ");
+                // The OSDs that were removed before stay removed, although the command fails.
+                String before = removed.isEmpty() ? "" : "removed " + String.join(", ", removed) + ", ";
+                return new Outcome(-Errno.EBUSY, before + text, Bytes.EMPTY, !removed.isEmpty());
+            } else {
+                forget(osd);
+                removed.add("osd." + osd);
+            }
+        }
+        return removed.isEmpty()
+                ? Outcome.text(text.toString())
+                : Outcome.committed(text + "removed " + String.join(", ", removed));
+    }
+
+    private void forget(int osd) {
+        OsdMapEntry row = osdmap.pendingMap().osd(osd);
+        osdmap.change(inc -> {
+            inc.xorState(osd, row.state());
+            inc.putUuid(osd, Uuid.ZERO);
+            inc.putWeight(osd, OsdMapEntry.OUT);
+        });
+    }
+
+    /** Destroys an OSD that is down: removes its keys, but keeps its id and its CRUSH location. */
+    Outcome destroyed(int osd) {
+        if (osdmap.pendingMap().osd(osd).has(OsdState.DESTROYED)) {
+            return Outcome.text("destroyed osd." + osd);
+        }
+        forgetKeys(osd);
+        osdmap.change(inc -> {
+            inc.xorState(osd, OsdState.DESTROYED);
+            inc.putUuid(osd, Uuid.ZERO);
+        });
+        return Outcome.committed("destroyed osd." + osd);
+    }
+
+    private void forgetKeys(int osd) {
+        keys.remove(osd, osdmap.pendingMap().osd(osd).uuid());
+    }
+
+    private Outcome purgeNew(int osd) {
+        refuseIf(!osdmap.pendingMap().osd(osd).has(OsdState.NEW), Errno.EPERM, "osd." + osd + " is not new");
+        return purged(osd);
+    }
+
+    /** Destroys or purges the OSD that a command names, if the sender is sure and the OSD exists and is down. */
+    private Outcome ifDown(CommandCall call, IntFunction<Outcome> removal) {
+        int osd = OsdIds.of(call);
+        call.require("id");
+        requireSure(call, SURE);
+        OsdMap map = osdmap.pendingMap();
+        if (!map.exists(osd)) {
+            return Outcome.text("osd." + osd + " does not exist");
+        }
+        refuseIf(map.isUp(osd), Errno.EBUSY, "osd." + osd + " is not `down`.");
+        return removal.apply(osd);
+    }
+
+    /** Removes all traces of an OSD that is down: its keys, its CRUSH location and its id. */
+    Outcome purged(int osd) {
+        forgetKeys(osd);
+        crush.apply(e -> {
+            if (e.isPlaced(osd)) {
+                e.removeItem(osd, false);
+            }
+        });
+        forget(osd);
+        return Outcome.committed("purged osd." + osd);
+    }
+}

@@ -1,0 +1,234 @@
+package io.spirula.mon.osdmap;
+
+import io.spirula.common.command.Json;
+import io.spirula.common.config.Config;
+import io.spirula.common.control.CommandOutputs;
+import io.spirula.common.env.Clock;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
+import io.spirula.common.maps.OsdMapIncremental;
+import io.spirula.common.maps.OsdState;
+import io.spirula.common.maps.OsdXInfo;
+import io.spirula.common.message.osd.OsdBeacon;
+import io.spirula.common.message.osd.OsdFailure;
+import io.spirula.common.message.osd.OsdMarkMeDead;
+import io.spirula.common.message.osd.OsdMarkMeDown;
+import io.spirula.common.types.EntityAddr;
+import io.spirula.mon.failure.CurrentTime;
+import io.spirula.mon.failure.DownOutTracker;
+import io.spirula.mon.failure.FailureSettings;
+import io.spirula.mon.failure.OsdBeaconTracker;
+import io.spirula.mon.failure.OsdFailureReports;
+import io.spirula.mon.failure.OsdMarkPolicy;
+import io.spirula.mon.log.LogService;
+import io.spirula.mon.service.PaxosProposalQueue;
+import io.spirula.mon.session.MonSession;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/**
+ * Marks OSDs down and out, as the classes of {@code mon.failure} decide. Ceph: OSDMonitor's prepare_failure,
+ * prepare_mark_me_down, prepare_beacon, tick.
+ */
+final class OsdFailureHandler {
+    private final OsdmapService osdmap;
+    private final PaxosProposalQueue proposals;
+    private final LogService log;
+    private final Clock clock;
+    private final Config config;
+    private final OsdFailureReports reports = new OsdFailureReports();
+    private final DownOutTracker down = new DownOutTracker();
+    private final OsdBeaconTracker beacons = new OsdBeaconTracker();
+
+    OsdFailureHandler(OsdmapService osdmap, PaxosProposalQueue proposals, LogService log, Clock clock, Config config) {
+        this.osdmap = osdmap;
+        this.proposals = proposals;
+        this.log = log;
+        this.clock = clock;
+        this.config = config;
+        beacons.begin(clock.nanoTime());
+        osdmap.listen(map -> {
+            reports.follow(map);
+            down.follow(map, clock.nanoTime());
+        });
+    }
+
+    void begin() {
+        reports.forgetAll();
+        beacons.begin(clock.nanoTime());
+    }
+
+    void booted(int osd) {
+        reports.forget(osd);
+        beacons.heard(osd, clock.nanoTime(), Duration.ZERO);
+    }
+
+    void beacon(MonSession session, int osd, OsdBeacon m) {
+        if (osdmap.isUpInstance(session, osd)) {
+            beacons.heard(osd, clock.nanoTime(), Duration.ofSeconds(m.reportIntervalSeconds()));
+            OsdXInfo known = osdmap.pendingMap().osd(osd).xinfo();
+            if (known.lastPurgedSnapsScrub().isBefore(m.lastPurgedSnapsScrub())) {
+                osdmap.change(inc -> inc.putXinfo(osd, known.withLastPurgedSnapsScrub(m.lastPurgedSnapsScrub())));
+            }
+        } else {
+            osdmap.sendNewerMaps(session, (int) m.version());
+        }
+    }
+
+    void failure(MonSession session, int reporter, OsdFailure m) {
+        OsdMap map = osdmap.pendingMap();
+        int target = m.target();
+        if (isOutdated(session, reporter, m, map)) {
+            osdmap.sendNewerMaps(session, m.epoch());
+            return;
+        }
+        if ((m.flags() & OsdFailure.FLAG_FAILED) == 0) {
+            log.debug("osd." + target + " failure report canceled by osd." + reporter);
+            reports.cancel(target, reporter);
+            return;
+        }
+        FailureSettings settings = FailureSettings.of(config);
+        if (!OsdMarkPolicy.mayMarkDown(map, target, settings)) {
+            return;
+        }
+        boolean immediate = (m.flags() & OsdFailure.FLAG_IMMEDIATE) != 0;
+        String how = immediate ? " reported immediately failed by osd." : " reported failed by osd.";
+        log.debug("osd." + target + how + reporter);
+        if (immediate) {
+            refused(target, reporter, map);
+            return;
+        }
+        CurrentTime now = CurrentTime.of(clock);
+        Duration failedFor = Duration.ofSeconds(m.failedForSeconds());
+        reports.add(target, reporter, now.nanos() - failedFor.toNanos());
+        OsdFailureReports.MarkDownDecision verdict = reports.judge(map, target, now, settings);
+        if (verdict != null) {
+            failed(verdict, settings, map);
+        }
+    }
+
+    /**
+     * Returns whether a failure report is outdated, because the reporter or the reported OSD has been replaced or is
+     * down.
+     */
+    private boolean isOutdated(MonSession session, int reporter, OsdFailure m, OsdMap map) {
+        OsdMapEntry target = map.osd(m.target());
+        boolean knownReporter =
+                map.exists(reporter) && map.osd(reporter).client().equals(session.addrs());
+        boolean fails = (m.flags() & OsdFailure.FLAG_FAILED) != 0;
+        return !knownReporter
+                || fails && map.isDown(reporter)
+                || !target.isUp()
+                || !target.client().equals(m.targetAddrs())
+                || Integer.compareUnsigned(target.info().upFrom(), m.epoch()) > 0;
+    }
+
+    /**
+     * Marks an OSD down and dead whose address refuses connections. Its process has ended, so it does not write any
+     * more.
+     */
+    private void refused(int target, int reporter, OsdMap map) {
+        log.info("osd." + target + " failed (" + location(map, target) + ") (connection refused reported by osd."
+                + reporter + ")");
+        markDown(target, map, osdmap.map().epoch() + 1);
+    }
+
+    private void failed(OsdFailureReports.MarkDownDecision v, FailureSettings settings, OsdMap map) {
+        log.info("osd." + v.osd() + " failed (" + location(map, v.osd()) + ") (" + v.subtrees()
+                + " reporters from different " + settings.reporterSubtreeLevel() + " after "
+                + seconds(v.failedFor()) + " >= grace " + seconds(v.grace()) + ")");
+        markDown(v.osd(), map, 0);
+    }
+
+    /**
+     * Marks an OSD down.
+     *
+     * @param deadEpoch the last epoch in which the OSD may have written, or 0 if unknown
+     */
+    private void markDown(int osd, OsdMap map, int deadEpoch) {
+        osdmap.change(inc -> {
+            inc.xorState(osd, OsdState.UP);
+            if (deadEpoch != 0) {
+                inc.putXinfo(osd, map.osd(osd).xinfo().withDeadEpoch(deadEpoch));
+            }
+        });
+    }
+
+    private static String seconds(Duration span) {
+        return String.format(Locale.ROOT, "%d.%06d", span.toSeconds(), span.toNanosPart() / 1000);
+    }
+
+    private static String location(OsdMap map, int osd) {
+        return CommandOutputs.joined(
+                Json.list(map.crushMap().fullLocation(osd).reversed(), l -> l.type() + "=" + l.name()));
+    }
+
+    void markMeDown(MonSession session, int osd, OsdMarkMeDown m) {
+        Runnable acknowledge = () -> {
+            if (m.requestAck()) {
+                session.send(new OsdMarkMeDown(
+                        m.version(), m.fsid(), m.target(), m.targetAddrs(), m.epoch(), false, m.downAndDead()));
+            }
+        };
+        OsdMap map = osdmap.pendingMap();
+        boolean same =
+                m.target() == osd && map.isUp(osd) && map.osd(osd).client().equals(m.targetAddrs());
+        if (!same || !OsdMarkPolicy.mayMarkDown(map, osd, FailureSettings.of(config))) {
+            acknowledge.run();
+            return;
+        }
+        log.info("osd." + osd + " marked itself down" + (m.downAndDead() ? " and dead" : ""));
+        markDown(osd, map, m.downAndDead() ? m.epoch() : 0);
+        proposals.whenCommitted(acknowledge);
+    }
+
+    void markMeDead(int osd, OsdMarkMeDead m) {
+        OsdMap map = osdmap.pendingMap();
+        if (m.target() == osd && map.exists(osd) && map.isDown(osd)) {
+            log.info("osd." + osd + " marked itself dead as of e" + m.epoch());
+            osdmap.change(inc -> inc.putXinfo(osd, map.osd(osd).xinfo().withDeadEpoch(m.epoch())));
+        }
+    }
+
+    void tick() {
+        FailureSettings settings = FailureSettings.of(config);
+        CurrentTime now = CurrentTime.of(clock);
+        for (OsdBeaconTracker.MarkDownDecision v : beacons.silent(osdmap.pendingMap(), now, settings)) {
+            log.info("osd." + v.osd() + " marked down after no beacon for " + seconds(v.silent()) + " seconds");
+            markDown(v.osd(), osdmap.pendingMap(), 0);
+        }
+        for (OsdFailureReports.MarkDownDecision v : reports.judge(osdmap.pendingMap(), now, settings)) {
+            failed(v, settings, osdmap.pendingMap());
+        }
+        for (DownOutTracker.MarkOutDecision v : down.due(osdmap.pendingMap(), now, settings)) {
+            markOut(v);
+        }
+        OsdMap map = osdmap.pendingMap();
+        expire(map.blocklist(), OsdMapIncremental.Builder::unblock);
+        expire(map.rangeBlocklist(), OsdMapIncremental.Builder::unblockRange);
+    }
+
+    private void markOut(DownOutTracker.MarkOutDecision v) {
+        int osd = v.osd();
+        OsdMapEntry row = osdmap.pendingMap().osd(osd);
+        log.info("Marking osd." + osd + " out (has been down for " + v.down().toSeconds() + " seconds)");
+        osdmap.change(inc -> {
+            inc.putWeight(osd, OsdMapEntry.OUT);
+            if (!row.has(OsdState.AUTOOUT)) {
+                inc.xorState(osd, OsdState.AUTOOUT);
+            }
+            inc.putXinfo(osd, row.xinfo().withOldWeight(row.weight()));
+        });
+    }
+
+    private void expire(Map<EntityAddr, Instant> blocked, BiConsumer<OsdMapIncremental.Builder, EntityAddr> unblock) {
+        blocked.forEach((addr, until) -> {
+            if (osdmap.blocklistExpiryTimes().of(addr, until).isBefore(clock.now())) {
+                osdmap.change(inc -> unblock.accept(inc, addr));
+            }
+        });
+    }
+}

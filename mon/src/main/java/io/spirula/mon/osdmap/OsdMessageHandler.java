@@ -1,0 +1,199 @@
+package io.spirula.mon.osdmap;
+
+import io.spirula.common.config.Config;
+import io.spirula.common.control.OsdIds;
+import io.spirula.common.control.PoolLookup;
+import io.spirula.common.env.Clock;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdState;
+import io.spirula.common.maps.UpActing;
+import io.spirula.common.maps.pool.PgMergeMeta;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.message.Message;
+import io.spirula.common.message.osd.OsdAlive;
+import io.spirula.common.message.osd.OsdBeacon;
+import io.spirula.common.message.osd.OsdBoot;
+import io.spirula.common.message.osd.OsdFailure;
+import io.spirula.common.message.osd.OsdFull;
+import io.spirula.common.message.osd.OsdMarkMeDead;
+import io.spirula.common.message.osd.OsdMarkMeDown;
+import io.spirula.common.message.osd.OsdPgCreated;
+import io.spirula.common.message.osd.OsdPgReadyToMerge;
+import io.spirula.common.message.osd.OsdPgTemp;
+import io.spirula.common.types.PgId;
+import io.spirula.mon.log.LogService;
+import io.spirula.mon.service.PaxosProposalQueue;
+import io.spirula.mon.session.MonSession;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles the messages of OSDs to the monitors: boot, beacons, failure reports, and requests to change the OSD map.
+ * Ceph: OSDMonitor's prepare_alive, prepare_pgtemp and so on.
+ */
+public final class OsdMessageHandler {
+    private final OsdmapService osdmap;
+    private final PaxosProposalQueue proposals;
+    private final OsdBootHandler boots;
+    private final OsdFailureHandler failures;
+
+    public OsdMessageHandler(
+            OsdmapService osdmap, PaxosProposalQueue proposals, LogService log, Clock clock, Config config) {
+        this.osdmap = osdmap;
+        this.proposals = proposals;
+        failures = new OsdFailureHandler(osdmap, proposals, log, clock, config);
+        boots = new OsdBootHandler(osdmap, proposals, log, clock, config, failures::booted);
+    }
+
+    /** Called when this monitor becomes the leader. Removes all earlier reports. */
+    public void begin() {
+        failures.begin();
+    }
+
+    /**
+     * Marks OSDs out that have been down too long, and marks OSDs down that have not sent a beacon for too long. Must
+     * be called while Paxos is writeable.
+     */
+    public void tick() {
+        failures.tick();
+    }
+
+    /**
+     * Handles a message if it is one that OSDs send to the monitors. Returns false otherwise.
+     *
+     * @param deny called if the sender is not an OSD or lacks the caps
+     */
+    public boolean dispatch(MonSession session, Message message, Runnable deny) {
+        int osd = OsdIds.of(session.name());
+        Runnable handler = handler(session, osd, message);
+        if (handler == null) {
+            session.finished();
+            return false;
+        }
+        if (osd < 0 || !session.caps().allows("osd", "rwx")) {
+            deny.run();
+            return true;
+        }
+        proposals.whenWriteable(() -> {
+            handler.run();
+            proposals.whenCommitted(session::finished);
+        });
+        return true;
+    }
+
+    /** Returns the task that handles a report, or null if the message is not one. */
+    private @Nullable Runnable handler(MonSession session, int osd, Message message) {
+        return switch (message) {
+            case OsdBoot m -> () -> boots.boot(session, osd, m);
+            case OsdAlive m -> () -> alive(session, osd, m);
+            case OsdBeacon m -> () -> failures.beacon(session, osd, m);
+            case OsdFailure m -> () -> failures.failure(session, osd, m);
+            case OsdMarkMeDown m -> () -> failures.markMeDown(session, osd, m);
+            case OsdMarkMeDead m -> () -> failures.markMeDead(osd, m);
+            case OsdPgTemp m -> () -> pgTemp(session, osd, m);
+            case OsdFull m -> () -> full(session, osd, m);
+            case OsdPgCreated m ->
+                () -> {
+                    osdmap.created(m.pg());
+                    osdmap.tick();
+                };
+            case OsdPgReadyToMerge m -> () -> merge(m);
+            default -> null;
+        };
+    }
+
+    private void alive(MonSession session, int osd, OsdAlive m) {
+        if (!osdmap.isUpInstance(session, osd)) {
+            return;
+        }
+        if (osdmap.pendingMap().osd(osd).info().upThru() < m.want()) {
+            int epoch = Math.max((int) m.version(), m.want());
+            osdmap.change(inc -> inc.putUpThru(osd, Math.min(epoch, osdmap.map().epoch() + 1)));
+            proposals.requestAwaited();
+            proposals.whenCommitted(() -> osdmap.sendNewerMaps(session, (int) m.version()));
+        } else {
+            osdmap.sendNewerMaps(session, (int) m.version());
+        }
+    }
+
+    private void pgTemp(MonSession session, int osd, OsdPgTemp m) {
+        if (!osdmap.isUpInstance(session, osd)) {
+            return;
+        }
+        OsdMap pending = osdmap.pendingMap();
+        boolean changed = false;
+        for (Map.Entry<PgId, List<Integer>> e : m.pgTemp().entrySet()) {
+            PgId pg = e.getKey();
+            if (PoolLookup.containsPg(pending, pg)
+                    && PoolLookup.containsPg(osdmap.map(), pg)
+                    && e.getValue().stream().allMatch(o -> o == UpActing.NONE || pending.exists(o))
+                    && (m.forced() || isPgTempChange(osd, pg, e.getValue()))) {
+                osdmap.change(inc -> inc.putPgTemp(pg, e.getValue()));
+                if (pending.primaryTemp().containsKey(pg)) {
+                    osdmap.change(inc -> inc.putPrimaryTemp(pg, -1));
+                }
+                changed = true;
+            }
+        }
+        if (changed) {
+            // As in Ceph, the request proves that the OSD was alive, so its up_thru is raised, too.
+            osdmap.change(inc -> inc.putUpThru(
+                    osd, Math.max(m.epoch(), pending.osd(osd).info().upThru())));
+            proposals.requestAwaited();
+            proposals.whenCommitted(() -> osdmap.sendNewerMaps(session, m.epoch()));
+        } else {
+            osdmap.sendNewerMaps(session, m.epoch());
+        }
+    }
+
+    /**
+     * Returns whether a request for a temporary acting set must be handled: it comes from the placement group's current
+     * primary and differs from the committed map. A former primary must not undo the current one's request, and neither
+     * must a late repetition. Ceph: OSDMonitor::preprocess_pgtemp.
+     */
+    private boolean isPgTempChange(int osd, PgId pg, List<Integer> acting) {
+        OsdMap map = osdmap.map();
+        return map.pgToUpActing(pg).actingPrimary() == osd
+                && (!map.pgTemp().getOrDefault(pg, List.of()).equals(acting)
+                        || map.primaryTemp().containsKey(pg));
+    }
+
+    private void full(MonSession session, int osd, OsdFull m) {
+        int mask = OsdState.FULL | OsdState.BACKFILLFULL | OsdState.NEARFULL;
+        OsdMap map = osdmap.pendingMap();
+        int flipped = (map.osd(osd).state() ^ m.state()) & mask;
+        if (osdmap.isUpInstance(session, osd) && flipped != 0) {
+            osdmap.change(inc -> inc.xorState(osd, flipped));
+        }
+        osdmap.sendNewerMaps(session, m.epoch());
+    }
+
+    /**
+     * Decreases a pool's pg_num by one if the primary reports that both placement groups are ready to merge. Cancels
+     * the merge if they cannot get ready. Ceph: OSDMonitor::prepare_pg_ready_to_merge.
+     */
+    private void merge(OsdPgReadyToMerge m) {
+        long id = m.pg().pool();
+        PgPool pool = osdmap.pendingMap().pool(id);
+        if (pool == null || pool.pgNum() != m.pg().seed() + 1 || pool.pgNumPending() > m.pg().seed()) {
+            return;
+        }
+        int epoch = osdmap.map().epoch() + 1;
+        PgPool.Builder b = pool.toBuilder().lastForceOpResendPrenautilus(epoch);
+        if (m.ready()) {
+            b.pgNum(pool.pgNum() - 1)
+                    .lastPgMergeMeta(new PgMergeMeta(
+                            m.pg(),
+                            epoch,
+                            m.lastEpochStarted(),
+                            m.lastEpochClean(),
+                            m.sourceVersion(),
+                            m.targetVersion()))
+                    .lastChange(epoch);
+        } else {
+            b.pgNumPending(pool.pgNum());
+        }
+        osdmap.change(inc -> inc.putPool(id, b.build()));
+    }
+}

@@ -1,0 +1,273 @@
+package io.spirula.mon.service;
+
+import io.spirula.common.command.CommandException;
+import io.spirula.common.command.Outcome;
+import io.spirula.common.env.Reactor;
+import io.spirula.mon.paxos.PaxosDriver;
+import io.spirula.mon.store.StoreTransaction;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commits the pending changes of all services through Paxos. Changes that are requested during a commit are committed
+ * together as the next value. Requests that change something wait until no commit is in progress, so that they always
+ * see consistent data.
+ */
+public final class PaxosProposalQueue implements PaxosDriver.Listener {
+    private static final int MAX_WAITING = 100_000;
+    private static final Duration PROPOSE_INTERVAL = Duration.ofSeconds(1);
+    /**
+     * The minimum interval between proposals that peering PGs wait for (up_thru, pg_temp). Ceph uses
+     * paxos_propose_interval for these, too.
+     */
+    private static final Duration AWAITED_INTERVAL = Duration.ofMillis(100);
+
+    private static final Duration MIN_WAIT = Duration.ofMillis(50);
+
+    private final PaxosDriver paxos;
+    private final Reactor reactor;
+    private final List<PaxosService> services;
+    private final ArrayDeque<Runnable> waitingForWriteable = new ArrayDeque<>();
+    private List<Runnable> waitingForCommit = new ArrayList<>();
+    private List<Runnable> inFlight = new ArrayList<>();
+    private final ArrayDeque<Runnable> waitingForReadable = new ArrayDeque<>();
+    private StoreTransaction unversionedChanges = new StoreTransaction();
+    private boolean scheduled;
+    private boolean batching;
+    private long batchDeadlineNanos;
+    private long committedNanos;
+    private boolean draining;
+    private boolean leading;
+    /** The error for requests that try to change something now, or null if changes are allowed. */
+    private @Nullable CommandException closed;
+
+    private boolean begun;
+    private Runnable afterCommit = () -> {};
+
+    public PaxosProposalQueue(PaxosDriver paxos, Reactor reactor, List<PaxosService> services) {
+        this.paxos = paxos;
+        this.reactor = reactor;
+        this.services = services;
+        services.forEach(s -> s.attach(this));
+    }
+
+    /** Sets the listener that is called after each commit, before the requests that wait for it are answered. */
+    public void listen(Runnable listener) {
+        afterCommit = listener;
+    }
+
+    /** Called when this monitor becomes the leader. */
+    public void lead() {
+        leading = true;
+        begun = false;
+    }
+
+    /**
+     * Called when this monitor leaves the quorum or stops leading. Discards all pending changes; clients repeat their
+     * requests.
+     */
+    public void lost() {
+        leading = false;
+        waitingForWriteable.clear();
+        waitingForCommit = new ArrayList<>();
+        inFlight = new ArrayList<>();
+        unversionedChanges = new StoreTransaction();
+        services.forEach(PaxosService::forget);
+    }
+
+    public boolean isLeading() {
+        return leading;
+    }
+
+    /**
+     * Runs a request that only reads as soon as the committed data is known to be current. Returns false, and drops the
+     * request, if too many are waiting.
+     */
+    public boolean whenReadable(Runnable request) {
+        if (paxos.isReadable() && waitingForReadable.isEmpty()) {
+            request.run();
+            return true;
+        }
+        return waitingForReadable.size() < MAX_WAITING && waitingForReadable.add(request);
+    }
+
+    @Override
+    public void readable() {
+        while (paxos.isReadable() && !waitingForReadable.isEmpty()) {
+            waitingForReadable.remove().run();
+        }
+        if (leading && paxos.isWriteable() && !draining) {
+            writeable();
+        }
+    }
+
+    /** Adds store changes that belong to no service's version to the next Paxos proposal. Does nothing on a peon. */
+    public void commitUnversioned(StoreTransaction changes) {
+        if (leading && !changes.isEmpty()) {
+            unversionedChanges.append(changes);
+            request();
+        }
+    }
+
+    /**
+     * Runs a request that changes something as soon as no commit is in progress. Returns false, and drops the request,
+     * if too many are waiting or another monitor leads.
+     */
+    public boolean whenWriteable(Runnable request) {
+        if (!leading) {
+            return false;
+        }
+        if (begun && paxos.isWriteable() && waitingForWriteable.isEmpty() && !draining) {
+            request.run();
+            return true;
+        }
+        return waitingForWriteable.size() < MAX_WAITING && waitingForWriteable.add(request);
+    }
+
+    /** Runs {@code work} without allowing it to change anything. If it tries to, it gets the given refusal. */
+    public Outcome withoutChanges(CommandException refusal, Supplier<Outcome> work) {
+        closed = refusal;
+        try {
+            return work.get();
+        } finally {
+            closed = null;
+        }
+    }
+
+    /** Throws a Refusal if changes are not allowed now. */
+    public void throwIfClosed() {
+        if (closed != null) {
+            throw closed;
+        }
+    }
+
+    /**
+     * Runs {@code task} after all changes that are pending now have been committed, or immediately if there are none.
+     */
+    public void whenCommitted(Runnable task) {
+        if (services.stream().noneMatch(PaxosService::isDirty)) {
+            if (paxos.isWriteable()) {
+                task.run();
+            } else {
+                inFlight.add(task);
+            }
+        } else {
+            waitingForCommit.add(task);
+        }
+    }
+
+    /** Proposes the pending changes after the tasks that are already in the reactor's queue. */
+    void request() {
+        if (!scheduled) {
+            scheduled = true;
+            reactor.execute(() -> {
+                scheduled = false;
+                proposeIfPossible();
+            });
+        }
+    }
+
+    /**
+     * Proposes the pending changes after a short time, so that further changes can be added. Ceph: paxos_min_wait,
+     * paxos_propose_interval.
+     */
+    void requestSoon() {
+        request(PROPOSE_INTERVAL);
+    }
+
+    /**
+     * Proposes the pending changes with a shorter batching delay than {@link #requestSoon}, because peering PGs cannot
+     * serve clients before the commit.
+     */
+    public void requestAwaited() {
+        request(AWAITED_INTERVAL);
+    }
+
+    private void request(Duration interval) {
+        long now = reactor.clock().nanoTime();
+        long idleNanos = now - committedNanos;
+        Duration wait = idleNanos >= interval.toNanos() ? MIN_WAIT : interval.minusNanos(idleNanos);
+        long end = now + wait.toNanos();
+        if (!scheduled && (!batching || end < batchDeadlineNanos)) {
+            batching = true;
+            batchDeadlineNanos = end;
+            reactor.schedule(wait, () -> {
+                if (batching && batchDeadlineNanos == end) {
+                    batching = false;
+                    proposeIfPossible();
+                }
+            });
+        }
+    }
+
+    /** Proposes pending changes now instead of waiting for more. */
+    public void proposeNow() {
+        if (batching) {
+            request();
+        }
+    }
+
+    private void proposeIfPossible() {
+        if (!paxos.isWriteable() || draining || !begun) {
+            return;
+        }
+        StoreTransaction value = unversionedChanges;
+        unversionedChanges = new StoreTransaction();
+        for (PaxosService service : services) {
+            if (service.isDirty()) {
+                service.encodeInto(value);
+            }
+        }
+        if (!value.isEmpty()) {
+            inFlight.addAll(waitingForCommit);
+            waitingForCommit = new ArrayList<>();
+            paxos.propose(value);
+        }
+    }
+
+    @Override
+    public void committed(long version) {
+        committedNanos = reactor.clock().nanoTime();
+        List<PaxosService> changed = new ArrayList<>();
+        for (PaxosService service : services) {
+            if (service.refresh()) {
+                changed.add(service);
+            }
+        }
+        changed.forEach(PaxosService::afterCommit);
+        afterCommit.run();
+        List<Runnable> tasks = inFlight;
+        inFlight = new ArrayList<>();
+        tasks.forEach(Runnable::run);
+    }
+
+    @Override
+    public void writeable() {
+        if (!leading) {
+            return;
+        }
+        if (!begun) {
+            begun = true;
+            // In a new cluster, create the first version of each service.
+            services.stream().filter(PaxosService::isNew).forEach(PaxosService::createInitial);
+        }
+        draining = true;
+        try {
+            for (Runnable request = waitingForWriteable.poll(); request != null; request = waitingForWriteable.poll()) {
+                request.run();
+            }
+        } finally {
+            draining = false;
+        }
+        proposeIfPossible();
+    }
+
+    /** Reads all services from the store, when the monitor starts or its store has been replaced. */
+    public void load() {
+        services.forEach(PaxosService::refresh);
+    }
+}

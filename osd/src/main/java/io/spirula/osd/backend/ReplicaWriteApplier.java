@@ -1,0 +1,95 @@
+package io.spirula.osd.backend;
+
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.env.Clock;
+import io.spirula.common.message.pg.OsdRepOp;
+import io.spirula.common.message.pg.OsdRepOpReply;
+import io.spirula.common.pg.PgLogEntry;
+import io.spirula.common.types.EVersion;
+import io.spirula.common.types.Errno;
+import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.pglog.EncodedLogEntry;
+import io.spirula.osd.store.ObjectChange;
+import io.spirula.osd.store.Transaction;
+import java.util.Collection;
+import java.util.List;
+
+/** The replica's side of a write: decodes the primary's sub-op, commits it to the store and replies. */
+record ReplicaWriteApplier(PgContext pg, ReplicaMessageSequencer order, DamagedReplicaObjects copies) {
+    /**
+     * The error with which a shard reports that it could not apply the log entry of a partial write that skipped it,
+     * because its object is damaged. The reply's {@code tid} is the number of that write's version.
+     */
+    static final int NOT_CAUGHT_UP = -Errno.ESTALE;
+
+    /**
+     * Decodes the write in a primary's sub-op.
+     *
+     * @throws MalformedInput if the encoding is invalid
+     */
+    PgWrite decode(OsdRepOp message) {
+        PgWrite write = PgWrite.decode(message.logEntries(), message.transaction());
+        for (ObjectChange change : write.changes()) {
+            pg.requireOwn(change.object());
+        }
+        return write;
+    }
+
+    /** Appends a write's entries to the PG log, and returns the PG's last_complete. */
+    EVersion append(List<EncodedLogEntry> records, EVersion trimTo, Transaction transaction) {
+        pg.members().appendAsReplica(records, trimTo, pg.statistics().take(records.getLast()), transaction);
+        copies.note(transaction);
+        return pg.members().info().lastComplete();
+    }
+
+    /**
+     * Submits the transaction of a replicated write, and replies to the primary once it has committed.
+     *
+     * @param applies false if this OSD could not apply the changes, so that the transaction has the log entries only
+     */
+    void submit(OsdRepOp message, int epoch, Transaction transaction, boolean applies, EVersion lastComplete) {
+        Clock clock = pg.osd().clock();
+        long started = clock.nanoTime();
+        pg.store().submit(transaction, pg.inThisInterval(() -> {
+            pg.osd().replicated(message.transaction().size(), clock.nanoTime() - started);
+            reply(message, epoch, message.tid(), applies ? 0 : -Errno.EIO, lastComplete);
+        }));
+    }
+
+    /**
+     * Commits the log entries of partial writes that skipped this shard. If the message also carries a write, the reply
+     * to that write acknowledges them.
+     *
+     * @param damaged the newest entry of each object whose info could not be changed
+     */
+    void submitSkipped(
+            OsdRepOp message,
+            int epoch,
+            List<EncodedLogEntry> records,
+            Collection<PgLogEntry> damaged,
+            Transaction transaction) {
+        pg.members().appendSkipped(records, pg.statistics().take(records.getLast()), transaction);
+        damaged.forEach(entry -> pg.members().markMissingLocally(entry.object(), entry.version(), transaction));
+        EVersion lastComplete = pg.members().info().lastComplete();
+        pg.store().submit(transaction, pg.inThisInterval(() -> {
+            damaged.forEach(entry -> reply(message, epoch, entry.version().version(), NOT_CAUGHT_UP, lastComplete));
+            if (message.tid() == InFlightWriteQueue.NO_WRITE) {
+                reply(message, epoch, message.tid(), 0, lastComplete);
+            }
+        }));
+    }
+
+    private void reply(OsdRepOp message, int epoch, long tid, int result, EVersion lastComplete) {
+        OsdRepOpReply reply = new OsdRepOpReply(
+                tid,
+                epoch,
+                message.minEpoch(),
+                message.reqId(),
+                pg.id().at(message.from().shard()),
+                1,
+                result,
+                lastComplete,
+                pg.self());
+        pg.send(message.from(), reply);
+    }
+}

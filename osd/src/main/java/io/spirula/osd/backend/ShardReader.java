@@ -1,0 +1,629 @@
+package io.spirula.osd.backend;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.PooledBuffer;
+import io.spirula.common.env.Clock;
+import io.spirula.common.message.pg.OsdEcSubOpRead;
+import io.spirula.common.message.pg.OsdEcSubOpRead.ExpectedShardState;
+import io.spirula.common.message.pg.OsdEcSubOpRead.SubChunks;
+import io.spirula.common.message.pg.OsdEcSubOpReadReply;
+import io.spirula.common.pg.ObjectInfo;
+import io.spirula.common.pg.PgShard;
+import io.spirula.common.types.EVersion;
+import io.spirula.common.types.Errno;
+import io.spirula.common.types.ObjectId;
+import io.spirula.osd.layout.StripeLayout;
+import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.queue.HedgedReadPolicy;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.StoreException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads erasure-coded objects on the primary: from the shards that hold the requested data or, if one is unavailable,
+ * from enough others to decode it. A shard that is damaged, stale or of the wrong size is skipped and reported. If an
+ * OSD is slower than usual, other shards are read instead. Ceph: ECBackend::objects_read_and_reconstruct, which waits
+ * for slow OSDs.
+ */
+public final class ShardReader {
+    /** Receives the content of shards. */
+    public interface ReadCallback {
+        /** @param shards the requested range of each requested shard; shorter if the shard ends before the range */
+        void read(Map<Integer, Bytes> shards);
+
+        /** Called if too few shards are available. */
+        void failed(StoreException why);
+
+        /**
+         * Returns whether the caller only sends the data in one message, so that it may stay in
+         * {@linkplain PooledBuffer pooled buffers}.
+         */
+        default boolean isSent() {
+            return false;
+        }
+    }
+
+    /** An object's attributes as read from one shard, and the object info decoded from them. */
+    public record ObjectMetadata(ObjectId object, PgShard member, SortedMap<Bytes, Bytes> attributes, ObjectInfo info) {
+        private ObjectVersionToRead target() {
+            return new ObjectVersionToRead(object, info.summary(), member);
+        }
+    }
+
+    /** The object version to read, and the shard ({@code witness}) that reported it as the newest. */
+    private record ObjectVersionToRead(ObjectId object, ObjectInfo.Summary info, PgShard witness) {}
+
+    private enum ReadPurpose {
+        CLIENT,
+        /**
+         * A recovery read. It tolerates a slow OSD for longer, to read no more shards than the erasure code requires.
+         */
+        RECOVERY,
+        /** A read of the shards as they are stored, to compare them. It fails instead of decoding a missing shard. */
+        COMPARISON
+    }
+
+    /** The time after which recovery reads other shards instead of a late one. */
+    private static final Duration RECOVERY_HEDGE_DELAY = Duration.ofSeconds(1);
+
+    private final PgContext pg;
+    final LocalShardReader own;
+    private final StripeLayout layout;
+    private final PartialWriteLogQueue skippedEntries;
+    private final Clock clock;
+    private final HedgedReadPolicy hedging;
+    private final TreeMap<Long, SubRead> requests = new TreeMap<>();
+
+    private long lastTid;
+    private int interval;
+
+    ShardReader(PgContext pg, StripeLayout layout, PartialWriteLogQueue skippedEntries) {
+        this.skippedEntries = skippedEntries;
+        this.pg = pg;
+        this.layout = layout;
+        clock = pg.osd().clock();
+        hedging = pg.osd().hedging();
+        own = new LocalShardReader(pg.store(), pg.collection(), layout, pg.id().shard());
+    }
+
+    /** Drops all reads, because the interval has ended. */
+    void stop() {
+        requests.values().forEach(request -> hedging.trust(request.member.osd()));
+        requests.clear();
+        interval++;
+    }
+
+    /**
+     * Returns the range of versions and the size that a shard must have. Its version may lag by the partial writes that
+     * have skipped it.
+     */
+    private ExpectedShardState expected(ObjectVersionToRead target, int shard) {
+        EVersion newest = target.info.version();
+        EVersion oldest = skippedEntries.versionAt(shard, target.object, newest);
+        return new ExpectedShardState(oldest, newest, layout.shardSize(shard, target.info.size()));
+    }
+
+    public StripeLayout layout() {
+        return layout;
+    }
+
+    /** Reads a range of an object, which must be within its size. */
+    void readObject(ObjectId object, ObjectInfo.Summary info, long offset, int length, ObjectStore.ReadCallback done) {
+        Set<Integer> wanted = new TreeSet<>();
+        long from = Long.MAX_VALUE;
+        long to = 0;
+        for (int shard : layout.dataShards()) {
+            long start = layout.shardSize(shard, offset);
+            long end = layout.shardSize(shard, offset + length);
+            if (start < end) {
+                wanted.add(shard);
+                from = Math.min(from, start);
+                to = Math.max(to, end);
+            }
+        }
+        long start = from;
+        ObjectVersionToRead target = new ObjectVersionToRead(object, info, pg.self());
+        new Read(target, start, (int) (to - start), wanted, ReadPurpose.CLIENT, new ReadCallback() {
+                    @Override
+                    public boolean isSent() {
+                        return done.isForClient();
+                    }
+
+                    @Override
+                    public void read(Map<Integer, Bytes> shards) {
+                        done.done(layout.join(shards, start, offset, length));
+                    }
+
+                    @Override
+                    public void failed(StoreException why) {
+                        done.failed(why);
+                    }
+                })
+                .start();
+    }
+
+    /**
+     * Reads the same range of several shards for recovery, and decodes those that are unavailable.
+     *
+     * @param offset the position in the shards
+     */
+    public void restore(ObjectMetadata object, long offset, int length, Set<Integer> wanted, ReadCallback done) {
+        new Read(object.target(), offset, length, wanted, ReadPurpose.RECOVERY, done).start();
+    }
+
+    /** Reads the same range of all shards as they are stored, without decoding. Fails if any shard cannot be read. */
+    public void readStored(ObjectMetadata object, long offset, int length, ReadCallback done) {
+        new Read(object.target(), offset, length, layout.allShards(), ReadPurpose.COMPARISON, done).start();
+    }
+
+    /**
+     * Reads an object's attributes from this OSD or from another shard. Sends the log entries of skipped partial writes
+     * first, so that none of them arrives after a recovery push with these attributes.
+     */
+    public void readAttributes(ObjectId object, Consumer<ObjectMetadata> done, Consumer<StoreException> failed) {
+        skippedEntries.send();
+        readAttributes(object, new ArrayDeque<>(pg.members().having(object).reversed()), done, failed);
+    }
+
+    /**
+     * Reads an object's attributes from the first shard that has a current copy of them.
+     *
+     * @param members the shards to ask, this OSD first
+     */
+    private void readAttributes(
+            ObjectId object, Deque<PgShard> members, Consumer<ObjectMetadata> done, Consumer<StoreException> failed) {
+        PgShard member = members.poll();
+        if (member == null) {
+            failed.accept(new StoreException(StoreException.Kind.DAMAGED, "no member has the attributes of " + object));
+            return;
+        }
+        int startedIn = interval;
+        boolean[] over = {false};
+        Consumer<SortedMap<Bytes, Bytes>> next = found -> {
+            if (startedIn != interval || over[0]) {
+                return;
+            }
+            over[0] = true;
+            ObjectInfo info = ObjectInfo.read(found.get(ObjectInfo.ATTRIBUTE));
+            if (info != null && info.version().compareTo(pg.log().versionOf(object)) >= 0) {
+                done.accept(new ObjectMetadata(object, member, found, info));
+            } else {
+                pg.reportDamagedCopy(member, object);
+                readAttributes(object, members, done, failed);
+            }
+        };
+        if (member.equals(pg.self())) {
+            own.readAttributes(object, next);
+            return;
+        }
+        Runnable askAnother = () -> {
+            if (!over[0]) {
+                over[0] = true;
+                readAttributes(object, members, done, failed);
+            }
+        };
+        SubRead request = new SubRead(member, reply -> next.accept(reply.attributes()), askAnother);
+        send(request, object, new ObjectStore.Extent(0, 0), List.of(), ExpectedShardState.NOTHING);
+        if (!members.isEmpty()) {
+            pg.later(hedging.usual(), askAnother);
+        }
+    }
+
+    /**
+     * Asks another shard's OSD whether it has a newer version of an object than this OSD. The answer is false if no OSD
+     * replies in time.
+     */
+    void isOutdated(ObjectId object, EVersion version, Consumer<Boolean> answer) {
+        PgShard other = pg.members().having(object).stream()
+                .filter(member -> !member.equals(pg.self()) && !hedging.isSlow(member.osd()))
+                .findFirst()
+                .orElse(null);
+        if (other == null) {
+            answer.accept(false);
+            return;
+        }
+        int startedIn = interval;
+        boolean[] over = {false};
+        Consumer<Boolean> once = isNewer -> {
+            if (startedIn == interval && !over[0]) {
+                over[0] = true;
+                answer.accept(isNewer);
+            }
+        };
+        Consumer<OsdEcSubOpReadReply> answered = reply -> {
+            ObjectInfo.Summary theirs =
+                    ObjectInfo.Summary.read(reply.attributes().get(ObjectInfo.ATTRIBUTE));
+            once.accept(theirs != null && theirs.version().compareTo(version) > 0);
+        };
+        SubRead request = new SubRead(other, answered, () -> once.accept(false));
+        send(request, object, new ObjectStore.Extent(0, 0), List.of(), ExpectedShardState.NOTHING);
+        pg.later(RECOVERY_HEDGE_DELAY, request.gone);
+    }
+
+    /**
+     * A sub-read in flight to one shard. {@code gone} runs instead of {@code answered} if the shard's OSD goes down.
+     */
+    private record SubRead(PgShard member, Consumer<OsdEcSubOpReadReply> answered, Runnable gone) {}
+
+    /** Requests a range of a shard, or the attributes if the range is empty. */
+    private void send(
+            SubRead request,
+            ObjectId object,
+            ObjectStore.Extent range,
+            List<SubChunks> parts,
+            ExpectedShardState expected) {
+        requests.put(++lastTid, request);
+        pg.send(
+                request.member,
+                new OsdEcSubOpRead(
+                        pg.id().at(request.member.shard()),
+                        pg.epoch(),
+                        pg.interval(),
+                        pg.self(),
+                        lastTid,
+                        object,
+                        range.offset(),
+                        range.length(),
+                        parts,
+                        expected,
+                        range.length() == 0));
+    }
+
+    /** Handles a new OSD map: retries on other shards the sub-reads that were sent to OSDs that are now down. */
+    public void mapAdvanced(IntPredicate isUp) {
+        List<SubRead> gone = requests.values().stream()
+                .filter(request -> !isUp.test(request.member.osd()))
+                .toList();
+        requests.values().removeAll(gone);
+        gone.forEach(request -> hedging.trust(request.member.osd()));
+        gone.forEach(request -> request.gone.run());
+    }
+
+    private final class Read {
+        private final ObjectVersionToRead target;
+        private final long offset;
+        private final int length;
+        private final Set<Integer> wanted;
+        private final ReadPurpose purpose;
+        private final ReadCallback done;
+        private final int startedIn = interval;
+        private final List<PgShard> bad = new ArrayList<>(0);
+
+        Read(
+                ObjectVersionToRead target,
+                long offset,
+                int length,
+                Set<Integer> wanted,
+                ReadPurpose purpose,
+                ReadCallback done) {
+            this.target = target;
+            this.offset = offset;
+            this.length = length;
+            this.wanted = wanted;
+            this.purpose = purpose;
+            this.done = done;
+        }
+
+        void start() {
+            SortedMap<Integer, PgShard> available = new TreeMap<>();
+            for (PgShard member : pg.members().having(target.object)) {
+                if (!bad.contains(member)) {
+                    available.merge(member.shard(), member, (a, b) -> a.equals(pg.self()) ? a : b);
+                }
+            }
+            if (hedging.isAnySlow() && purpose == ReadPurpose.CLIENT) {
+                SortedMap<Integer, PgShard> quick = new TreeMap<>(available);
+                quick.values().removeIf(member -> hedging.isSlow(member.osd()));
+                if (attempt(available, quick.keySet())) {
+                    return;
+                }
+            }
+            if (!attempt(available, available.keySet())) {
+                fail("only the shards " + available.keySet() + " of " + target.object + " can be read");
+            }
+        }
+
+        /**
+         * Starts to read from a sufficient subset of the shards {@code from}. Returns false, without any effect, if
+         * there is none.
+         */
+        boolean attempt(SortedMap<Integer, PgShard> available, Set<Integer> from) {
+            Set<Integer> sources = sources(from);
+            if (sources != null) {
+                List<SubChunks> parts = from.containsAll(wanted) ? List.of() : layout.subChunksToDecode(wanted, from);
+                new ReadAttempt(this, available, sources, parts).start();
+            }
+            return sources != null;
+        }
+
+        /**
+         * Returns which of the shards {@code from} must be read to get the wanted ones, or null if they do not suffice.
+         */
+        @Nullable
+        Set<Integer> sources(Set<Integer> from) {
+            if (from.containsAll(wanted)) {
+                return wanted;
+            }
+            return purpose == ReadPurpose.COMPARISON ? null : layout.sources(wanted, from);
+        }
+
+        /**
+         * Handles an error reply to a sub-read: reports the damaged shard, and retries with other shards if possible.
+         */
+        void refused(PgShard member, int result) {
+            if (result == LocalShardReader.NEWER
+                    && !pg.log().versionOf(target.object).equals(target.info.version())) {
+                // The log does not confirm the version that was asked for, so the member that has named it is stale.
+                pg.reportDamagedCopy(target.witness, target.object);
+                fail(member + " has a newer version of " + target.object + " than " + target.witness);
+            } else {
+                bad.add(member);
+                pg.reportDamagedCopy(member, target.object);
+                start();
+            }
+        }
+
+        private void fail(String why) {
+            done.failed(new StoreException(StoreException.Kind.DAMAGED, why));
+        }
+    }
+
+    /**
+     * One attempt to read a set of shards, which fails if one of them is bad. If a shard is slow, others are read as
+     * well (a hedged read), and the first sufficient set is used. The range is aligned to the code's piece size, as
+     * decoding requires.
+     */
+    private final class ReadAttempt implements HedgedReadPolicy.PendingShardRead {
+        private final Read read;
+        private final SortedMap<Integer, PgShard> available;
+        private final Set<Integer> planned;
+        /** The sub-chunks of each stripe unit to read; empty for whole units. */
+        private final List<SubChunks> parts;
+
+        private final long from;
+        private final int count;
+        private final long startedNanos = clock.nanoTime();
+        private final Map<Integer, Bytes> arrived = new HashMap<>();
+        private Set<Integer> requested;
+        private boolean over;
+
+        ReadAttempt(Read read, SortedMap<Integer, PgShard> available, Set<Integer> planned, List<SubChunks> parts) {
+            this.read = read;
+            this.available = available;
+            this.planned = planned;
+            this.parts = parts;
+            requested = planned;
+            from = read.offset / layout.piece() * layout.piece();
+            count = (int) (layout.pieces(read.offset + read.length) - from);
+        }
+
+        void start() {
+            planned.forEach(this::request);
+            if (!over && read.purpose == ReadPurpose.CLIENT) {
+                hedging.watch(this);
+            } else if (!over && read.purpose == ReadPurpose.RECOVERY) {
+                pg.later(RECOVERY_HEDGE_DELAY, this::isLate);
+            }
+        }
+
+        @Override
+        public long startedNanos() {
+            return startedNanos;
+        }
+
+        @Override
+        public boolean isOver() {
+            return over || read.startedIn != interval;
+        }
+
+        /**
+         * Hedges a slow read: requests other shards in place of the outstanding ones, and checks again when twice the
+         * time has elapsed.
+         */
+        @Override
+        public void isLate() {
+            if (isOver()) {
+                return;
+            }
+            long waited = clock.nanoTime() - startedNanos;
+            pg.later(Duration.ofNanos(waited), this::isLate);
+            SortedMap<Integer, PgShard> late = new TreeMap<>(available);
+            late.keySet().removeIf(shard -> !requested.contains(shard) || arrived.containsKey(shard));
+            Set<Integer> others = new TreeSet<>(available.keySet());
+            others.removeIf(shard -> late.containsKey(shard) || !arrived.containsKey(shard) && isSlow(shard));
+            Set<Integer> sources = read.sources(others);
+            if (sources == null) {
+                return;
+            }
+            List<Integer> more = sources.stream()
+                    .filter(shard -> !parts.isEmpty() || !requested.contains(shard))
+                    .toList();
+            // Reads that begin now avoid a slow OSD at no cost, and so may those that began before it was noticed.
+            boolean isKnown = late.keySet().stream().allMatch(this::isSlow);
+            if (!isKnown && !hedging.spend(more.size(), waited)) {
+                return;
+            }
+            late.values().stream()
+                    .filter(member -> !member.equals(pg.self()))
+                    .forEach(member -> hedging.avoid(member.osd()));
+            if (parts.isEmpty()) {
+                requested = new TreeSet<>(requested);
+                requested.addAll(more);
+                more.forEach(this::request);
+            } else {
+                end(); // the parts that have arrived restore nothing without the others
+                read.attempt(available, others);
+            }
+        }
+
+        private boolean isSlow(int shard) {
+            PgShard member = available.get(shard);
+            return member != null && hedging.isSlow(member.osd());
+        }
+
+        private int there(int shard) {
+            return Math.clamp(layout.shardSize(shard, read.target.info.size()) - from, 0, count);
+        }
+
+        private void request(int shard) {
+            PgShard member = available.get(shard);
+            if (over || member == null) {
+                return;
+            }
+            ObjectId object = read.target.object;
+            ObjectStore.Extent range = new ObjectStore.Extent(from, there(shard));
+            ExpectedShardState expected = expected(read.target, shard);
+            if (range.length() == 0) {
+                arrived(member, 0, Bytes.EMPTY);
+            } else if (member.equals(pg.self())) {
+                LocalShardReader.ReadCallback done = (result, data) -> arrived(member, result, data);
+                own.read(object, expected, range, parts, read.done.isSent(), done);
+            } else {
+                long sent = clock.nanoTime();
+                Consumer<OsdEcSubOpReadReply> answered = reply -> {
+                    if (read.purpose == ReadPurpose.CLIENT) {
+                        hedging.took(clock.nanoTime() - sent);
+                    }
+                    arrived(member, reply.result(), reply.data());
+                };
+                send(new SubRead(member, answered, () -> isGone(member)), object, range, parts, expected);
+            }
+        }
+
+        private void arrived(PgShard member, int result, Bytes data) {
+            if (isOver()) {
+                return;
+            }
+            if (result < 0 || data.size() != layout.selectedSize(there(member.shard()), parts)) {
+                end();
+                read.refused(member, result);
+                return;
+            }
+            arrived.put(member.shard(), read.done.isSent() ? data : PooledBuffer.keep(data));
+            if (requested.size() > planned.size()) {
+                Set<Integer> sources = read.sources(arrived.keySet());
+                if (sources != null) {
+                    deliver(sources);
+                    return;
+                }
+            }
+            if (arrived.size() >= planned.size() && arrived.keySet().containsAll(planned)) {
+                deliver(planned);
+            }
+        }
+
+        private void isGone(PgShard member) {
+            if (!over) {
+                end();
+                read.bad.add(member);
+                read.start();
+            }
+        }
+
+        /** Ends this read attempt and releases its data, because a timer may keep the attempt reachable for a while. */
+        private void end() {
+            over = true;
+            arrived.clear();
+        }
+
+        private void deliver(Set<Integer> sources) {
+            if (!parts.isEmpty()) {
+                int lost = read.wanted.iterator().next();
+                arrived.put(lost, layout.decodeParts(arrived, parts, lost, count));
+            } else if (!sources.containsAll(read.wanted)) {
+                decode(sources);
+            }
+            Map<Integer, Bytes> result = new TreeMap<>();
+            for (int shard : read.wanted) {
+                Bytes data = arrived.getOrDefault(shard, Bytes.EMPTY);
+                int there = Math.clamp(layout.shardSize(shard, read.target.info.size()) - read.offset, 0, read.length);
+                result.put(shard, there == 0 ? Bytes.EMPTY : data.slice((int) (read.offset - from), there));
+            }
+            end();
+            read.done.read(result);
+        }
+
+        private void decode(Set<Integer> sources) {
+            byte[][] chunks = new byte[layout.shards()][];
+            for (int shard : sources) {
+                Bytes data = arrived.getOrDefault(shard, Bytes.EMPTY);
+                if (data.size() == count) {
+                    chunks[shard] = data.toReadOnlyArray();
+                } else {
+                    chunks[shard] = new byte[count];
+                    data.copyTo(chunks[shard], 0);
+                }
+            }
+            for (int shard : read.wanted) {
+                if (chunks[shard] == null) {
+                    chunks[shard] = new byte[count];
+                }
+            }
+            layout.decode(chunks, read.wanted, sources, count);
+            for (int shard : read.wanted) {
+                if (!sources.contains(shard)) {
+                    arrived.put(shard, Bytes.wrap(chunks[shard]));
+                }
+            }
+        }
+    }
+
+    /** Handles another OSD's reply to a sub-read. */
+    public void answered(OsdEcSubOpReadReply reply) {
+        SubRead request = requests.remove(reply.tid());
+        if (request != null) {
+            hedging.trust(request.member.osd());
+            if (request.member.equals(reply.from())) {
+                request.answered.accept(reply);
+            }
+        }
+    }
+
+    /** Replies to a primary's read of this OSD's shard. */
+    public void serve(OsdEcSubOpRead request) {
+        int startedIn = interval;
+        if (request.attributes()) {
+            own.readAttributes(
+                    request.object(),
+                    found -> reply(request, startedIn, found.isEmpty() ? -Errno.EIO : 0, Bytes.EMPTY, found));
+        } else {
+            ObjectStore.Extent range = new ObjectStore.Extent(request.offset(), request.length());
+            LocalShardReader.ReadCallback done =
+                    (result, data) -> reply(request, startedIn, result, data, Collections.emptySortedMap());
+            own.read(request.object(), request.expected(), range, request.subChunks(), true, done);
+        }
+    }
+
+    private void reply(
+            OsdEcSubOpRead request, int startedIn, int result, Bytes data, SortedMap<Bytes, Bytes> attributes) {
+        if (startedIn != interval) {
+            return;
+        }
+        OsdEcSubOpReadReply reply = new OsdEcSubOpReadReply(
+                pg.id().at(request.from().shard()),
+                pg.epoch(),
+                request.minEpoch(),
+                pg.self(),
+                request.tid(),
+                request.object(),
+                request.offset(),
+                result,
+                data,
+                attributes);
+        pg.send(request.from(), reply);
+    }
+}

@@ -1,0 +1,40 @@
+package io.spirula.osd.client;
+
+import io.spirula.common.auth.caps.OsdCaps;
+import io.spirula.common.env.LogRateLimiter;
+import io.spirula.common.message.op.OsdOpReply;
+import io.spirula.common.monclient.AuditLog;
+import io.spirula.common.msgr.Connection;
+import io.spirula.osd.hook.ObjectHookRegistry;
+import io.spirula.osd.op.OpLimits;
+import io.spirula.osd.pgcore.OsdServices;
+
+/** The services of an OSD that clients' operations use. */
+public interface ClientOpServices extends OsdServices {
+    OpLimits limits();
+
+    AuditLog audit();
+
+    /** Returns the rate limiter for log lines that client requests cause. */
+    LogRateLimiter logLimit();
+
+    /** Sends a client the OSD maps that it does not have yet. */
+    void shareMap(Connection client);
+
+    /** Returns a client's capabilities on this OSD. */
+    OsdCaps capsOf(Connection client);
+
+    /** Returns the hooks that are installed on this OSD. */
+    ObjectHookRegistry hooks();
+
+    BackoffPolicy backoffPolicy();
+
+    /** Returns an id for a new backoff. */
+    long nextBackoffId();
+
+    /** Closes a client's connection, so that the client sends its unanswered requests again. */
+    void disconnect(Connection client);
+
+    /** Updates the OSD's performance counters for a client request that has been answered. */
+    void answered(ClientOp op, OsdOpReply reply);
+}

@@ -1,0 +1,187 @@
+package io.spirula.osd.client;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.event.EventObjectNames;
+import io.spirula.common.maps.pool.SnapContext;
+import io.spirula.common.types.EVersion;
+import io.spirula.common.types.ObjectId;
+import io.spirula.osd.op.LogEntryWithChanges;
+import io.spirula.osd.op.ObjectContext;
+import io.spirula.osd.op.OpExecution;
+import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.store.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Trims a PG's event log: deletes its oldest objects while it holds more events than the pool retains. The key of the
+ * last trimmed event goes into the omap header of the next object, so that readers can detect the gap.
+ */
+final class EventLogTrimmer {
+    /** The xattr that holds the number of events in an object of the event log. */
+    static final Bytes COUNT = Bytes.of("_events");
+
+    private static final Logger LOG = LoggerFactory.getLogger(EventLogTrimmer.class);
+
+    /** The number of PG log versions that a client write consumes: one for the write, and one for its event. */
+    private static final int VERSIONS_PER_WRITE = 2;
+
+    private static final int PAGE = 1000;
+    private static final int OBJECTS_PER_STEP = 16;
+
+    private final PgContext pg;
+    private final PgClientOpQueue.PgComponents parts;
+    private @Nullable EventCount counted;
+
+    EventLogTrimmer(PgContext pg, PgClientOpQueue.PgComponents parts) {
+        this.pg = pg;
+        this.parts = parts;
+    }
+
+    /**
+     * The partial result of counting the events in the PG's event log.
+     *
+     * @param events the number of events in the event objects after {@code oldest}, up to and including {@code last}
+     */
+    private record EventCount(ObjectId oldest, ObjectId last, long events) {}
+
+    /** The event log object to delete, its successor, and the key of the last event that is deleted. */
+    private record TrimCandidate(ObjectId first, ObjectId second, Bytes lastKey) {}
+
+    /**
+     * One step of trimming the event log: the object to delete (null if the step only counted events), and the event
+     * count afterwards.
+     */
+    private record TrimStep(@Nullable TrimCandidate removal, EventCount count) {}
+
+    /**
+     * Discards the cached event count, because counted objects may have been deleted. The next trim counts from the
+     * start.
+     */
+    void forgetCount() {
+        counted = null;
+    }
+
+    /**
+     * Deletes the oldest objects of the event log until it is within the pool's retention. An object that is in use
+     * remains until the next call.
+     *
+     * @param newest one of the PG's event objects; the older ones get no more events
+     */
+    void trim(ObjectId newest) {
+        pg.store().lookUp(() -> find(newest), found -> found.ifPresent(step -> take(step, newest)));
+    }
+
+    private void take(TrimStep step, ObjectId newest) {
+        if (pg.isActive() && (step.removal == null || remove(step.removal))) {
+            counted = step.count;
+            pg.soon(() -> trim(newest));
+        }
+    }
+
+    private Optional<TrimStep> find(ObjectId newest) {
+        try {
+            return nextStep(newest);
+        } catch (StoreException | MalformedInput e) {
+            LOG.warn("{}: old events can't be removed: {}", pg, e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns the next trim step: deleting the oldest object of the event log if the others hold enough events, or else
+     * counting further. Returns empty if there is nothing to do.
+     */
+    private Optional<TrimStep> nextStep(ObjectId newest) {
+        List<ObjectId> objects = pg.store().list(pg.collection(), EventObjectNames.begin(newest), newest, 2);
+        long kept = pg.hooks().events();
+        if (kept == 0 || objects.size() < 2 || mostEventsSince(objects.get(1)) < kept) {
+            return Optional.empty();
+        }
+        ObjectId first = objects.get(0);
+        ObjectId second = objects.get(1);
+        EventCount count = counted != null && counted.oldest.equals(first) ? counted : new EventCount(first, first, 0);
+        if (count.events < kept) {
+            EventCount further = countOn(count, newest);
+            return further.equals(count) ? Optional.empty() : Optional.of(new TrimStep(null, further));
+        }
+        EventCount rest = new EventCount(second, count.last, count.events - eventsIn(second));
+        return Optional.of(new TrimStep(new TrimCandidate(first, second, lastKey(first)), rest));
+    }
+
+    /**
+     * Returns an upper bound for the number of events since the object's first one, computed from PG log versions
+     * without I/O. Failed writes and watches also consume versions, so the true number may be lower.
+     */
+    private long mostEventsSince(ObjectId object) {
+        return (pg.lastUpdate().version() - EventObjectNames.first(object).version()) / VERSIONS_PER_WRITE;
+    }
+
+    private EventCount countOn(EventCount from, ObjectId newest) {
+        if (from.last.compareTo(newest) >= 0) {
+            return from; // a later trim has counted further
+        }
+        EventCount count = from;
+        for (ObjectId object : pg.store().list(pg.collection(), from.last, newest, OBJECTS_PER_STEP)) {
+            if (!object.equals(from.last)) {
+                count = new EventCount(from.oldest, object, count.events + eventsIn(object));
+            }
+        }
+        return count;
+    }
+
+    private int eventsIn(ObjectId object) {
+        Bytes count = pg.store().attribute(pg.collection(), object, COUNT);
+        return count == null ? 0 : new Decoder(count).i32();
+    }
+
+    private Bytes lastKey(ObjectId object) {
+        Bytes last = Bytes.EMPTY;
+        SortedMap<Bytes, Bytes> page = pg.store().omap(pg.collection(), object, null, PAGE);
+        while (!page.isEmpty()) {
+            last = page.lastKey();
+            page = pg.store().omap(pg.collection(), object, last, PAGE);
+        }
+        return last;
+    }
+
+    private boolean remove(TrimCandidate oldest) {
+        if (!isFree(oldest.first) || !isFree(oldest.second)) {
+            return false;
+        }
+        ObjectContext first = pg.contexts().load(oldest.first);
+        ObjectContext second = pg.contexts().load(oldest.second);
+        if (!first.isWritable() || !second.isWritable() || !first.exists() || !second.exists()) {
+            return false;
+        }
+        first.acquire(false, true, () -> {});
+        second.acquire(false, true, () -> {});
+        OpExecution removal = parts.writes().begin(first);
+        removal.remove();
+        OpExecution note = parts.writes().begin(second);
+        note.setOmapHeader(oldest.lastKey);
+        EVersion version = pg.nextVersion();
+        List<LogEntryWithChanges> steps =
+                new ArrayList<>(removal.seal(version, pg.lastUserVersion(), SnapContext.EMPTY));
+        steps.addAll(note.seal(
+                new EVersion(version.epoch(), version.version() + 1), pg.lastUserVersion(), SnapContext.EMPTY));
+        pg.statistics().count(first.id(), removal.stats());
+        pg.statistics().count(second.id(), note.stats());
+        parts.writes().write(steps, () -> {
+            first.release();
+            second.release();
+        });
+        return true;
+    }
+
+    private boolean isFree(ObjectId object) {
+        return !pg.members().isDegraded(object) && !parts.scrubs().holds(object) && pg.isChangeable(object);
+    }
+}

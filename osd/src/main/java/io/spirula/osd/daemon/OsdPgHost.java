@@ -1,0 +1,360 @@
+package io.spirula.osd.daemon;
+
+import io.spirula.common.auth.caps.OsdCaps;
+import io.spirula.common.config.Config;
+import io.spirula.common.config.LiveSettings;
+import io.spirula.common.env.LogRateLimiter;
+import io.spirula.common.env.Reactor;
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.pool.PgPool;
+import io.spirula.common.maps.pool.PoolFlag;
+import io.spirula.common.message.Message;
+import io.spirula.common.message.mon.OsdMapMessage;
+import io.spirula.common.message.op.OsdOpReply;
+import io.spirula.common.message.osd.OsdPgCreated;
+import io.spirula.common.monclient.AuditLog;
+import io.spirula.common.monclient.ClusterLog;
+import io.spirula.common.msgr.Connection;
+import io.spirula.common.optracker.OpHistory;
+import io.spirula.common.types.EntityType;
+import io.spirula.osd.client.BackoffPolicy;
+import io.spirula.osd.client.ClientOp;
+import io.spirula.osd.cls.ObjectClassRegistry;
+import io.spirula.osd.hook.ObjectHookRegistry;
+import io.spirula.osd.op.CopySourceReader;
+import io.spirula.osd.op.OpLimits;
+import io.spirula.osd.peering.PeeringEffects;
+import io.spirula.osd.pg.CopyFromReader;
+import io.spirula.osd.pg.PgHost;
+import io.spirula.osd.pg.PgMergeReadiness;
+import io.spirula.osd.pg.PgRegistry;
+import io.spirula.osd.pg.PlacementGroup;
+import io.spirula.osd.pgcore.FreeSpaceLedger;
+import io.spirula.osd.pgcore.OsdFullState;
+import io.spirula.osd.pglog.PgLog;
+import io.spirula.osd.pglog.PgLogBudget;
+import io.spirula.osd.queue.HedgedReadPolicy;
+import io.spirula.osd.queue.MeteredStore;
+import io.spirula.osd.queue.OpQueue;
+import io.spirula.osd.queue.OpQueueSettings;
+import io.spirula.osd.queue.StoreInFlightBytes;
+import io.spirula.osd.recovery.RecoveryResources;
+import io.spirula.osd.scrub.OsdScrubResources;
+import io.spirula.osd.snaptrim.SnapTrimReserver;
+import io.spirula.osd.store.ObjectStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** The placement groups of an OSD, with the services that they use and the parts that report on them. */
+final class OsdPgHost implements PgHost {
+    final PgRegistry pgs = new PgRegistry(this);
+    final MeteredStore store;
+    final PgMonitorRequests requests;
+    final CopyFromReader reads;
+    final MgrStatsReporter reports;
+    final OsdMetrics metrics;
+    final OpHistory history;
+    final StoreCapacity capacity;
+
+    private final OsdCore core;
+    private final OsdBootSequence boot;
+    private final OpQueue queue;
+    private final PgMergeReadiness merges;
+    private final ObjectHookRegistry hooks;
+    private final LiveSettings<BackoffPolicy> backoffPolicy;
+    private final LiveSettings<PgLogBudget> logBudget;
+    private final LiveSettings<OpLimits> opLimits;
+    private final ObjectClassRegistry classes;
+    private final RecoveryResources recovery;
+    private final OsdScrubResources scrubs;
+    private final SnapTrimReserver snapTrims;
+    private final HedgedReadPolicy hedging;
+    private final AuditLog audit;
+    private final LogRateLimiter logLimit;
+    private long notifyIds;
+    private long backoffIds;
+
+    OsdPgHost(
+            OsdCore core,
+            OsdBootSequence boot,
+            HeartbeatService heartbeats,
+            ObjectClassRegistry installed,
+            ObjectHookRegistry hooks) {
+        this.core = core;
+        this.boot = boot;
+        this.hooks = hooks;
+        Config config = core.settings.config();
+        StoreInFlightBytes load = new StoreInFlightBytes();
+        store = new MeteredStore(core.store, load, core.reactor.clock()::nanoTime);
+        LiveSettings<PoolCompression> compression = LiveSettings.of(config, PoolCompression::of);
+        store.compress(pool -> compression.get().in(core.map().pool(pool)));
+        store.watchQuotas(id -> {
+            PgPool pool = core.map().pool(id);
+            return pool != null && pool.has(PoolFlag.FULL_QUOTA) && pool.quotaMaxBytes() > 0;
+        });
+        queue = new OpQueue(core.reactor, load, LiveSettings.of(config, OpQueueSettings::of));
+        backoffPolicy = LiveSettings.of(config, BackoffPolicy::of);
+        logBudget = LiveSettings.of(config, PgLogBudget::of);
+        opLimits = LiveSettings.of(config, now -> OpLimits.of(now, core.requestBytesMax));
+        audit = new AuditLog(core.reactor.clock(), core.clusterLog);
+        logLimit = new LogRateLimiter(core.reactor.clock());
+        classes = installed.withLoadList(LiveSettings.of(config, ObjectClassRegistry::loadList));
+        recovery = new RecoveryResources(config, core.reactor, core.settings.isRotating());
+        scrubs = new OsdScrubResources(config);
+        snapTrims = new SnapTrimReserver(config, core.reactor);
+        hedging = new HedgedReadPolicy(core.reactor);
+        requests = new PgMonitorRequests(core);
+        reads = new CopyFromReader(this, pgs);
+        capacity = new StoreCapacity(core, boot);
+        merges = new PgMergeReadiness(pgs, core.monitors::send);
+        reports = new MgrStatsReporter(core, pgs, store.commits(), heartbeats);
+        metrics = new OsdMetrics(pgs, core.store, () -> heartbeats.watched().size(), recovery.throttle());
+        history = new OpHistory(config, OpHistory.Options.OSD, core.reactor.clock());
+    }
+
+    /**
+     * Resends the pending up_thru, pg_temp and ready-to-merge requests, because the monitors may not have received
+     * them.
+     */
+    void resendMonitorRequests() {
+        if (boot.isActive()) {
+            requests.ask();
+            merges.resendAll();
+        }
+    }
+
+    @Override
+    public HedgedReadPolicy hedging() {
+        return hedging;
+    }
+
+    @Override
+    public int whoami() {
+        return core.whoami;
+    }
+
+    @Override
+    public Reactor reactor() {
+        return core.reactor;
+    }
+
+    @Override
+    public Config config() {
+        return core.settings.config();
+    }
+
+    @Override
+    public ClusterLog clusterLog() {
+        return core.clusterLog;
+    }
+
+    @Override
+    public AuditLog audit() {
+        return audit;
+    }
+
+    @Override
+    public LogRateLimiter logLimit() {
+        return logLimit;
+    }
+
+    @Override
+    public ObjectStore store() {
+        return store;
+    }
+
+    @Override
+    public OpQueue queue() {
+        return queue;
+    }
+
+    @Override
+    public Duration readLease(long pool) {
+        PgPool there = map().pool(pool);
+        Object set = there == null ? null : there.options().value("read_lease_interval");
+        OsdRuntimeSettings tuning = core.tuning.get();
+        return set instanceof Double seconds && seconds > 0
+                ? Duration.ofNanos((long) (seconds * 1e9))
+                : Duration.ofNanos((long) (tuning.heartbeat().grace().toNanos() * tuning.readLeaseRatio()));
+    }
+
+    @Override
+    public OsdMap map() {
+        return core.map();
+    }
+
+    @Override
+    public @Nullable OsdMap map(int epoch) {
+        return core.maps.map(epoch);
+    }
+
+    @Override
+    public BackoffPolicy backoffPolicy() {
+        return backoffPolicy.get();
+    }
+
+    @Override
+    public long nextBackoffId() {
+        return ++backoffIds;
+    }
+
+    @Override
+    public SnapTrimReserver snapTrims() {
+        return snapTrims;
+    }
+
+    @Override
+    public OsdScrubResources scrubs() {
+        return scrubs;
+    }
+
+    @Override
+    public OsdFullState fullness() {
+        return capacity.fullness();
+    }
+
+    @Override
+    public FreeSpaceLedger space() {
+        return capacity.ledger;
+    }
+
+    @Override
+    public void disconnect(Connection client) {
+        if (!client.isClosed()) {
+            client.close();
+            core.reactor.execute(() -> pgs.closed(client));
+        }
+    }
+
+    @Override
+    public OpLimits limits() {
+        return opLimits.get();
+    }
+
+    @Override
+    public Supplier<PgLog.Limits> logLimits() {
+        return () -> logBudget.get().limitsPerPg(pgs.byId().size());
+    }
+
+    @Override
+    public Duration removalPause() {
+        return core.tuning.get().removalPause();
+    }
+
+    @Override
+    public ObjectClassRegistry classes() {
+        return classes;
+    }
+
+    @Override
+    public ObjectHookRegistry hooks() {
+        return hooks;
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return core.random;
+    }
+
+    @Override
+    public CopySourceReader otherObjects() {
+        return reads;
+    }
+
+    @Override
+    public RecoveryResources recovery() {
+        return recovery;
+    }
+
+    @Override
+    public void sendToOsd(int peer, Message message) {
+        if (peer == whoami()) {
+            // An OSD may have several shards of an erasure-coded PG while data moves.
+            core.reactor.execute(() -> pgs.dispatch(peer, message));
+        } else {
+            capacity.measure(); // A reply must not overtake the announcement of the space that its write has taken.
+            core.peers.send(peer, message);
+        }
+    }
+
+    @Override
+    public void shareMap(Connection client) {
+        if (!client.isClosed()) {
+            shareMap(client, 0);
+        }
+    }
+
+    /** Sends a client the maps that it lacks. */
+    void shareMap(Connection client, int knownEpoch) {
+        ClientSession session = ClientSession.of(client);
+        session.knownEpoch = Math.max(session.knownEpoch, knownEpoch);
+        if (session.knownEpoch < map().epoch()) {
+            OsdMapMessage news = core.maps.since(session.knownEpoch);
+            session.knownEpoch = map().epoch();
+            if (news != null) {
+                client.send(news);
+            }
+        }
+    }
+
+    @Override
+    public OsdCaps capsOf(Connection client) {
+        // A session that this OSD has opened itself has no ticket of the peer.
+        return client.authenticated() == null && client.peerType() == EntityType.OSD
+                ? OsdCaps.ALL
+                : ClientSession.of(client).caps();
+    }
+
+    @Override
+    public void answered(ClientOp op, OsdOpReply reply) {
+        long nanos = clock().nanoTime() - op.sinceNanos();
+        metrics.answered(op, reply, nanos);
+        recovery().throttle().clientAnswered(nanos);
+        history.finished(new TrackedClientOp(op), nanos);
+        reports.images().answered(op, reply, nanos);
+    }
+
+    @Override
+    public void replicated(long bytes, long nanos) {
+        metrics.replicated(bytes, nanos);
+        recovery().throttle().clientAnswered(nanos);
+    }
+
+    @Override
+    public void stateChanged(PlacementGroup pg) {
+        merges.pgChanged(pg);
+        reports.changed();
+    }
+
+    @Override
+    public void ask(PlacementGroup pg, PeeringEffects.MonitorRequest request) {
+        switch (request) {
+            case PeeringEffects.MonitorRequest.UpThru(int epoch) -> {
+                if (requests.upThru(epoch)) {
+                    resendMonitorRequests();
+                }
+            }
+            case PeeringEffects.MonitorRequest.PgTemp(List<Integer> acting) -> {
+                requests.acting(pg, acting);
+                if (boot.isActive()) {
+                    requests.askActing(pg, acting);
+                }
+            }
+            case PeeringEffects.MonitorRequest.PgCreated() ->
+                core.monitors.send(new OsdPgCreated(map().epoch(), pg.id().pg()));
+        }
+    }
+
+    @Override
+    public void actingSettled(PlacementGroup pg) {
+        requests.settled(pg);
+    }
+
+    @Override
+    public long nextNotifyId() {
+        return (long) map().epoch() << 32 | ++notifyIds & 0xffffffffL;
+    }
+}

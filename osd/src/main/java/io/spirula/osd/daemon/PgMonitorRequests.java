@@ -1,0 +1,73 @@
+package io.spirula.osd.daemon;
+
+import io.spirula.common.message.Message;
+import io.spirula.common.message.osd.OsdAlive;
+import io.spirula.common.message.osd.OsdPgTemp;
+import io.spirula.osd.pg.PlacementGroup;
+import io.spirula.osd.store.Transaction;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The placement groups' requests to the monitors: to raise up_thru, and for temporary acting sets. They are repeated
+ * until a map shows the result, because a monitor that is gone may not have received them. Source: OSDService's
+ * queue_want_up_thru and queue_want_pg_temp.
+ */
+final class PgMonitorRequests {
+    private final OsdCore core;
+    private final Map<PlacementGroup, List<Integer>> wantedActing = new LinkedHashMap<>();
+    private int wantedUpThru;
+    private int askedUpThru;
+
+    PgMonitorRequests(OsdCore core) {
+        this.core = core;
+    }
+
+    /**
+     * Records that a PG needs this OSD's up_thru raised to {@code epoch}. Returns whether a request has to be sent now.
+     */
+    boolean upThru(int epoch) {
+        wantedUpThru = Math.max(wantedUpThru, epoch);
+        return askedUpThru < wantedUpThru;
+    }
+
+    void acting(PlacementGroup pg, List<Integer> acting) {
+        wantedActing.put(pg, acting);
+    }
+
+    /** Drops a PG's pending pg_temp request, because a new interval has begun. */
+    void settled(PlacementGroup pg) {
+        wantedActing.remove(pg);
+    }
+
+    void mapChanged() {
+        if (wantedUpThru > 0 && core.map().osd(core.whoami).info().upThru() >= wantedUpThru) {
+            wantedUpThru = 0;
+        }
+    }
+
+    /** Sends the monitors all up_thru and pg_temp requests that no OSD map has granted yet. */
+    void ask() {
+        if (wantedUpThru > 0) {
+            askedUpThru = wantedUpThru;
+            sendOnceMapsAreKept(new OsdAlive(core.map().epoch(), wantedUpThru));
+        }
+        wantedActing.forEach(this::askActing);
+    }
+
+    void askActing(PlacementGroup pg, List<Integer> acting) {
+        int epoch = core.map().epoch();
+        sendOnceMapsAreKept(
+                new OsdPgTemp(epoch, epoch, new TreeMap<>(Map.of(pg.id().pg(), acting)), false));
+    }
+
+    /**
+     * Sends a message that raises this OSD's up_thru, once the maps up to that epoch are committed locally. So a store
+     * whose newest map is older than its up_thru must have been restored from a backup.
+     */
+    private void sendOnceMapsAreKept(Message message) {
+        core.store.submit(new Transaction(), () -> core.monitors.send(message));
+    }
+}

@@ -1,0 +1,118 @@
+package io.spirula.osd.heartbeat;
+
+import io.spirula.common.maps.OsdMapEntry;
+import io.spirula.common.pg.stats.OsdStat;
+import io.spirula.common.types.EntityAddrs;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The outstanding heartbeats, last replies and round-trip times of one heartbeat peer. Ceph: HeartbeatInfo. */
+final class HeartbeatPeer {
+    /**
+     * The limit of remembered unanswered heartbeats. The oldest one decides about a failure, and any newer one may be
+     * answered.
+     */
+    private static final int MOST_OUTSTANDING = 100;
+
+    private static final long MINUTE_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private record OutstandingPing(long deadlineNanos, boolean back, boolean front) {}
+
+    private final EntityAddrs client;
+    private final EntityAddrs back;
+    private final EntityAddrs front;
+    private final TreeMap<Long, OutstandingPing> outstanding = new TreeMap<>();
+    private final RoundTripStats backTrips = new RoundTripStats();
+    private final RoundTripStats frontTrips = new RoundTripStats();
+    private @Nullable Long firstSent;
+    private @Nullable Long lastBack;
+    private @Nullable Long lastFront;
+    private long minuteSince;
+    private OsdStat.@Nullable PingTimes times;
+
+    HeartbeatPeer(OsdMapEntry row) {
+        client = row.client();
+        back = row.heartbeatBack();
+        front = row.heartbeatFront();
+    }
+
+    EntityAddrs client() {
+        return client;
+    }
+
+    boolean isAt(OsdMapEntry row) {
+        return back.equals(row.heartbeatBack()) && front.equals(row.heartbeatFront());
+    }
+
+    void sent(long nowNanos, Duration grace) {
+        if (firstSent == null) {
+            firstSent = nowNanos;
+            minuteSince = nowNanos;
+        }
+        if (outstanding.size() >= MOST_OUTSTANDING) {
+            Long second = outstanding.higherKey(outstanding.firstKey());
+            if (second != null) {
+                outstanding.remove(second);
+            }
+        }
+        outstanding.put(nowNanos, new OutstandingPing(nowNanos + grace.toNanos(), false, front.isEmpty()));
+    }
+
+    /** Records a heartbeat reply. Replies to heartbeats older than one answered on both networks are ignored. */
+    void answered(HeartbeatNetwork side, long sentNanos, long nowNanos, Instant wall) {
+        OutstandingPing ping = outstanding.get(sentNanos);
+        if (ping == null || (side == HeartbeatNetwork.BACK ? ping.back : ping.front)) {
+            return;
+        }
+        int micros = (int) Math.min((nowNanos - sentNanos) / 1000, Integer.MAX_VALUE);
+        boolean isBack = side == HeartbeatNetwork.BACK;
+        (isBack ? backTrips : frontTrips).add(micros);
+        if (isBack) {
+            lastBack = nowNanos;
+        }
+        if (!isBack || front.isEmpty()) {
+            lastFront = nowNanos;
+        }
+        boolean answeredBack = ping.back || isBack;
+        boolean answeredFront = ping.front || !isBack;
+        if (answeredBack && answeredFront) {
+            outstanding.headMap(sentNanos, true).clear();
+            closeMinute(nowNanos, wall);
+        } else {
+            outstanding.put(sentNanos, new OutstandingPing(ping.deadlineNanos, answeredBack, answeredFront));
+        }
+    }
+
+    private void closeMinute(long nowNanos, Instant wall) {
+        if (nowNanos - minuteSince >= MINUTE_NANOS) {
+            minuteSince = nowNanos;
+            backTrips.close();
+            frontTrips.close();
+            times = new OsdStat.PingTimes((int) wall.getEpochSecond(), backTrips.summary(), frontTrips.summary());
+        }
+    }
+
+    /** Returns whether a heartbeat reply is overdue on either network. */
+    boolean isUnhealthy(long nowNanos) {
+        return !outstanding.isEmpty() && nowNanos - outstanding.firstEntry().getValue().deadlineNanos > 0;
+    }
+
+    /** Returns whether the peer has answered on both networks and no answer is overdue. */
+    boolean isHealthy(long nowNanos) {
+        return lastBack != null && lastFront != null && !isUnhealthy(nowNanos);
+    }
+
+    /** Returns the last time at which the peer is known to have answered on both networks. */
+    long silentSince(long nowNanos) {
+        if (lastBack == null || lastFront == null) {
+            return firstSent == null ? nowNanos : firstSent;
+        }
+        return Math.min(lastBack, lastFront);
+    }
+
+    OsdStat.@Nullable PingTimes times() {
+        return times;
+    }
+}

@@ -1,0 +1,122 @@
+package io.spirula.osd.heartbeat;
+
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.maps.OsdMapEntry;
+import io.spirula.common.pg.stats.OsdStat;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Tracks an OSD's heartbeat peers, their replies, and the failure reports sent to the monitors. Times are the monotonic
+ * clock's nanoseconds.
+ */
+public final class HeartbeatTracker {
+    private final Supplier<HeartbeatSettings> settings;
+    private final TreeMap<Integer, HeartbeatPeer> peers = new TreeMap<>();
+    /** The failure reports that were sent to the monitors and not withdrawn, by OSD id. */
+    private final TreeMap<Integer, PeerFailureReport.Failed> reported = new TreeMap<>();
+
+    public HeartbeatTracker(Supplier<HeartbeatSettings> settings) {
+        this.settings = settings;
+    }
+
+    /** Sets the heartbeat peers. Peers that are down are left out; the state of unchanged ones is kept. */
+    public void watch(SortedSet<Integer> wanted, OsdMap map) {
+        peers.keySet().removeIf(osd -> !wanted.contains(osd) || !map.isUp(osd));
+        for (int osd : wanted) {
+            OsdMapEntry row = map.osd(osd);
+            HeartbeatPeer known = peers.get(osd);
+            if (row.isUp() && (known == null || !known.isAt(row))) {
+                peers.put(osd, new HeartbeatPeer(row));
+                reported.remove(osd);
+            }
+        }
+        // A peer that is up but no longer watched keeps its report until the next check withdraws it.
+        reported.keySet().removeIf(map::isDown);
+    }
+
+    /** Forgets all heartbeat replies, because this OSD itself may have been disconnected. */
+    public void forgetAnswers(OsdMap map) {
+        peers.replaceAll((osd, peer) -> new HeartbeatPeer(map.osd(osd)));
+    }
+
+    public NavigableSet<Integer> watched() {
+        return peers.navigableKeySet();
+    }
+
+    /** Notes that a heartbeat is sent to every peer now. */
+    public void sent(long nowNanos) {
+        peers.values().forEach(peer -> peer.sent(nowNanos, settings.get().grace()));
+    }
+
+    /**
+     * Records a peer's heartbeat reply on one network.
+     *
+     * @param sentNanos the time at which the answered heartbeat was sent
+     */
+    public void answered(int osd, HeartbeatNetwork side, long sentNanos, long nowNanos, Instant wall) {
+        HeartbeatPeer peer = peers.get(osd);
+        if (peer != null) {
+            peer.answered(side, sentNanos, nowNanos, wall);
+        }
+    }
+
+    /** Checks the heartbeat deadlines, and returns the new failure reports and withdrawals for the monitors. */
+    public List<PeerFailureReport> check(long nowNanos) {
+        List<PeerFailureReport> notices = new ArrayList<>();
+        peers.forEach((osd, peer) -> {
+            PeerFailureReport.Failed said = reported.get(osd);
+            if (peer.isUnhealthy(nowNanos)) {
+                if (said == null) {
+                    PeerFailureReport.Failed failed =
+                            new PeerFailureReport.Failed(osd, peer.client(), peer.silentSince(nowNanos));
+                    reported.put(osd, failed);
+                    notices.add(failed);
+                }
+            } else if (said != null && peer.isHealthy(nowNanos)) {
+                reported.remove(osd);
+                notices.add(new PeerFailureReport.StillAlive(osd, said.addrs(), said.sinceNanos()));
+            }
+        });
+        for (PeerFailureReport.Failed said : List.copyOf(reported.values())) {
+            if (!peers.containsKey(said.osd())) {
+                reported.remove(said.osd());
+                notices.add(new PeerFailureReport.StillAlive(said.osd(), said.addrs(), said.sinceNanos()));
+            }
+        }
+        return notices;
+    }
+
+    /** Returns all failure reports that were not withdrawn, for resending in a new monitor session. */
+    public List<PeerFailureReport> standing() {
+        return List.copyOf(reported.values());
+    }
+
+    /**
+     * Returns whether at least osd_heartbeat_min_healthy_ratio of the peers answer heartbeats, so that this OSD is not
+     * the disconnected one.
+     */
+    public boolean mostAreHealthy(long nowNanos) {
+        long healthy =
+                peers.values().stream().filter(p -> p.isHealthy(nowNanos)).count();
+        return (float) healthy >= (float) (peers.size() * settings.get().minHealthyRatio());
+    }
+
+    /** Returns the heartbeat round-trip times by OSD id, for peers that have been pinged for at least a minute. */
+    public Map<Integer, OsdStat.PingTimes> pingTimes() {
+        Map<Integer, OsdStat.PingTimes> times = new TreeMap<>();
+        peers.forEach((osd, peer) -> {
+            OsdStat.PingTimes known = peer.times();
+            if (known != null) {
+                times.put(osd, known);
+            }
+        });
+        return times;
+    }
+}

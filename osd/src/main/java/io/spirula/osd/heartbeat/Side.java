@@ -1,7 +1,0 @@
-package io.spirula.osd.heartbeat;
-
-/** The networks on which heartbeats are sent: the cluster network and the public one. */
-public enum Side {
-    BACK,
-    FRONT
-}

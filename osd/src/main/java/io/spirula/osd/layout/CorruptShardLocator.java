@@ -1,0 +1,97 @@
+package io.spirula.osd.layout;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Crc32c;
+import io.spirula.common.pg.ObjectInfo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Locates the corrupt shards of an object whose coding shards do not match its data, although all checksums are
+ * correct. Tests each hypothesis that one shard is corrupt or two were swapped, and rejects it if the corrected shards
+ * are inconsistent or lack the object's data digest. With a single coding shard, only the digest can reject a
+ * hypothesis.
+ */
+public final class CorruptShardLocator {
+    /** A hypothesis that explains inconsistent shards: one shard is corrupt, or two were swapped. */
+    private static final class Hypothesis {
+        final SortedSet<Integer> shards;
+        /** The CRC32C of the object's data, corrected according to this hypothesis. */
+        int digest = -1;
+
+        Hypothesis(Set<Integer> shards) {
+            this.shards = new TreeSet<>(shards);
+        }
+    }
+
+    private final StripeLayout layout;
+    private final ObjectInfo info;
+    private final List<Hypothesis> hypotheses = new ArrayList<>();
+    private long at;
+
+    public CorruptShardLocator(StripeLayout layout, ObjectInfo info) {
+        this.layout = layout;
+        this.info = info;
+        for (int one = 0; one < layout.shards(); one++) {
+            hypotheses.add(new Hypothesis(Set.of(one)));
+            for (int other = 0; other < one; other++) {
+                if (layout.shardSize(one, info.size()) == layout.shardSize(other, info.size())) {
+                    hypotheses.add(new Hypothesis(Set.of(one, other)));
+                }
+            }
+        }
+    }
+
+    /** Returns the size of the longest shard. */
+    public long length() {
+        return layout.pieces(layout.shardSize(layout.code().position(0), info.size()));
+    }
+
+    /**
+     * Tests the remaining hypotheses against the next {@code length} bytes of all shards. Each part but the last has
+     * the length that {@link StripeLayout#stride} returns.
+     */
+    public void add(Map<Integer, Bytes> shards, int length) {
+        byte[][] chunks = new byte[layout.shards()][length];
+        shards.forEach((shard, data) -> data.copyTo(chunks[shard], 0));
+        hypotheses.removeIf(hypothesis -> !explains(hypothesis, chunks, length));
+        at += length;
+    }
+
+    private boolean explains(Hypothesis hypothesis, byte[][] found, int length) {
+        byte[][] chunks = found.clone();
+        int one = hypothesis.shards.first();
+        int other = hypothesis.shards.last();
+        if (one == other) {
+            Set<Integer> others = layout.allShards();
+            others.remove(one);
+            chunks[one] = new byte[length];
+            layout.decode(chunks, Set.of(one), others, length);
+        } else {
+            chunks[one] = found[other];
+            chunks[other] = found[one];
+        }
+        if (!layout.isEncoded(chunks, length)) {
+            return false;
+        }
+        long start = at / layout.unit() * layout.width();
+        long end = Math.min(info.size(), (at + length + layout.unit() - 1) / layout.unit() * layout.width());
+        layout.visit(start, (int) (end - start), (index, offset, from, size) -> {
+            byte[] chunk = chunks[layout.code().position(index)];
+            hypothesis.digest = Crc32c.of(hypothesis.digest, chunk, (int) (offset - at), size);
+        });
+        return true;
+    }
+
+    /** Returns the positions of the corrupt shards, or an empty set if they cannot be determined. */
+    public SortedSet<Integer> found() {
+        if (info.hasFlag(ObjectInfo.FLAG_DATA_DIGEST)) {
+            hypotheses.removeIf(hypothesis -> hypothesis.digest != info.dataDigest());
+        }
+        return hypotheses.size() == 1 ? hypotheses.getFirst().shards : new TreeSet<>();
+    }
+}

@@ -1,0 +1,124 @@
+package io.spirula.osd.peering;
+
+import io.spirula.common.pg.PgInfo;
+import io.spirula.common.pg.PgLogEntry;
+import io.spirula.common.pg.PgLogSlice;
+import io.spirula.common.pg.PgShard;
+import io.spirula.common.types.EVersion;
+import io.spirula.osd.layout.Redundancy;
+import io.spirula.osd.pglog.EcPartialWrites;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The newest write that an erasure-coded PG keeps when it peers. Later writes are rolled back. A shard counts as having
+ * the log entries after its head that {@linkplain EcPartialWrites skip it}.
+ *
+ * @param log the newest PG log, cut after that write
+ * @param info the PG info after that write
+ * @param revertedShards the shards that lack a write which they had committed, because their disk reverted to an
+ *     earlier state
+ */
+record EcCommonLogHead(PgLogSlice log, PgInfo info, SortedSet<PgShard> revertedShards) {
+    /**
+     * Computes the newest write to keep from the shards' PG infos and the newest PG log.
+     *
+     * @param candidates the infos of the complete shards of the last active interval
+     * @param newest the info of the candidate with the newest log
+     * @param log that candidate's log, starting at the oldest head among the shards that it covers
+     */
+    static EcCommonLogHead of(
+            SortedMap<PgShard, PgInfo> candidates, PgInfo newest, PgLogSlice log, Redundancy redundancy) {
+        EVersion settled = newest.logTail();
+        TreeSet<EVersion> versions = new TreeSet<>();
+        for (PgInfo info : candidates.values()) {
+            settled = info.settled().compareTo(settled) > 0 ? info.settled() : settled;
+            versions.add(info.lastUpdate()); // after a split, a head need not be the version of an entry
+        }
+        versions.add(settled);
+        log.entries().forEach(entry -> versions.add(entry.version()));
+
+        TreeMap<PgShard, EVersion> reached = new TreeMap<>();
+        TreeSet<PgShard> goneBack = new TreeSet<>();
+        for (Map.Entry<PgShard, PgInfo> e : candidates.entrySet()) {
+            EVersion head = e.getValue().lastUpdate();
+            EVersion lacked =
+                    EcPartialWrites.firstLacked(log.entries(), head, e.getKey().shard());
+            if (head.compareTo(newest.logTail()) < 0 || lacked.compareTo(settled) <= 0) {
+                goneBack.add(e.getKey());
+            } else {
+                reached.put(e.getKey(), Objects.requireNonNull(versions.lower(lacked)));
+            }
+        }
+        EVersion head = newestRestorable(reached, redundancy);
+        PgLogSlice kept = upTo(log, head);
+        // Writes that skip a shard change no object's size, so the statistics of a skipped member are right.
+        PgInfo closest = candidates.entrySet().stream()
+                .filter(e -> head.equals(reached.get(e.getKey())))
+                .map(Map.Entry::getValue)
+                .max(Comparator.comparing(PgInfo::lastUpdate))
+                .orElseThrow();
+        return new EcCommonLogHead(
+                kept, PgInfos.withUpdate(closest, head, head, lastUserVersion(closest, kept)), goneBack);
+    }
+
+    /**
+     * Returns the version of the newest write that all shards have, or that all but one have if it would survive the
+     * loss of one more shard. Later writes are rolled back, because they would leave their objects with less redundancy
+     * than before. Ceph also rolls back writes that a single shard lacks, and so loses acknowledged writes if one disk
+     * has reverted to an earlier state.
+     */
+    private static EVersion newestRestorable(SortedMap<PgShard, EVersion> reached, Redundancy redundancy) {
+        TreeSet<EVersion> versions = new TreeSet<>(reached.values());
+        for (EVersion version : versions.descendingSet()) {
+            List<PgShard> having = reached.entrySet().stream()
+                    .filter(e -> e.getValue().compareTo(version) >= 0)
+                    .map(Map.Entry::getKey)
+                    .toList();
+            if (having.size() == reached.size() - 1 && canLoseAny(having, redundancy)) {
+                return version;
+            }
+        }
+        return versions.getFirst();
+    }
+
+    private static boolean canLoseAny(List<PgShard> members, Redundancy redundancy) {
+        return members.stream()
+                .allMatch(lost -> redundancy.isRecoverable(
+                        members.stream().filter(member -> !member.equals(lost)).toList()));
+    }
+
+    /** Returns a log without the entries after a version. */
+    static PgLogSlice upTo(PgLogSlice log, EVersion head) {
+        List<PgLogEntry> kept = log.entries().stream()
+                .filter(entry -> entry.version().compareTo(head) <= 0)
+                .toList();
+        return new PgLogSlice(head, log.tail(), kept, head, log.rollbackInfoTrimmedTo(), log.dups());
+    }
+
+    /** Returns the last_user_version that a PG info has after the entries of {@code log} are appended. */
+    static long lastUserVersion(PgInfo info, PgLogSlice log) {
+        return log.entries().stream().mapToLong(PgLogEntry::userVersion).reduce(info.lastUserVersion(), Math::max);
+    }
+
+    /**
+     * Returns whether the shards that answered peering must know every acknowledged write. That holds if they suffice
+     * to reconstruct an object, because any such set includes a shard that the write did not skip. Shards whose disks
+     * were replaced or reverted do not count.
+     *
+     * @param started the last epoch in which the PG is known to have become active
+     */
+    boolean isCertain(SortedMap<PgShard, PgInfo> infos, int started, Redundancy redundancy) {
+        return redundancy.isRecoverable(infos.entrySet().stream()
+                .filter(e -> !e.getValue().isIncomplete() && e.getValue().lastEpochStarted() >= started)
+                .map(Map.Entry::getKey)
+                .filter(member -> !revertedShards.contains(member))
+                .toList());
+    }
+}

@@ -1,0 +1,270 @@
+package io.spirula.osd.peering;
+
+import io.spirula.common.pg.PgInfo;
+import io.spirula.common.pg.PgLogEntry;
+import io.spirula.common.pg.PgMissing;
+import io.spirula.common.pg.PgQuery;
+import io.spirula.common.pg.PgShard;
+import io.spirula.common.types.EVersion;
+import io.spirula.common.types.ObjectId;
+import io.spirula.osd.pglog.EcPartialWrites;
+import io.spirula.osd.pglog.MissingSet;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * A primary's search for objects that are missing here and on all peers with known infos. It requests the log and the
+ * missing set of every OSD that took part since the PG was last clean, and of every other OSD that turns out to have a
+ * copy. Ceph: might_have_unfound, MissingLoc, discover_all_missing.
+ */
+public final class UnfoundObjectSearch {
+    private final PgPeeringData core;
+    private final TreeSet<PgShard> candidates = new TreeSet<>();
+    private final TreeSet<PgShard> asked = new TreeSet<>();
+
+    UnfoundObjectSearch(PgPeeringData core) {
+        this.core = core;
+    }
+
+    void reset() {
+        candidates.clear();
+        asked.clear();
+    }
+
+    /** Begins the search when the PG becomes active and members miss objects. */
+    void begin() {
+        candidates.addAll(core.past.allParticipants());
+        candidates.addAll(core.peerInfo.keySet());
+        candidates.remove(core.self);
+        ask();
+    }
+
+    /** Adds an OSD that has reported a copy of the PG to those that might have unfound objects. */
+    void add(PgShard peer) {
+        candidates.add(peer);
+    }
+
+    /** Forgets the queries to OSDs that are down. They are queried again when they are up. */
+    void forgetDown() {
+        asked.removeIf(p -> !core.map.isUp(p.osd()));
+    }
+
+    /** Requests the log and missing set of every OSD that might have unfound objects, is up and was not queried yet. */
+    void ask() {
+        for (PgShard peer : candidates) {
+            PgInfo info = core.peerInfo.get(peer);
+            boolean empty = info != null && (info.isEmpty() || info.doesNotExist());
+            if (core.map.isUp(peer.osd()) && !empty && !core.peerMissing.containsKey(peer) && asked.add(peer)) {
+                core.query(peer, PgQuery.Kind.FULL_LOG, EVersion.ZERO);
+            }
+        }
+    }
+
+    /** Returns whether this peer has been queried for unfound objects. */
+    boolean isAsked(PgShard peer) {
+        return asked.contains(peer);
+    }
+
+    SortedSet<PgShard> candidates() {
+        return Collections.unmodifiableSortedSet(candidates);
+    }
+
+    /** Returns an OSD's status in the {@code might_have_unfound} list of {@code pg query}. */
+    String status(PgShard peer) {
+        return core.peerMissing.containsKey(peer)
+                ? "already probed"
+                : asked.contains(peer) ? "querying" : !core.map.isUp(peer.osd()) ? "osd is down" : "not queried";
+    }
+
+    /**
+     * Returns the unfound objects: those that are missing here and that no queried OSD has, neither in the needed
+     * version nor in the older one to which an operator has reverted them. In an erasure-coded PG, these are the
+     * objects of which too few shards are left.
+     */
+    public List<ObjectId> objects() {
+        return List.copyOf(unfound(Integer.MAX_VALUE));
+    }
+
+    boolean isAny() {
+        return !unfound(1).isEmpty();
+    }
+
+    /** Returns up to {@code most} unfound objects. */
+    private Set<ObjectId> unfound(int most) {
+        Set<ObjectId> unfound = new LinkedHashSet<>(0);
+        List<MissingSet> sets = core.map.redundancy().isReplicated() ? List.of(core.missing) : core.missingSets();
+        if (sets.stream().allMatch(MissingSet::isEmpty) || somebodyHasAll()) {
+            return unfound;
+        }
+        for (MissingSet set : sets) {
+            for (Map.Entry<ObjectId, PgMissing.Item> e : set.items().entrySet()) {
+                if (unfound.size() < most
+                        && !isRecoverable(e.getKey(), e.getValue().need())) {
+                    unfound.add(e.getKey());
+                }
+            }
+        }
+        return unfound;
+    }
+
+    /** Returns whether the OSDs that have a missing object suffice to restore it. */
+    public boolean isRecoverable(ObjectId object, EVersion need) {
+        List<PgShard> having = new ArrayList<>(sources(object, need));
+        if (!core.missing.contains(object)) {
+            having.add(core.self);
+        }
+        return core.map.redundancy().isRecoverable(having);
+    }
+
+    private boolean somebodyHasAll() {
+        if (!core.map.redundancy().isReplicated()) {
+            return false;
+        }
+        for (PgShard peer : core.otherParticipants()) {
+            MissingSet theirs = core.peerMissing.get(peer);
+            PgInfo info = core.peerInfo.get(peer);
+            if (theirs != null && theirs.isEmpty() && info != null && !info.isIncomplete() && !info.isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns the OSDs from which a missing object can be copied: in the needed version, or in the older one to which
+     * an operator has reverted it. This OSD may have the older one itself.
+     */
+    public List<PgShard> sources(ObjectId object, EVersion need) {
+        List<PgShard> having = having(object, need);
+        EVersion wanted = toGet(object, need);
+        if (!having.isEmpty() || wanted.equals(need)) {
+            return having;
+        }
+        List<PgShard> older = new ArrayList<>();
+        if (olderHere(object).equals(wanted)) {
+            older.add(core.self);
+        }
+        core.peerInfo.forEach((peer, theirs) -> {
+            if (olderThere(peer, theirs, object).equals(wanted)) {
+                older.add(peer);
+            }
+        });
+        return older;
+    }
+
+    /** Returns the peers that are up and have an object in the needed version. */
+    List<PgShard> having(ObjectId object, EVersion need) {
+        return core.peerInfo.entrySet().stream()
+                .filter(e -> has(e.getKey(), e.getValue(), object, need))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns the version of an object to request from a source. */
+    public EVersion versionFrom(PgShard source, ObjectId object, EVersion need) {
+        EVersion older = toGet(object, need);
+        return older.equals(need) || having(object, need).contains(source) ? need : older;
+    }
+
+    /**
+     * Returns the version to copy of a missing object: the needed one, or the older one to which an operator has
+     * reverted the object. Recovery then stores the older one as the needed one.
+     */
+    private EVersion toGet(ObjectId object, EVersion need) {
+        PgLogEntry latest = core.log.latest(object);
+        return latest != null
+                        && latest.op() == PgLogEntry.Op.LOST_REVERT
+                        && latest.version().equals(need)
+                ? latest.revertingTo()
+                : need;
+    }
+
+    /**
+     * Returns the newest version of an unfound object that any OSD has, including this one; zero if there is none.
+     * Ceph: pick_newest_available.
+     */
+    public EVersion newestAvailable(ObjectId object) {
+        EVersion newest = olderHere(object);
+        for (Map.Entry<PgShard, PgInfo> e : core.peerInfo.entrySet()) {
+            EVersion theirs = olderThere(e.getKey(), e.getValue(), object);
+            newest = theirs.compareTo(newest) > 0 ? theirs : newest;
+        }
+        return newest;
+    }
+
+    private EVersion olderHere(ObjectId object) {
+        PgMissing.Item item = core.missing.find(object);
+        return item == null ? EVersion.ZERO : item.have();
+    }
+
+    /**
+     * Returns the older version that a peer has of an object whose newest version it lacks; zero if it has none. Strays
+     * count as well, unlike in Ceph.
+     */
+    private EVersion olderThere(PgShard peer, PgInfo theirs, ObjectId object) {
+        MissingSet theirMissing = core.peerMissing.get(peer);
+        if (theirMissing == null
+                || !core.map.isUp(peer.osd())
+                || theirs.isEmpty()
+                || object.compareTo(theirs.lastBackfill()) > 0) {
+            return EVersion.ZERO;
+        }
+        PgMissing.Item item = theirMissing.find(object);
+        if (item != null) {
+            return item.have();
+        }
+        boolean reachesBack = theirs.lastUpdate().compareTo(core.log.tail()) >= 0;
+        PgLogEntry next = reachesBack ? core.log.firstAbout(object, theirs.lastUpdate()) : null;
+        return next == null ? EVersion.ZERO : next.priorVersion();
+    }
+
+    private boolean has(PgShard peer, PgInfo theirs, ObjectId object, EVersion need) {
+        MissingSet theirMissing = core.peerMissing.get(peer);
+        return theirMissing != null // otherwise its log may have divergent entries
+                && core.map.isUp(peer.osd())
+                && !theirs.isEmpty()
+                && (theirs.lastUpdate().compareTo(need) >= 0 || isSkippedUpTo(need, peer, theirs))
+                && object.compareTo(theirs.lastBackfill()) <= 0
+                && !theirMissing.contains(object)
+                && !core.backfillsInFlight
+                        .getOrDefault(peer, Collections.emptySortedSet())
+                        .contains(object);
+    }
+
+    /**
+     * Returns whether a shard is up to date for {@code version} although its log ends earlier, because all entries in
+     * between are partial writes that skip it.
+     */
+    private boolean isSkippedUpTo(EVersion version, PgShard peer, PgInfo theirs) {
+        EVersion head = theirs.lastUpdate();
+        return core.participants.contains(peer)
+                && head.compareTo(core.log.tail()) >= 0
+                && !core.map.redundancy().isReplicated()
+                && EcPartialWrites.firstLacked(core.log.after(head), head, peer.shard())
+                                .compareTo(version)
+                        > 0;
+    }
+
+    /**
+     * Returns whether every OSD that might have unfound objects has answered, has no data, or was marked lost. Ceph:
+     * all_unfound_are_queried_or_lost.
+     */
+    public boolean isExhausted() {
+        for (PgShard peer : candidates) {
+            PgInfo info = core.peerInfo.get(peer);
+            boolean heard = core.peerMissing.containsKey(peer)
+                    || info != null && (info.isEmpty() || info.doesNotExist())
+                    || !core.map.exists(peer.osd());
+            if (!heard && core.map.lostAt(peer.osd()) <= core.map.upFrom(peer.osd())) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

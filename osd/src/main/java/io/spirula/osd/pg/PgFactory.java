@@ -1,0 +1,93 @@
+package io.spirula.osd.pg;
+
+import io.spirula.common.maps.OsdMap;
+import io.spirula.common.pg.PastIntervals;
+import io.spirula.common.pg.PgHistory;
+import io.spirula.common.pg.PgShard;
+import io.spirula.common.types.ShardPgId;
+import io.spirula.osd.peering.ActingSetThresholds;
+import io.spirula.osd.peering.OfflinePgMarks;
+import io.spirula.osd.peering.PeeringEvent;
+import io.spirula.osd.peering.PeeringMap;
+import io.spirula.osd.peering.PgPeering;
+import io.spirula.osd.recovery.PushWriter;
+import io.spirula.osd.store.CollectionId;
+import io.spirula.osd.store.Transaction;
+
+/** Creates new placement groups and loads stored ones. {@link PgSplitMergeStep} creates those that split off others. */
+record PgFactory(PgHost host) {
+
+    private PgShard shard(ShardPgId id) {
+        return new PgShard(host.whoami(), id.shard());
+    }
+
+    private PgPeering.Env env(ShardPgId id) {
+        return new PgPeering.Env(
+                host.logLimits(),
+                host.clock(),
+                () -> host.readLease(id.pg().pool()),
+                () -> ActingSetThresholds.of(host.config()));
+    }
+
+    /**
+     * Creates a PG that did not exist here, as of the OSD map {@code from}, and advances it to the current map. The
+     * cause is often a peer's message from an earlier epoch, which a PG created at the current OSD map would ignore as
+     * outdated. Ceph: handle_pg_create_info.
+     */
+    PlacementGroup create(ShardPgId id, PgHistory history, PastIntervals past, OsdMap from) {
+        PlacementGroup pg = createAt(id, history, past, PeeringMap.of(from, id.pg()));
+        for (int e = from.epoch() + 1; e <= host.map().epoch(); e++) {
+            OsdMap next = host.map(e);
+            if (next != null && next.pool(id.pg().pool()) != null) {
+                pg.advance(next);
+            }
+        }
+        pg.handle(new PeeringEvent.ActMap());
+        return pg;
+    }
+
+    /**
+     * Creates an empty merge target for {@code source}, if this OSD does not have the target PG. The new PG starts at
+     * the source's OSD map.
+     */
+    PlacementGroup placeholder(ShardPgId id, PlacementGroup source) {
+        return createAt(
+                id,
+                PgHistory.EMPTY,
+                PastIntervals.EMPTY,
+                PeeringMap.of(source.map().map(), id.pg()));
+    }
+
+    private PlacementGroup createAt(ShardPgId id, PgHistory history, PastIntervals past, PeeringMap map) {
+        Transaction transaction = new Transaction();
+        PgPeering peering = PgPeering.create(shard(id), id, history, past, map, env(id), transaction);
+        host.store().submit(transaction, () -> {});
+        return PlacementGroup.begin(id, host, peering, map);
+    }
+
+    /**
+     * Loads a PG from the store, at the OSD map epoch that it last persisted. The caller advances it to the current
+     * map. Throws MalformedInput or StoreException if the stored data is damaged.
+     */
+    PlacementGroup load(ShardPgId id) {
+        if (OfflinePgMarks.hasLoss(host.store(), id)) {
+            host.store().submit(OfflinePgMarks.markIncomplete(host.store(), id), () -> {});
+            host.clusterLog().error(id + " has lost objects or log entries to damage; this copy needs backfill");
+        }
+        PgPeering.StoredInfo stored = PgPeering.stored(host.store(), id);
+        OsdMap then = host.map(stored.epoch());
+        int epoch = stored.epoch();
+        while (then == null && epoch < host.map().epoch()) {
+            then = host.map(++epoch); // older maps are trimmed only when their intervals are not needed any more
+        }
+        OsdMap from = then == null ? host.map() : then;
+        PeeringMap map = PeeringMap.of(from, id.pg());
+        PgPeering peering = PgPeering.load(shard(id), host.store(), stored, map, env(id));
+        Transaction leftovers = new Transaction();
+        PushWriter.removeLeftovers(host.store(), CollectionId.of(id), leftovers);
+        if (!leftovers.isEmpty()) {
+            host.store().submit(leftovers, () -> {});
+        }
+        return PlacementGroup.begin(id, host, peering, map);
+    }
+}

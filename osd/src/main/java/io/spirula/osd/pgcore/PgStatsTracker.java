@@ -1,0 +1,85 @@
+package io.spirula.osd.pgcore;
+
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.pg.LastPgStatsReport;
+import io.spirula.common.pg.PgStats;
+import io.spirula.common.types.ObjectId;
+import io.spirula.osd.op.ObjectStatSumDelta;
+import io.spirula.osd.pglog.EncodedLogEntry;
+import io.spirula.osd.pglog.PgCounters;
+import io.spirula.osd.pglog.PgFastInfo;
+import java.util.function.BiConsumer;
+
+/**
+ * A PG's statistics of its objects and of clients' operations. The primary updates them with each operation, and the
+ * replicas take them from the primary's writes. Numbers of unknown accuracy are marked as estimates until they are
+ * counted again.
+ */
+public final class PgStatsTracker {
+    private final PgContext pg;
+    private final BiConsumer<ObjectId, ObjectStatSumDelta> changing;
+    private PgCounters counters;
+
+    /**
+     * Creates the statistics from the PG's info.
+     *
+     * @param changing called for each object that an operation reads or is about to change
+     */
+    public PgStatsTracker(PgContext pg, BiConsumer<ObjectId, ObjectStatSumDelta> changing) {
+        this.pg = pg;
+        this.changing = changing;
+        counters = PgCounters.of(pg.members().info().stats());
+    }
+
+    /** Reloads the counters from the PG info, when the PG is activated after peering. */
+    public void activated() {
+        counters = PgCounters.of(pg.members().info().stats());
+    }
+
+    /** Counts an operation that has read an object or is about to change it. */
+    public void count(ObjectId object, ObjectStatSumDelta delta) {
+        counters.add(delta);
+        changing.accept(object, delta);
+        if (delta.objects != 0) {
+            pg.stateChanged();
+        }
+    }
+
+    /** Marks the PG's statistics as estimates, because objects are about to change whose new size is unknown. */
+    public void markEstimated() {
+        counters.markEstimated();
+    }
+
+    /** Replaces the PG's estimated statistics with recounted ones, and persists them. */
+    public void counted(ObjectStatSumDelta all) {
+        counters.set(all);
+        pg.submit(transaction -> pg.members().counted(now(), transaction));
+        pg.stateChanged();
+    }
+
+    public PgStats now() {
+        return counters.into(pg.members().info().stats());
+    }
+
+    /** Returns the part of the PG's info that a write changes. */
+    public PgFastInfo fastInfo(long lastUserVersion) {
+        return new PgFastInfo(
+                lastUserVersion,
+                counters,
+                LastPgStatsReport.of(pg.members().info().stats()));
+    }
+
+    /**
+     * On a replica: adopts the statistics that come with a replicated write, and returns them.
+     *
+     * @throws MalformedInput if the write has none
+     */
+    public PgStats take(EncodedLogEntry write) {
+        PgFastInfo info = write.info();
+        if (info == null) {
+            throw new MalformedInput("a write of " + pg.id() + " has no statistics");
+        }
+        counters = info.counters();
+        return info.into(pg.members().info().stats());
+    }
+}

@@ -1,0 +1,133 @@
+package io.spirula.osd.scrub;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.pg.ObjectInfo;
+import io.spirula.common.pg.PgShard;
+import io.spirula.common.types.ObjectId;
+import io.spirula.osd.backend.ShardReader;
+import io.spirula.osd.layout.CorruptShardLocator;
+import io.spirula.osd.op.ObjectContext;
+import io.spirula.osd.pgcore.PgContext;
+import io.spirula.osd.store.StoreException;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Repairs erasure-coded objects whose coding shards do not match the data, although all checksums are right: reads all
+ * shards, finds out which are wrong, and marks them missing for recovery. If they cannot be identified, the object
+ * remains as it is.
+ */
+final class EcShardRepair {
+    private final PgContext pg;
+    private final ShardReader shards;
+    private final ScrubRepair repair;
+    private final long strideBytes;
+    private final ArrayDeque<ObjectId> left = new ArrayDeque<>();
+    private int repaired;
+
+    /**
+     * Creates the shard repair for one scrub.
+     *
+     * @param strideBytes the size of each read of a shard, osd_deep_scrub_stride
+     */
+    EcShardRepair(PgContext pg, ShardReader shards, ScrubRepair repair, long strideBytes) {
+        this.strideBytes = strideBytes;
+        this.pg = pg;
+        this.shards = shards;
+        this.repair = repair;
+    }
+
+    /** Queues an object whose coding shards do not match its data shards. */
+    void add(ObjectId object) {
+        left.add(object);
+    }
+
+    /** Returns the number of objects whose wrong shards were found. */
+    int repaired() {
+        return repaired;
+    }
+
+    /**
+     * Repairs the added objects one after the other. Clients' writes to the current one wait. {@code done} runs when
+     * the wrong shards are marked as missing, but not if the interval ends before.
+     */
+    void run(Runnable done) {
+        ObjectId object = left.poll();
+        if (object == null) {
+            repair.startRecovery();
+            done.run();
+            return;
+        }
+        ObjectContext context = pg.contexts().load(object);
+        Runnable next = () -> {
+            context.release();
+            run(done);
+        };
+        pg.whenLocked(context, () -> examine(context, next));
+    }
+
+    private void examine(ObjectContext context, Runnable next) {
+        if (!context.exists() || pg.members().isDegraded(context.id())) {
+            next.run();
+            return;
+        }
+        shards.readAttributes(context.id(), found -> new BadShardSearch(found, next).readFrom(0), why -> next.run());
+    }
+
+    /** The search for the wrong shards of one object. */
+    private final class BadShardSearch implements ShardReader.ReadCallback {
+        private final ShardReader.ObjectMetadata metadata;
+        private final ObjectInfo info;
+        private final Runnable next;
+        private final CorruptShardLocator wrong;
+        private long at;
+        private int length;
+
+        BadShardSearch(ShardReader.ObjectMetadata metadata, Runnable next) {
+            this.metadata = metadata;
+            info = metadata.info();
+            this.next = next;
+            wrong = new CorruptShardLocator(shards.layout(), info);
+        }
+
+        void readFrom(long offset) {
+            at = offset;
+            long stride = shards.layout().stride(strideBytes);
+            length = (int) Math.min(stride, wrong.length() - at);
+            if (length <= 0) {
+                end();
+            } else {
+                shards.readStored(metadata, at, length, this);
+            }
+        }
+
+        @Override
+        public void read(Map<Integer, Bytes> found) {
+            wrong.add(found, length);
+            pg.soon(() -> readFrom(at + length));
+        }
+
+        @Override
+        public void failed(StoreException why) {
+            next.run(); // the shard that cannot be read is replaced, and the next scrub compares them all
+        }
+
+        private void end() {
+            SortedSet<Integer> positions = wrong.found();
+            TreeSet<PgShard> good = new TreeSet<>(pg.members().participants());
+            TreeSet<PgShard> bad = new TreeSet<>(good);
+            good.removeIf(member -> positions.contains(member.shard()));
+            bad.removeAll(good);
+            if (bad.isEmpty() || !shards.layout().isRecoverable(good)) {
+                pg.logError("soid " + info.object() + " : cannot tell which shard is wrong");
+            } else {
+                pg.logError("soid " + info.object() + " : replacing the wrong shards " + bad);
+                repair.repair(new ScrubFindings.Repair(info.object(), info.version(), good, bad, new TreeSet<>()));
+                repaired++;
+            }
+            next.run();
+        }
+    }
+}

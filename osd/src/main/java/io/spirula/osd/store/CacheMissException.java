@@ -1,0 +1,50 @@
+package io.spirula.osd.store;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Thrown by a read within an {@link NonBlockingAttempt} on a cache miss. The store catches it, reads the data on a
+ * worker thread, and retries. It has no stack trace.
+ */
+public final class CacheMissException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    /**
+     * A disk read that a worker thread must do before the aborted operation is retried.
+     *
+     * @param key identifies the read; equal reads have equal keys
+     * @param read does the read; runs on any thread and may take long
+     */
+    public record RequiredRead(Object key, Supplier<@Nullable Object> read) {}
+
+    public final transient List<RequiredRead> missing;
+
+    public CacheMissException(Object key, Supplier<@Nullable Object> read) {
+        this(List.of(new RequiredRead(key, read)));
+    }
+
+    public CacheMissException(List<RequiredRead> missing) {
+        super("not in memory", null, false, false);
+        this.missing = missing;
+    }
+
+    /** Runs {@code read} for all items, and then throws one exception for all reads whose data is not in memory. */
+    public static <T> void readAll(Iterable<T> items, Consumer<T> read) {
+        List<RequiredRead> all = null;
+        for (T item : items) {
+            try {
+                read.accept(item);
+            } catch (CacheMissException e) {
+                all = all == null ? new ArrayList<>() : all;
+                all.addAll(e.missing);
+            }
+        }
+        if (all != null) {
+            throw new CacheMissException(all);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.osd.store.StoreException;
+import io.spirula.osd.store.extent.OnodeCatalog.OnodeKey;
+import io.spirula.osd.store.kv.ChecksummedValues;
+import io.spirula.osd.store.kv.ColumnFamily;
+import io.spirula.osd.store.kv.KeyValueDatabase;
+import io.spirula.osd.store.kv.NonBlockingDatabaseReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+
+/** Walks over all objects in the database of a store that is not open, with their extents. */
+public record OfflineObjectScanner(KeyValueDatabase db) {
+    /**
+     * An object whose onode could be decoded, with its extents.
+     *
+     * @param extents the extents of all shards that are not damaged
+     * @param damage a line for each damaged shard
+     */
+    record ObjectWithExtents(OnodeKey ref, Onode onode, List<BlockExtent> extents, List<String> damage) {}
+
+    /**
+     * Passes each object with a readable onode to {@code visitor}.
+     *
+     * @param unreadable gets a line for each onode that cannot be read
+     */
+    void forEach(Consumer<ObjectWithExtents> visitor, Consumer<String> unreadable) {
+        new NonBlockingDatabaseReader(db).eachRecord(ObjectKeys.FIRST, ObjectKeys.END, (key, value) -> {
+            OnodeKey ref;
+            Onode onode;
+            try {
+                ref = OnodeKey.of(key);
+                onode = OnodeCatalog.decode(ChecksummedValues.checked(value, ref.object()), ref.object());
+            } catch (MalformedInput | StoreException e) {
+                unreadable.accept("an object's record cannot be read: " + e.getMessage());
+                return true;
+            }
+            visitor.accept(withExtents(ref, onode));
+            return true;
+        });
+    }
+
+    /**
+     * Collects the key prefixes that {@code which} selects from all readable onodes, and passes them to {@code action}
+     * in {@linkplain SortedObjectNumbers#inParts sorted, memory-bounded ranges}.
+     */
+    public void numbers(Function<Onode, LongStream> which, long memoryBytes, Consumer<SortedObjectNumbers> action) {
+        SortedObjectNumbers.inParts(
+                sink -> new NonBlockingDatabaseReader(db).eachRecord(ObjectKeys.FIRST, ObjectKeys.END, (_, value) -> {
+                    Onode onode = Onode.unlessDamaged(value);
+                    if (onode != null) {
+                        which.apply(onode).forEach(sink);
+                    }
+                    return true;
+                }),
+                memoryBytes,
+                action);
+    }
+
+    private ObjectWithExtents withExtents(OnodeKey ref, Onode onode) {
+        ObjectWithExtents stored =
+                new ObjectWithExtents(ref, onode, new ArrayList<>(onode.inline.extents()), new ArrayList<>(0));
+        for (int index : onode.hasShardKeys() ? onode.shardsWithin(0, Integer.MAX_VALUE) : List.<Integer>of()) {
+            ExtentMapShard.Key key = new ExtentMapShard.Key(onode.number, index);
+            try {
+                stored.extents.addAll(ExtentMapShard.decode(db.find(ColumnFamily.EXTENTS, key.toArray()), key)
+                        .extents());
+            } catch (StoreException e) {
+                e.requireDamage();
+                stored.damage.add(String.valueOf(e.getMessage()));
+            }
+        }
+        return stored;
+    }
+}

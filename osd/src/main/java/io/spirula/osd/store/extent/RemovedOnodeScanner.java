@@ -1,0 +1,101 @@
+package io.spirula.osd.store.extent;
+
+import io.spirula.osd.store.CollectionRange;
+import io.spirula.osd.store.CollectionRange.Span;
+import io.spirula.osd.store.extent.OnodeCatalog.OnodeKey;
+import io.spirula.osd.store.kv.KeyValueDatabase;
+import io.spirula.osd.store.kv.NonBlockingDatabaseReader;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the onodes of objects that were removed with their collection, a few at a time. The same range of keys may have
+ * onodes of newer objects.
+ */
+final class RemovedOnodeScanner {
+    /** The maximum number of onodes that one search scans for each onode that it may return. */
+    private static final int MAX_READS = 16;
+
+    /**
+     * A batch of leftover onodes of a removed collection, to be deleted.
+     *
+     * @param emptied the range that has no other onodes of removed objects, or null if it may have some
+     * @param next the key at which the next search starts
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    record DeletionBatch(List<OnodeKey> records, @Nullable CollectionRange emptied, byte[] next) {}
+
+    private final NonBlockingDatabaseReader reads;
+    private final OnodeCatalog catalog;
+    private final UnappliedOnodes pending;
+    private @Nullable CollectionRange range;
+    private long limit;
+    /** The key at which the next search starts. */
+    private byte[] next = ObjectKeys.FIRST;
+    /**
+     * Whether the database had all onodes of the removed collection when the current pass started. If not, an onode may
+     * since have been written to a part that was already searched.
+     */
+    private boolean complete;
+
+    RemovedOnodeScanner(NonBlockingDatabaseReader reads, OnodeCatalog catalog, UnappliedOnodes pending) {
+        this.reads = reads;
+        this.catalog = catalog;
+        this.pending = pending;
+    }
+
+    /** Returns up to {@code most} onodes to delete. Returns them again until {@link #deleted} is called. */
+    DeletionBatch find(int most) {
+        Map.Entry<CollectionRange, Long> first = catalog.removed().first();
+        if (first == null) {
+            return new DeletionBatch(List.of(), null, ObjectKeys.FIRST);
+        }
+        CollectionRange current = first.getKey();
+        if (!current.equals(range) || limit != first.getValue()) { // the range may have been removed again
+            range = current;
+            limit = first.getValue();
+            next = ObjectKeys.FIRST;
+        }
+        if (next == ObjectKeys.FIRST) {
+            complete = !pending.hasBelow(current, limit);
+        }
+        List<OnodeKey> found = new ArrayList<>();
+        int[] looks = {0};
+        byte[][] reached = {next};
+        for (Span span : current.spans()) {
+            byte[] start = ObjectKeys.key(current.shard(), span.first());
+            byte[] end = ObjectKeys.key(current.shard(), span.end());
+            byte[] from = Arrays.compareUnsigned(reached[0], start) > 0 ? reached[0] : start;
+            if (looks[0] < most * MAX_READS && found.size() < most && Arrays.compareUnsigned(from, end) < 0) {
+                reads.eachRecord(from, end, (key, value) -> {
+                    OnodeKey ref = OnodeKey.of(key);
+                    if (isRemoved(ref, value)) {
+                        found.add(ref);
+                    }
+                    reached[0] = KeyValueDatabase.after(key);
+                    return ++looks[0] < most * MAX_READS && found.size() < most;
+                });
+            }
+        }
+        return looks[0] >= most * MAX_READS || found.size() >= most
+                ? new DeletionBatch(found, null, reached[0])
+                : new DeletionBatch(found, complete ? current : null, ObjectKeys.FIRST);
+    }
+
+    /** Advances the search past a batch of onodes whose deletion has been submitted. */
+    void deleted(DeletionBatch found) {
+        next = found.next;
+    }
+
+    /**
+     * Returns whether to delete an onode. A damaged onode is deleted if no collection has its key in its range. An
+     * onode is kept if the database does not have its latest version yet.
+     */
+    private boolean isRemoved(OnodeKey ref, byte[] record) {
+        return !pending.has(ref)
+                && (catalog.removed().contain(ref, record) || !catalog.ranges().contains(ref.shard(), ref.object()));
+    }
+}

@@ -1,0 +1,287 @@
+package io.spirula.osd.store.kv;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Crc32c;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Builds a RocksDB write batch in Java. A whole transaction then takes one native call instead of one call for each
+ * key, which would be most of the cost of a small write. The format is that of RocksDB's write_batch.cc and of its log
+ * files: sequence number (8 bytes), count (4 bytes), then tagged records with lengths as varints.
+ */
+public final class KeyValueBatch {
+    private static final int HEADER = 12;
+    // Tags of records that name a column family. Records of the default column family have other tags.
+    private static final int DELETION = 0x04;
+    private static final int VALUE = 0x05;
+    private static final int RANGE_DELETION = 0x0e;
+
+    /** The maximum size in bytes of a buffer that {@link #clear} keeps for reuse. */
+    private static final int KEPT = 4 << 20;
+
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
+    private final int firstSize;
+    private byte[] array;
+    private int size = HEADER;
+    private int count;
+
+    public KeyValueBatch(int firstSize) {
+        this.firstSize = firstSize;
+        array = new byte[firstSize];
+    }
+
+    /** Removes all records, so that the buffer serves another transaction. */
+    public void clear() {
+        size = HEADER;
+        count = 0;
+        if (array.length > KEPT) {
+            array = new byte[firstSize];
+        }
+    }
+
+    /**
+     * Reserves capacity for {@code records} more records, so that a large batch is not copied repeatedly while it
+     * grows.
+     */
+    public void expect(int records, int keyAndValueBytes) {
+        ensureCapacity(Math.toIntExact(keyAndValueBytes + records * 20L));
+    }
+
+    public boolean isEmpty() {
+        return count == 0;
+    }
+
+    public void put(ColumnFamily family, byte[] key, Bytes value) {
+        start(VALUE, family, key, value.size());
+        append(value.backingArray(), value.backingOffset(), value.size());
+    }
+
+    /** Adds a value whose key is {@code prefix} in big-endian order, followed by {@code name}. */
+    public void put(ColumnFamily family, long prefix, Bytes name, Bytes value) {
+        tag(VALUE, family, Long.BYTES + name.size() + value.size() + 20);
+        varint(Long.BYTES + name.size());
+        ByteBuffer.wrap(array).putLong(size, prefix);
+        size += Long.BYTES;
+        append(name.backingArray(), name.backingOffset(), name.size());
+        varint(value.size());
+        append(value.backingArray(), value.backingOffset(), value.size());
+    }
+
+    /** Adds a value, which consists of {@code parts}, followed by its CRC32C. */
+    public void putChecked(ColumnFamily family, byte[] key, Bytes... parts) {
+        int length = 0;
+        for (Bytes part : parts) {
+            length += part.size();
+        }
+        start(VALUE, family, key, length + 4);
+        for (Bytes part : parts) {
+            append(part.backingArray(), part.backingOffset(), part.size());
+        }
+        INT.set(array, size, Crc32c.of(-1, array, size - length, length));
+        size += 4;
+    }
+
+    public void delete(ColumnFamily family, byte[] key) {
+        tag(DELETION, family, key.length + 10);
+        slice(key);
+    }
+
+    public void deleteRange(ColumnFamily family, byte[] first, byte[] last) {
+        tag(RANGE_DELETION, family, first.length + last.length + 20);
+        slice(first);
+        slice(last);
+    }
+
+    /** Deletes all keys that begin with {@code prefix} in big-endian order. */
+    public void deleteAll(ColumnFamily family, long prefix) {
+        deleteRange(family, OmapPages.start(prefix), OmapPages.start(prefix + 1));
+    }
+
+    /** Adds the records of another batch, which is in RocksDB's format. */
+    public void addAll(Bytes batch) {
+        count += batch.asReadOnlyBuffer().order(ByteOrder.LITTLE_ENDIAN).getInt(8);
+        append(batch.backingArray(), batch.backingOffset() + HEADER, batch.size() - HEADER);
+    }
+
+    public void addAll(KeyValueBatch other) {
+        count += other.count;
+        append(other.array, HEADER, other.size - HEADER);
+    }
+
+    /** Returns the number of records. */
+    public int count() {
+        return count;
+    }
+
+    /** Returns the length of the batch in bytes. */
+    public int size() {
+        return size;
+    }
+
+    /** Returns the batch in RocksDB's format, without a copy. The result is valid until the batch changes. */
+    public Bytes bytes() {
+        INT.set(array, 8, count);
+        return Bytes.wrap(array, 0, size);
+    }
+
+    /** Returns a copy of the batch in RocksDB's format. */
+    public byte[] toArray() {
+        return bytes().toArray();
+    }
+
+    /** The kinds of records. */
+    public enum Kind {
+        PUT,
+        DELETE,
+        DELETE_RANGE
+    }
+
+    /** Receives the records of a batch. The bytes are valid until the batch changes. */
+    public interface Visitor {
+        /**
+         * Receives one record of the batch.
+         *
+         * @param value empty for a deletion, and the end for that of a range
+         */
+        void visit(Kind kind, ColumnFamily family, Bytes key, Bytes value);
+    }
+
+    /** Passes all records to {@code visitor}, in their order. */
+    public void forEach(Visitor visitor) {
+        forEach(true, visitor);
+    }
+
+    /** Passes the deletions of keys and of ranges to {@code visitor}. */
+    public void forEachDeletion(Visitor visitor) {
+        forEach(false, visitor);
+    }
+
+    private void forEach(boolean withValues, Visitor visitor) {
+        for (Reader in = new Reader(); in.at < size; ) {
+            int tag = array[in.at++];
+            ColumnFamily family = ColumnFamily.of(array[in.at++]);
+            if (tag == VALUE && !withValues) {
+                in.skip();
+                in.skip();
+            } else {
+                Kind kind = tag == VALUE ? Kind.PUT : tag == DELETION ? Kind.DELETE : Kind.DELETE_RANGE;
+                visitor.visit(kind, family, in.slice(), tag == DELETION ? Bytes.EMPTY : in.slice());
+            }
+        }
+    }
+
+    /**
+     * Removes the puts and deletes that a later one of the same key supersedes. Each small write rewrites its onode,
+     * and an insertion costs the database more than this search. Omap keys are left alone, because they seldom repeat.
+     */
+    public void dropOverwritten() {
+        record Span(int start, int end) {}
+        Map<Bytes, Span> latest = new HashMap<>();
+        List<Span> overwritten = new ArrayList<>();
+        for (Reader in = new Reader(); in.at < size; ) {
+            int start = in.at;
+            int tag = array[start];
+            ColumnFamily family = ColumnFamily.of(array[start + 1]);
+            in.at += 2;
+            in.skip();
+            int keyEnd = in.at;
+            if (tag != DELETION) {
+                in.skip();
+            }
+            if (tag != RANGE_DELETION && family != ColumnFamily.OMAP && family != ColumnFamily.PGLOG) {
+                Span before = latest.put(Bytes.wrap(array, start + 1, keyEnd - start - 1), new Span(start, in.at));
+                if (before != null) {
+                    overwritten.add(before);
+                }
+            }
+        }
+        overwritten.sort(Comparator.comparingInt(Span::start));
+        int end = overwritten.isEmpty() ? size : overwritten.getFirst().start;
+        for (int i = 0; i < overwritten.size(); i++) {
+            int from = overwritten.get(i).end;
+            int length = (i + 1 < overwritten.size() ? overwritten.get(i + 1).start : size) - from;
+            System.arraycopy(array, from, array, end, length);
+            end += length;
+        }
+        size = end;
+        count -= overwritten.size();
+    }
+
+    private final class Reader {
+        int at = HEADER;
+
+        int varint() {
+            int value = 0;
+            for (int shift = 0; ; shift += 7) {
+                byte next = array[at++];
+                value |= (next & 0x7f) << shift;
+                if (next >= 0) {
+                    return value;
+                }
+            }
+        }
+
+        void skip() {
+            int length = varint();
+            at += length;
+        }
+
+        Bytes slice() {
+            int length = varint();
+            at += length;
+            return Bytes.wrap(array, at - length, length);
+        }
+    }
+
+    private void start(int tag, ColumnFamily family, byte[] key, int valueSize) {
+        tag(tag, family, key.length + valueSize + 20);
+        slice(key);
+        varint(valueSize);
+    }
+
+    private void tag(int tag, ColumnFamily family, int more) {
+        ensureCapacity(more + 6);
+        array[size++] = (byte) tag;
+        array[size++] = (byte) family.number();
+        count++;
+    }
+
+    private void slice(byte[] bytes) {
+        varint(bytes.length);
+        append(bytes, 0, bytes.length);
+    }
+
+    private void varint(int value) {
+        int v = value;
+        while ((v & ~0x7f) != 0) {
+            array[size++] = (byte) (v | 0x80);
+            v >>>= 7;
+        }
+        array[size++] = (byte) v;
+    }
+
+    private void append(byte[] from, int offset, int length) {
+        ensureCapacity(length);
+        System.arraycopy(from, offset, array, size, length);
+        size += length;
+    }
+
+    private void ensureCapacity(int more) {
+        int end = Math.addExact(size, more);
+        if (end > array.length) {
+            // A large batch grows in smaller steps, and has room for a few more records.
+            long wanted = end > KEPT ? Math.max(end + 4096L, array.length * 5L / 4) : Math.max(end, array.length * 2L);
+            array = Arrays.copyOf(array, (int) Math.min(Integer.MAX_VALUE - 8L, wanted));
+        }
+    }
+}

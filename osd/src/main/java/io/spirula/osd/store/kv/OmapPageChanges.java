@@ -1,0 +1,192 @@
+package io.spirula.osd.store.kv;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.osd.store.CacheMissException;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.OmapPairs;
+import io.spirula.osd.store.kv.OmapPages.Page;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One transaction's changes of an omap's {@linkplain OmapPages pages}. A large batch whose keys follow all existing
+ * pages becomes new pages, which needs no read. Any other change first unpacks the affected pages into individual
+ * entries. So each entry is written at most twice, and pages leave no garbage.
+ */
+public final class OmapPageChanges {
+    /** The target size of an omap page in bytes. */
+    private static final int PAGE_BYTES = 8 << 10;
+
+    private static final int LARGEST_PAGE_BYTES = 12 << 10;
+    private static final int MIN_PAIRS = 64;
+
+    /**
+     * The maximum number of pages of one omap. One request can unpack them all, which must not need more memory than
+     * the largest write does.
+     */
+    private static final int MAX_PAGES = 8192;
+
+    /**
+     * The maximum average size in bytes of omap entries that are packed into pages. For larger entries, the database's
+     * per-key cost is minor.
+     */
+    private static final int MAX_PAIR_BYTES = 512;
+
+    /** The maximum length in bytes of a key in an omap page, because the onode stores the greatest such key. */
+    static final int LONGEST_KEY = 1024;
+
+    private record Range(Bytes first, Bytes end) {
+        boolean contains(Bytes key) {
+            return first.compareTo(key) <= 0 && key.compareTo(end) < 0;
+        }
+    }
+
+    private final OmapPages.Database db;
+    private final KeyValueBatch batch;
+    private final ColumnFamily family;
+    private final long singles;
+
+    /** The pages before the transaction, which the database has. */
+    private final OmapPages stored;
+
+    private final TreeMap<Bytes, Page> added = new TreeMap<>();
+    private final Set<Bytes> unpacked = new HashSet<>(0);
+    private final List<Range> removed = new ArrayList<>(0);
+
+    /** A key range that is known to be outside all pages. It saves most look-ups for keys in ascending order. */
+    private Range free = new Range(Bytes.EMPTY, Bytes.EMPTY);
+
+    private OmapPages pages;
+
+    /**
+     * Begins one transaction's changes of an omap's pages.
+     *
+     * @param singles the number that begins the keys of the omap's individually stored entries
+     */
+    public OmapPageChanges(
+            OmapPages.Database db, KeyValueBatch batch, ColumnFamily family, long singles, OmapPages pages) {
+        this.db = db;
+        this.batch = batch;
+        this.family = family;
+        this.singles = singles;
+        this.pages = pages;
+        stored = pages;
+    }
+
+    /** Returns the pages after the changes so far. */
+    public OmapPages pages() {
+        return pages;
+    }
+
+    /** Returns whether a batch of omap entries is worth packing into pages: it has many entries, and they are small. */
+    public static boolean suits(OmapPairs pairs) {
+        return pairs.count() >= MIN_PAIRS && pairs.size() / pairs.count() <= MAX_PAIR_BYTES;
+    }
+
+    /**
+     * Stores omap entries as new pages. Does nothing unless their keys ascend and follow all keys that pages have ever
+     * had, and the omap stays within its page limit.
+     */
+    public void append(OmapPairs pairs) {
+        List<Page> cut = cut(pairs.withoutCount());
+        if (cut.isEmpty()
+                || pages.count() + cut.size() > MAX_PAGES
+                || cut.getFirst().first().compareTo(pages.last()) <= 0) {
+            return;
+        }
+        for (Page page : cut) {
+            batch.put(family, pages.number(), page.last(), page.pairs());
+            added.put(page.last(), page);
+        }
+        pages = new OmapPages(
+                pages.number(), pages.count() + cut.size(), cut.getLast().last().compact());
+    }
+
+    /**
+     * Splits encoded omap entries into pages. Returns an empty list if the keys do not ascend, or if a key or a page
+     * would be too long.
+     */
+    private static List<Page> cut(Bytes pairs) {
+        List<Page> cut = new ArrayList<>();
+        Decoder in = new Decoder(pairs);
+        Bytes previous = Bytes.EMPTY;
+        for (int start = in.position(); in.remaining() > 0; ) {
+            Bytes key = in.bytes();
+            in.skip(in.count(1));
+            if (key.compareTo(previous) <= 0
+                    || key.size() > LONGEST_KEY
+                    || in.position() - start > LARGEST_PAGE_BYTES) {
+                return List.of();
+            }
+            if (in.position() - start >= PAGE_BYTES || in.remaining() == 0) {
+                cut.add(new Page(key, in.since(start)));
+                start = in.position();
+            }
+            previous = key;
+        }
+        return cut;
+    }
+
+    /**
+     * Unpacks the omap pages whose ranges contain any of the keys into individual entries, so that these keys can be
+     * changed.
+     *
+     * @throws CacheMissException once for all pages that are not in memory
+     */
+    public void free(List<Bytes> keys) {
+        CacheMissException.readAll(keys, this::free);
+    }
+
+    private void free(Bytes key) {
+        if (!pages.reach(key) || free.contains(key)) {
+            return;
+        }
+        Page page = next(key);
+        if (page == null) {
+            free = new Range(key, ObjectStore.keyAfter(pages.last()));
+        } else if (key.compareTo(page.first()) < 0) {
+            free = new Range(key, page.first());
+        } else {
+            unpack(page);
+        }
+    }
+
+    /**
+     * Prepares the removal of the omap keys from {@code first} up to {@code end}: unpacks the pages at both ends, and
+     * deletes those in between.
+     */
+    public void free(Bytes first, Bytes end) {
+        if (!pages.reach(first)) {
+            return;
+        }
+        free(List.of(first, end));
+        batch.deleteRange(family, OmapPages.key(pages.number(), first), OmapPages.key(pages.number(), end));
+        added.subMap(first, end).clear();
+        removed.add(new Range(first, end));
+    }
+
+    private @Nullable Page next(Bytes key) {
+        Page page = stored.next(
+                db, key, last -> !unpacked.contains(last) && removed.stream().noneMatch(range -> range.contains(last)));
+        Map.Entry<Bytes, Page> recent = added.ceilingEntry(key);
+        return page != null || recent == null ? page : recent.getValue();
+    }
+
+    private void unpack(Page page) {
+        free = new Range(page.first(), ObjectStore.keyAfter(page.last()));
+        new OmapPages.Cursor(List.of(page), Bytes.EMPTY).visitBefore(free.end, (key, value) -> {
+            batch.put(family, singles, key, value);
+            return true;
+        });
+        batch.delete(family, OmapPages.key(pages.number(), page.last()));
+        added.remove(page.last());
+        unpacked.add(page.last());
+        pages = new OmapPages(pages.number(), pages.count() - 1, pages.last());
+    }
+}

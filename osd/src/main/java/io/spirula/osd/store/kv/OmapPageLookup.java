@@ -1,0 +1,63 @@
+package io.spirula.osd.store.kv;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.osd.store.ObjectStore;
+import io.spirula.osd.store.kv.OmapPages.Page;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks up keys in the {@linkplain OmapPages pages} of omaps, and remembers the gaps between pages that it finds. A key
+ * in a known gap costs no search of the database. A gap stays valid, because new pages only get keys greater than those
+ * of all earlier pages. Only the reactor may call the methods.
+ */
+public final class OmapPageLookup {
+    private static final int MAX_OMAPS = 256;
+    private static final int MAX_GAPS = 8;
+
+    private final OmapPages.Database db;
+
+    /** The known key ranges between omap pages, as start and exclusive end, by the key prefix of the omap's pages. */
+    private final LinkedHashMap<Long, NavigableMap<Bytes, Bytes>> gaps = new LinkedHashMap<>(16, 0.75f, true);
+
+    public OmapPageLookup(OmapPages.Database db) {
+        this.db = db;
+    }
+
+    /** Returns the value of a key, or null if no page has the key. The database must have all changes of the pages. */
+    public @Nullable Bytes find(OmapPages pages, Bytes key) {
+        if (!pages.reach(key) || isInGap(pages, key)) {
+            return null;
+        }
+        Page page = pages.next(db, key, _ -> true);
+        if (page != null && page.first().compareTo(key) <= 0) {
+            return page.find(key);
+        }
+        remember(pages, key, page == null ? ObjectStore.keyAfter(pages.last()) : page.first());
+        return null;
+    }
+
+    private boolean isInGap(OmapPages pages, Bytes key) {
+        NavigableMap<Bytes, Bytes> known = gaps.get(pages.number());
+        Map.Entry<Bytes, Bytes> gap = known == null ? null : known.floorEntry(key);
+        return gap != null && key.compareTo(gap.getValue()) < 0;
+    }
+
+    private void remember(OmapPages pages, Bytes first, Bytes end) {
+        if (first.size() > OmapPageChanges.LONGEST_KEY) {
+            return;
+        }
+        NavigableMap<Bytes, Bytes> known = gaps.computeIfAbsent(pages.number(), _ -> new TreeMap<>());
+        known.subMap(first, end).clear();
+        if (known.size() == MAX_GAPS) {
+            known.clear();
+        }
+        known.put(first.compact(), end.compact());
+        if (gaps.size() > MAX_OMAPS) {
+            gaps.pollFirstEntry();
+        }
+    }
+}

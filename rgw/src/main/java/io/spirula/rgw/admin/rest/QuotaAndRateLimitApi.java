@@ -1,0 +1,163 @@
+package io.spirula.rgw.admin.rest;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.format.Formatter;
+import io.spirula.common.json.Jackson;
+import io.spirula.rgw.admin.AdminError;
+import io.spirula.rgw.admin.AdminException;
+import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.rgw.admin.UserDocument;
+import io.spirula.rgw.gateway.Quota;
+import io.spirula.rgw.gateway.User;
+import io.spirula.rgw.message.Response;
+import io.spirula.rgw.ratelimit.RateLimit;
+import io.spirula.rgw.stream.ByteAccumulator;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+/** Handles the Admin Ops requests for the quotas and rate limits of users and buckets. */
+record QuotaAndRateLimitApi(AdminApiRequest call) {
+    private static final ObjectMapper JSON = Jackson.mapper();
+    private static final int KIB = 1024;
+    private static final int MAX_BODY_BYTES = 64 << 10;
+
+    private static Quota quota(User user, String setting) {
+        return Quota.of(user.settings().get(setting));
+    }
+
+    CompletableFuture<Response> userQuota() {
+        String type = call.parameters().text("quota-type");
+        if (!type.isEmpty() && !type.equals("user") && !type.equals("bucket")) {
+            throw AdminError.INVALID.exception("quota-type is user or bucket.");
+        }
+        return call.namedUser().thenApply(user -> {
+            Formatter out = call.formatter();
+            UserDocument document = new UserDocument(out);
+            if (type.isEmpty()) {
+                out.openObject("quota");
+                document.quota("bucket_quota", quota(user, Quota.OF_BUCKET));
+                document.quota("user_quota", quota(user, Quota.OF_USER));
+                out.close();
+            } else {
+                document.quota(type + "_quota", quota(user, type + "-quota"));
+            }
+            return call.respond(out);
+        });
+    }
+
+    /**
+     * Sets the quota that quota-type names from the query or the JSON body, or both user and bucket quota from the
+     * body.
+     */
+    CompletableFuture<Response> changeUserQuota() {
+        String type = call.parameters().text("quota-type");
+        String id = call.parameters().user();
+        return body().thenCompose(text -> {
+                    if (type.equals("user") || type.equals("bucket")) {
+                        return call.users().changeQuota(id, type + "-quota", change(text));
+                    }
+                    JsonNode both = parse(text);
+                    if (!type.isEmpty() || !both.has("user_quota") || !both.has("bucket_quota")) {
+                        throw AdminError.INVALID.exception(
+                                "The request needs a quota-type, or a body with user_quota and bucket_quota.");
+                    }
+                    return call.users()
+                            .changeQuota(id, Quota.OF_USER, old -> quota(both.get("user_quota")))
+                            .thenCompose(x -> call.users()
+                                    .changeQuota(id, Quota.OF_BUCKET, old -> quota(both.get("bucket_quota"))));
+                })
+                .thenApply(AdminApiRequest::done);
+    }
+
+    CompletableFuture<Response> changeBucketQuota() {
+        return body().thenCompose(text -> call.buckets().changeQuota(call.parameters(), change(text)))
+                .thenApply(AdminApiRequest::done);
+    }
+
+    /** Returns a quota update from the JSON body, or from the query parameters if the body is empty. */
+    private UnaryOperator<Quota> change(String body) {
+        if (!body.isEmpty()) {
+            Quota quota = quota(parse(body));
+            return old -> quota;
+        }
+        AdminParameters parameters = call.parameters();
+        return old -> new Quota(
+                parameters.isOn("enabled", old.enabled()),
+                parameters.has("max-size-kb")
+                        ? parameters.number("max-size-kb", 0) * KIB
+                        : parameters.number("max-size", old.maxSize()),
+                parameters.number("max-objects", old.maxObjects()));
+    }
+
+    /** Reads a quota. Missing members stand for no limit. */
+    private static Quota quota(JsonNode json) {
+        long size = json.has("max_size")
+                ? json.get("max_size").asLong()
+                : json.has("max_size_kb") ? json.get("max_size_kb").asLong() * KIB : -1;
+        long objects = json.has("max_objects") ? json.get("max_objects").asLong() : -1;
+        return new Quota(json.has("enabled") && json.get("enabled").asBoolean(), size, objects);
+    }
+
+    private static JsonNode parse(String text) {
+        try {
+            JsonNode json = JSON.readTree(text);
+            if (json.isObject()) {
+                return json;
+            }
+        } catch (JacksonException e) {
+            // falls through to the same error
+        }
+        throw AdminError.INVALID.exception("The body is not a JSON object.");
+    }
+
+    private CompletableFuture<String> body() {
+        return ByteAccumulator.all(call.request().body(), size -> {
+                    AdminError.INVALID.throwIf(size > MAX_BODY_BYTES, "The body is too long.");
+                })
+                .thenApply(Bytes::utf8);
+    }
+
+    /** Shows or changes the rate limit of a user or a bucket, as newer releases of Ceph do. */
+    CompletableFuture<Response> rateLimit() {
+        AdminParameters parameters = call.parameters();
+        boolean ofBucket = parameters.text("ratelimit-scope").equals("bucket");
+        if (!ofBucket && !parameters.text("ratelimit-scope").equals("user")) {
+            throw AdminError.INVALID.exception("ratelimit-scope is user or bucket.");
+        }
+        return switch (call.request().method()) {
+            case "GET" -> showRateLimit(parameters, ofBucket);
+            case "POST", "PUT" -> changeRateLimit(parameters, ofBucket);
+            default -> throw AdminApi.notAllowed();
+        };
+    }
+
+    private CompletableFuture<Response> showRateLimit(AdminParameters parameters, boolean ofBucket) {
+        AdminException missing = AdminError.NO_SUCH_BUCKET.exception("There is no such bucket.");
+        return (ofBucket
+                        ? call.buckets()
+                                .find(parameters, missing)
+                                .thenApply(bucket -> RateLimit.of(bucket.document(RateLimit.SETTING)))
+                        : call.namedUser()
+                                .thenApply(user -> RateLimit.of(user.settings().get(RateLimit.SETTING))))
+                .thenApply(limit -> {
+                    Formatter out = call.formatter().openObject("ratelimit");
+                    new UserDocument(out).rateLimit(ofBucket ? "bucket_ratelimit" : "user_ratelimit", limit);
+                    return call.respond(out.close());
+                });
+    }
+
+    private CompletableFuture<Response> changeRateLimit(AdminParameters parameters, boolean ofBucket) {
+        UnaryOperator<RateLimit> change = old -> new RateLimit(
+                parameters.isOn("enabled", old.enabled()),
+                parameters.number("max-read-ops", old.readRequests()),
+                parameters.number("max-write-ops", old.writeRequests()),
+                parameters.number("max-read-bytes", old.readBytes()),
+                parameters.number("max-write-bytes", old.writeBytes()));
+        return ofBucket
+                ? call.buckets().changeRateLimit(parameters, change).thenApply(AdminApiRequest::done)
+                : call.users().changeRateLimit(parameters.user(), change).thenApply(AdminApiRequest::done);
+    }
+}

@@ -1,0 +1,89 @@
+package io.spirula.rgw.daemon;
+
+import io.spirula.common.config.ConfigException;
+import java.io.File;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An address that the gateway listens on.
+ *
+ * @param certificates the PEM file with the certificate chain; null for connections without TLS
+ * @param key the PEM file with the private key, which may be the same file
+ */
+record FrontendEndpoint(
+        InetSocketAddress address,
+        @Nullable File certificates,
+        @Nullable File key) {
+    private static final Logger LOG = LoggerFactory.getLogger(FrontendEndpoint.class);
+    private static final int HTTP = 80;
+    private static final int HTTPS = 443;
+
+    /**
+     * Parses the option {@code rgw_frontends}, such as {@code beast port=7480 ssl_port=7443 ssl_certificate=FILE}.
+     * Throws ConfigException with a message for the user.
+     */
+    static List<FrontendEndpoint> parse(String option) {
+        List<FrontendEndpoint> all = new ArrayList<>();
+        List<InetSocketAddress> secure = new ArrayList<>();
+        File certificates = null;
+        File key = null;
+        for (String word : option.strip().split("[\\s,]+")) {
+            int equals = word.indexOf('=');
+            String name = equals < 0 ? word : word.substring(0, equals);
+            String value = equals < 0 ? "" : word.substring(equals + 1);
+            switch (name) {
+                case "port" -> all.add(new FrontendEndpoint(new InetSocketAddress(port(value, option)), null, null));
+                case "endpoint" -> all.add(new FrontendEndpoint(address(value, HTTP, option), null, null));
+                case "ssl_port" -> secure.add(new InetSocketAddress(port(value, option)));
+                case "ssl_endpoint" -> secure.add(address(value, HTTPS, option));
+                case "ssl_certificate" -> certificates = new File(value);
+                case "ssl_private_key" -> key = new File(value);
+                case "", "beast", "civetweb", "tcp_nodelay" -> {} // The gateway has one front end, which never delays.
+                default -> {
+                    if (name.startsWith("ssl_") || name.equals("prefix")) {
+                        throw new ConfigException("rgw_frontends: " + name + " is not supported");
+                    }
+                    LOG.warn("rgw_frontends: {} has no effect", name);
+                }
+            }
+        }
+        if (!secure.isEmpty() && certificates == null) {
+            throw new ConfigException("rgw_frontends: an endpoint with TLS needs ssl_certificate=FILE");
+        }
+        if (secure.isEmpty() && certificates != null) {
+            LOG.warn("rgw_frontends: there is no TLS, because ssl_certificate needs ssl_port= or ssl_endpoint=");
+        }
+        for (InetSocketAddress address : secure) {
+            all.add(new FrontendEndpoint(address, certificates, key == null ? certificates : key));
+        }
+        if (all.isEmpty()) {
+            throw new ConfigException("rgw_frontends: '" + option + "' names no port and no endpoint");
+        }
+        return all;
+    }
+
+    private static int port(String text, String option) {
+        try {
+            int port = Integer.parseInt(text);
+            if (port >= 0 && port <= 65535) {
+                return port;
+            }
+        } catch (NumberFormatException e) {
+            // falls through to the same error
+        }
+        throw new ConfigException("rgw_frontends: '" + text + "' in '" + option + "' is not a port");
+    }
+
+    private static InetSocketAddress address(String text, int defaultPort, String option) {
+        int colon = text.lastIndexOf(':');
+        boolean hasPort = colon > text.lastIndexOf(']');
+        String host = hasPort ? text.substring(0, colon) : text;
+        int port = hasPort ? port(text.substring(colon + 1), option) : defaultPort;
+        return new InetSocketAddress(host.isEmpty() ? "0.0.0.0" : host, port);
+    }
+}

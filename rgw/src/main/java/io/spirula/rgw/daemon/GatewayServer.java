@@ -1,0 +1,189 @@
+package io.spirula.rgw.daemon;
+
+import io.spirula.common.env.Reactor;
+import io.spirula.common.metrics.PerfRegistry;
+import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.rgw.auth.Authenticator;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.http.HttpFrontend;
+import io.spirula.rgw.http.PeerZoneHttpClient;
+import io.spirula.rgw.http.TlsCertificate;
+import io.spirula.rgw.http.WebhookClient;
+import io.spirula.rgw.iam.CredentialLookup;
+import io.spirula.rgw.kafka.KafkaSender;
+import io.spirula.rgw.lifecycle.LifecycleWorker;
+import io.spirula.rgw.message.Request;
+import io.spirula.rgw.message.Response;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.notification.EventQueue;
+import io.spirula.rgw.operation.Authorizer;
+import io.spirula.rgw.s3.RequestTargetParser;
+import io.spirula.rgw.s3.S3Service;
+import io.spirula.rgw.s3.logging.LogObjectWriter;
+import io.spirula.rgw.store.GatewayStore;
+import io.spirula.rgw.sync.MultisiteAgent;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** An S3 gateway that runs in this process, on one store and one reactor. Serves S3 on one or more addresses. */
+public final class GatewayServer implements AutoCloseable {
+    /** The time that an endpoint has to accept an event. */
+    private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration LOG_PERIOD = Duration.ofSeconds(30);
+
+    private static final Duration EVENT_RETRY = Duration.ofSeconds(30);
+
+    private final NettyReactor reactor;
+    private final ObjectGateway gateway;
+    private final S3Service service;
+    private final HealthEndpoint health;
+    private final MultisiteAgent site;
+    private final PeerZoneHttpClient otherZones;
+    private final KafkaSender kafka;
+    private final WorkerThreads workers;
+    private final List<HttpFrontend> frontends = new ArrayList<>();
+    private final Map<String, Reactor.Timer> timers = new ConcurrentHashMap<>();
+    private volatile boolean closed;
+
+    private GatewayServer(
+            NettyReactor reactor, MultisiteAgent site, PeerZoneHttpClient otherZones, GatewaySettings settings) {
+        this.reactor = reactor;
+        this.site = site;
+        this.otherZones = otherZones;
+        this.gateway = site.gateway();
+        workers = new WorkerThreads(reactor);
+        gateway.computeOn(workers);
+        gateway.limitPuts(settings.maxPutBytes());
+        gateway.enableCache();
+        site.start();
+        Authenticator authenticator = new Authenticator(new CredentialLookup(gateway), reactor.clock());
+        RequestTargetParser addressing = new RequestTargetParser(settings.domains(), settings.websites());
+        health = new HealthEndpoint(addressing, settings.healthDisablingFile(), workers);
+        this.service =
+                new S3Service(gateway, reactor, authenticator, addressing, settings.service(), GatewayServer::cpuNanos);
+        if (settings.collectsGarbage()) {
+            repeat(
+                    "collect garbage",
+                    settings.garbagePeriod(),
+                    () -> gateway.garbageCollector().collect(false));
+        }
+        LogObjectWriter logs = new LogObjectWriter(gateway, new Authorizer());
+        repeat("write access logs", LOG_PERIOD, () -> logs.rollAll(reactor));
+        LifecycleWorker lifecycle = new LifecycleWorker(gateway, settings.lifecycleDay());
+        AllowedNotificationEndpoints allowed = settings.allowedEndpoints();
+        WebhookClient webhooks = new WebhookClient(reactor, EVENT_TIMEOUT, allowed::check);
+        kafka = new KafkaSender(reactor, EVENT_TIMEOUT);
+        EventQueue events = new EventQueue(gateway, new EventSender(webhooks, kafka, allowed));
+        gateway.observe(events);
+        repeat("send events", EVENT_RETRY, events::retry);
+        if (settings.appliesLifecycle()) {
+            repeat("apply lifecycle rules", lifecycle.period(), lifecycle::run);
+        }
+        if (settings.service().usageLog()) {
+            repeat(
+                    "write the usage log",
+                    settings.service().usagePeriod(),
+                    () -> gateway.usageLog().flush());
+        }
+    }
+
+    private static long cpuNanos() {
+        return CpuClock.THREADS.getCurrentThreadCpuTime();
+    }
+
+    /**
+     * Holds the thread MXBean, so that the JDK's management classes are loaded only when users compete for CPU time.
+     */
+    private static final class CpuClock {
+        static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+    }
+
+    /** Opens a gateway that does not listen yet. */
+    public static CompletableFuture<GatewayServer> open(
+            NettyReactor reactor, GatewayStore store, GatewaySettings settings) {
+        PeerZoneHttpClient otherZones = new PeerZoneHttpClient(reactor, settings.verifyZones());
+        return ObjectGateway.open(
+                        store, reactor.clock(), new SecureRandom(), settings.garbageDelay(), settings.encryption())
+                .thenCompose(gateway -> MultisiteAgent.open(gateway, reactor, otherZones, settings.sync()))
+                .thenApply(site -> new GatewayServer(reactor, site, otherZones, settings));
+    }
+
+    /** Starts to serve S3 on an address, with TLS if there is a certificate. Returns the port. */
+    public int listen(InetSocketAddress address, @Nullable TlsCertificate certificate) throws IOException {
+        HttpFrontend frontend =
+                HttpFrontend.listen(reactor, address, certificate, HttpFrontend.Limits.DEFAULT, this::serve);
+        frontends.add(frontend);
+        return frontend.port();
+    }
+
+    private CompletableFuture<Response> serve(Request request) {
+        if (health.serves(request)) {
+            return health.answer();
+        }
+        return MultisiteAgent.serves(request) ? serveZone(request) : service.handle(request);
+    }
+
+    private CompletableFuture<Response> serveZone(Request request) {
+        return site.handle(request).thenApply(response -> {
+            if (response.status() == S3Error.ACCESS_DENIED.status()) {
+                gateway.denials().add(null, request, "sync");
+            }
+            return response;
+        });
+    }
+
+    /** Repeats a task, with a pause after its end, until this gateway is closed. */
+    private void repeat(String name, Duration pause, Supplier<CompletableFuture<?>> task) {
+        Runnable again = () -> {
+            if (!closed) {
+                repeat(name, pause, task);
+            }
+        };
+        timers.put(name, reactor.schedule(pause, () -> gateway.background().start(name, task, again)));
+    }
+
+    /** Returns the names of the background tasks. */
+    Set<String> tasks() {
+        return Set.copyOf(timers.keySet());
+    }
+
+    /** Returns the performance counters, which are read on the reactor. */
+    public PerfRegistry counters() {
+        PerfRegistry counters = new PerfRegistry();
+        counters.add(service.counters());
+        return counters;
+    }
+
+    public ObjectGateway objects() {
+        return gateway;
+    }
+
+    public MultisiteAgent site() {
+        return site;
+    }
+
+    /** Stops listening. The store and the reactor stay open. */
+    @Override
+    public void close() {
+        closed = true;
+        timers.values().forEach(Reactor.Timer::cancel);
+        frontends.forEach(HttpFrontend::close);
+        reactor.execute(kafka::close);
+        site.close();
+        otherZones.close();
+        workers.close();
+    }
+}

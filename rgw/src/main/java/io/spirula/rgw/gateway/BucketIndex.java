@@ -1,0 +1,440 @@
+package io.spirula.rgw.gateway;
+
+import static java.util.Objects.requireNonNull;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.gateway.BucketObjects.DeleteResult;
+import io.spirula.rgw.gateway.BucketObjects.RequiredVersionPosition;
+import io.spirula.rgw.gateway.ObjectChangeObserver.Kind;
+import io.spirula.rgw.gateway.ObjectVersion.DataLayout;
+import io.spirula.rgw.message.S3Error;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.message.VersionReplacedException;
+import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.RowUpdateQueues;
+import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
+import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.AttemptOutcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bucket index: the versions of one bucket's objects. Each change reads the key's row and commits only if the row
+ * is unchanged; otherwise it retries. So changes of one key are atomic across gateways.
+ *
+ * @param journals supplies the multisite sync log, or null; called for each change, because a zone may join during a
+ *     long upload
+ */
+record BucketIndex(
+        Table table,
+        RowUpdateQueues queues,
+        IdGenerator names,
+        Duration garbageDelay,
+        Observer observer,
+        Supplier<ReplicationHooks.@Nullable SyncLogWriter> journals) {
+    static final String OBJECTS = "objects";
+    static final String BYTES = "bytes";
+    static final String ROUNDED = "rounded";
+    /** The name of the table counter for the rounded bytes in parts of unfinished multipart uploads. */
+    static final String PARTS = "parts";
+
+    /**
+     * The name of the table counter for unfinished multipart uploads and delete markers, which take space in the index
+     * without being objects.
+     */
+    static final String PLACEHOLDERS = "placeholders";
+
+    /** The maximum number of attempts at a change that keeps conflicting with other writes of its key. */
+    private static final int MAX_ATTEMPTS = 100;
+
+    /** Creates a new object version once its sort key is known. */
+    interface VersionFactory {
+        /** Returns the version, and adds its other cells, such as its inline data, to the change of its row. */
+        ObjectVersion finish(String order, RowChange change);
+    }
+
+    /** Is called for a change before it is committed. Returns a task that runs when the change is durable. */
+    interface Observer {
+        Runnable observe(Kind kind, Bytes key, ObjectVersion version, RowChange change);
+    }
+
+    /** A change of a version's metadata, such as its tags or its ACL. May add further changes of the row. */
+    interface MetadataEdit {
+        ObjectVersion apply(ObjectVersion version, RowChange change);
+    }
+
+    /** One attempt at a change, given the key's row as it was just read. */
+    private interface Mutation<T> {
+        CompletableFuture<AttemptOutcome<T>> run(
+                @Nullable Bytes stored, @Nullable BucketIndexEntry row, @Nullable Bytes removedNull);
+    }
+
+    /**
+     * Returns a version, or the current one if {@code id} is null. Returns null if it does not exist.
+     *
+     * @param withBody whether to fetch the version's inline data or part list in the same read, if possible
+     */
+    CompletableFuture<@Nullable ObjectVersion> find(Bytes key, @Nullable String id, boolean withBody) {
+        TableCell body = BucketIndexEntry.body(id == null ? "null" : id);
+        return table.read(key, withBody ? List.of(BucketIndexEntry.CELL, body) : List.of(BucketIndexEntry.CELL))
+                .thenCompose(cells -> {
+                    Bytes stored = stored(cells);
+                    BucketIndexEntry row = BucketIndexEntry.of(stored);
+                    if (stored == null || row == null) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    ObjectVersion current = row.current();
+                    if (id != null && !current.id().equals(id)) {
+                        return older(key, stored, id)
+                                .thenCompose(found -> found
+                                                instanceof
+                                                AttemptOutcome.Done<NoncurrentVersionCell>(NoncurrentVersionCell older)
+                                        ? CompletableFuture.completedFuture(older.version())
+                                        : find(key, id, withBody));
+                    }
+                    Bytes data = cells.get(body);
+                    return CompletableFuture.completedFuture(
+                            data != null && BucketIndexEntry.body(current).equals(body)
+                                    ? current.withBody(data)
+                                    : current);
+                });
+    }
+
+    /** The cell of an older version, with its value; null if there is no such version. */
+    private record NoncurrentVersionCell(
+            TableCell cell, @Nullable Bytes stored) {
+        @Nullable
+        ObjectVersion version() {
+            return stored == null ? null : ObjectVersion.CODEC.fromBytes(stored);
+        }
+    }
+
+    /**
+     * Reads a noncurrent version. Asks for a retry if the key's row no longer equals {@code current}, because the
+     * version may then have become current.
+     */
+    private CompletableFuture<AttemptOutcome<NoncurrentVersionCell>> older(Bytes key, Bytes current, String id) {
+        String order =
+                id.equals("null") ? requireNonNull(BucketIndexEntry.of(current)).olderNull() : id;
+        TableCell cell = BucketIndexEntry.older(order);
+        return table.read(key, List.of(BucketIndexEntry.CELL, cell)).thenApply(cells -> {
+            Bytes now = stored(cells);
+            return AttemptOutcome.doneIf(
+                    now != null && now.equals(current), new NoncurrentVersionCell(cell, cells.get(cell)));
+        });
+    }
+
+    /**
+     * Inserts a new current version. A null version replaces the key's existing null version; other versions are kept.
+     *
+     * @param condition gets the current version or null, and throws to refuse the change
+     */
+    CompletableFuture<ObjectVersion> insert(
+            Bytes key, Consumer<@Nullable ObjectVersion> condition, VersionFactory draft) {
+        return insert(key, condition, draft, false);
+    }
+
+    /**
+     * @param yields whether the new version must sort as older than any version that other zones have written
+     *     concurrently, regardless of timestamps
+     */
+    CompletableFuture<ObjectVersion> insert(
+            Bytes key, Consumer<@Nullable ObjectVersion> condition, VersionFactory draft, boolean yields) {
+        return change(key, insertion(key, condition, draft, yields));
+    }
+
+    /**
+     * Makes one attempt at {@link #insert}, for a caller whose draft is outdated after a conflict.
+     *
+     * @param number the number of earlier attempts. After a conflict, this gateway's changes of the key are serialized.
+     */
+    CompletableFuture<AttemptOutcome<ObjectVersion>> tryInsert(
+            Bytes key, Consumer<@Nullable ObjectVersion> condition, VersionFactory draft, int number) {
+        Mutation<ObjectVersion> insertion = insertion(key, condition, draft, false);
+        return number > 0 || queues.hasQueue(key) ? queues.add(key, () -> once(key, insertion)) : once(key, insertion);
+    }
+
+    private Mutation<ObjectVersion> insertion(
+            Bytes key, Consumer<@Nullable ObjectVersion> condition, VersionFactory draft, boolean yields) {
+        return (stored, row, removedNull) -> {
+            condition.accept(row == null ? null : row.current());
+            RowChange change = new RowChange(key).expect(BucketIndexEntry.CELL, stored);
+            // Cells of the replaced version come first, because the new one may use them again.
+            RowChange own = new RowChange(key);
+            ObjectVersion version = draft.finish(nextOrder(row, removedNull, change, yields), own);
+            CompletableFuture<Void> replaced = CompletableFuture.completedFuture(null);
+            String olderNull = "";
+            if (row != null) {
+                ObjectVersion last = row.current();
+                if (!version.isNull() || !last.isNull()) {
+                    change.put(BucketIndexEntry.older(last.order()), ObjectVersion.CODEC.toBytes(last));
+                }
+                if (!version.isNull()) {
+                    olderNull = last.isNull() ? last.order() : row.olderNull();
+                } else if (last.isNull()) {
+                    replaced = replace(key, last, change);
+                } else if (!row.olderNull().isEmpty()) {
+                    replaced = older(key, requireNonNull(stored), "null").thenCompose(found -> {
+                        NoncurrentVersionCell old =
+                                found instanceof AttemptOutcome.Done<NoncurrentVersionCell>(NoncurrentVersionCell read)
+                                        ? read
+                                        : null;
+                        ObjectVersion oldNull = old == null ? null : old.version();
+                        if (old == null || oldNull == null) { // The commit fails, because the row has changed.
+                            return CompletableFuture.completedFuture(null);
+                        }
+                        change.remove(old.cell(), old.stored());
+                        return replace(key, oldNull, change);
+                    });
+                }
+            }
+            BucketIndexEntry next = new BucketIndexEntry(version, olderNull);
+            return replaced.thenCompose(x -> {
+                change.addAll(own);
+                change.put(BucketIndexEntry.CELL, next.toBytes());
+                BucketIndexEntry.count(change, version, 1);
+                Kind kind = version.deleteMarker() ? Kind.MARKED : Kind.CREATED;
+                return commit(change, version, observe(kind, key, version, change));
+            });
+        };
+    }
+
+    /**
+     * Deletes one version, or the current one of a bucket without versions if {@code id} is null.
+     *
+     * @param condition gets the version, or null if it does not exist, and throws to refuse the change
+     */
+    CompletableFuture<DeleteResult> delete(
+            Bytes key, @Nullable String id, RequiredVersionPosition rank, Consumer<@Nullable ObjectVersion> condition) {
+        return change(key, (stored, row, removedNull) -> {
+            if (stored == null || row == null) {
+                condition.accept(null);
+                return CompletableFuture.completedFuture(AttemptOutcome.done(new DeleteResult(null, null)));
+            }
+            RowChange change = new RowChange(key).expect(BucketIndexEntry.CELL, stored);
+            if (id == null || row.current().id().equals(id)) {
+                condition.accept(row.current());
+                if (id == null && (!row.current().isNull() || row.current().hasLock())) {
+                    // The request began before versioning was enabled, and must not delete a version permanently.
+                    throw S3Error.OPERATION_ABORTED.exception();
+                }
+                return deleteCurrent(key, row, rank, change);
+            }
+            S3Error.PRECONDITION_FAILED.throwIf(rank == RequiredVersionPosition.ONLY);
+            return older(key, stored, id)
+                    .thenCompose(read -> read.andThen(found -> {
+                        ObjectVersion version = found.version();
+                        condition.accept(version);
+                        if (version == null) {
+                            return CompletableFuture.completedFuture(AttemptOutcome.done(new DeleteResult(null, null)));
+                        }
+                        change.remove(found.cell(), found.stored());
+                        if (version.isNull()) {
+                            change.put(BucketIndexEntry.CELL, new BucketIndexEntry(row.current(), "").toBytes());
+                        }
+                        return remove(key, version, change);
+                    }));
+        });
+    }
+
+    /** Removes the current version. The next older one takes its place. */
+    private CompletableFuture<AttemptOutcome<DeleteResult>> deleteCurrent(
+            Bytes key, BucketIndexEntry row, RequiredVersionPosition rank, RowChange change) {
+        S3Error.PRECONDITION_FAILED.throwIf(rank == RequiredVersionPosition.OLDER);
+        return table.scanUpTo(TableSection.VERSION, key, Bytes.EMPTY, key, 1).thenCompose(page -> {
+            S3Error.PRECONDITION_FAILED.throwIf(
+                    rank == RequiredVersionPosition.ONLY && !page.entries().isEmpty());
+            BucketIndexEntry rest = row.withoutCurrent(page, change);
+            change.set(BucketIndexEntry.CELL, rest == null ? null : rest.toBytes());
+            return remove(key, row.current(), change);
+        });
+    }
+
+    private CompletableFuture<AttemptOutcome<DeleteResult>> remove(Bytes key, ObjectVersion version, RowChange change) {
+        return discard(key, version, change)
+                .thenCompose(x ->
+                        commit(change, new DeleteResult(version, null), observe(Kind.REMOVED, key, version, change)));
+    }
+
+    /** Changes a version's metadata. Fails with NoSuchKey or NoSuchVersion if it does not exist. */
+    CompletableFuture<ObjectVersion> update(Bytes key, @Nullable String id, MetadataEdit edit) {
+        return change(key, (stored, row, removedNull) -> {
+            RowChange change = new RowChange(key).expect(BucketIndexEntry.CELL, stored);
+            if (row != null && (id == null || row.current().id().equals(id))) {
+                ObjectVersion edited = edit(row.current(), edit, change);
+                change.put(BucketIndexEntry.CELL, new BucketIndexEntry(edited, row.olderNull()).toBytes());
+                return commit(change, edited, observe(Kind.UPDATED, key, edited, change));
+            }
+            if (stored == null || id == null) {
+                throw new S3Exception(id == null ? S3Error.NO_SUCH_KEY : S3Error.NO_SUCH_VERSION);
+            }
+            return older(key, stored, id)
+                    .thenCompose(read -> read.andThen(found -> {
+                        ObjectVersion version = S3Error.NO_SUCH_VERSION.throwIfNull(found.version());
+                        ObjectVersion edited = edit(version, edit, change);
+                        change.replace(found.cell(), found.stored(), ObjectVersion.CODEC.toBytes(edited));
+                        return commit(change, edited, observe(Kind.UPDATED, key, edited, change));
+                    }));
+        });
+    }
+
+    /** Returns the sort key of a new version. In all zones, it must sort as newer than a deleted version "null". */
+    private String nextOrder(
+            @Nullable BucketIndexEntry row, @Nullable Bytes removedNull, RowChange change, boolean yields) {
+        ReplicationHooks.SyncLogWriter journal = journals.get();
+        String newest = row == null ? "" : row.current().order();
+        if (journal == null) {
+            return names.order(newest);
+        }
+        change.expect(ReplicationHooks.REMOVED_NULL, removedNull);
+        String removed = removedNull == null ? newest : journal.removedOrder(removedNull);
+        String last = newest.isEmpty() || removed.compareTo(newest) < 0 ? removed : newest;
+        return yields && !last.isEmpty() ? names.orderJustAfter(last) : names.order(last);
+    }
+
+    private ObjectVersion edit(ObjectVersion version, MetadataEdit edit, RowChange change) {
+        ObjectVersion edited = edit.apply(version, change);
+        ReplicationHooks.SyncLogWriter journal = journals.get();
+        return journal == null ? edited : journal.stamp(version, edited);
+    }
+
+    private Runnable observe(Kind kind, Bytes key, ObjectVersion version, RowChange change) {
+        ReplicationHooks.SyncLogWriter journal = journals.get();
+        Runnable observed = observer.observe(kind, key, version, change);
+        if (journal == null) {
+            return observed;
+        }
+        Runnable recorded = journal.record(kind, version, change);
+        return () -> {
+            observed.run();
+            recorded.run();
+        };
+    }
+
+    /** Returns the parts of a version that was uploaded in parts. */
+    CompletableFuture<List<UploadedPart>> parts(Bytes key, ObjectVersion version) {
+        return body(key, version).thenApply(UploadedPart::all);
+    }
+
+    /**
+     * Returns the value of a version's cell in the section BODY. Fails with {@link VersionReplacedException} if it is
+     * gone.
+     */
+    CompletableFuture<Bytes> body(Bytes key, ObjectVersion version) {
+        Bytes known = version.content().body();
+        return known != null
+                ? CompletableFuture.completedFuture(known)
+                : findBody(key, version).thenApply(value -> {
+                    if (value == null) {
+                        throw new VersionReplacedException();
+                    }
+                    return value;
+                });
+    }
+
+    /**
+     * Reads a version's inline data or part list; null if it is gone. Checks the key's row too, because a new null
+     * version reuses the cell of the one that it replaces.
+     */
+    private CompletableFuture<@Nullable Bytes> findBody(Bytes key, ObjectVersion version) {
+        TableCell cell = BucketIndexEntry.body(version);
+        return table.read(key, List.of(BucketIndexEntry.CELL, cell)).thenApply(cells -> {
+            BucketIndexEntry row = BucketIndexEntry.of(cells.get(BucketIndexEntry.CELL));
+            return row != null && row.hasBodyOf(version) ? cells.get(cell) : null;
+        });
+    }
+
+    /**
+     * Discards the null version that a new one replaces. Fails with OperationAborted if it has an Object Lock; only a
+     * request that began before the bucket had Object Lock can get here.
+     */
+    private CompletableFuture<Void> replace(Bytes key, ObjectVersion version, RowChange change) {
+        S3Error.OPERATION_ABORTED.throwIf(version.hasLock());
+        return discard(key, version, change);
+    }
+
+    /** Adds the removal of a version's data to a change. */
+    private CompletableFuture<Void> discard(Bytes key, ObjectVersion version, RowChange change) {
+        BucketIndexEntry.count(change, version, -1);
+        ObjectVersion.DataLocation content = version.content();
+        if (content.place() != DataLayout.PARTS) {
+            if (content.place() == DataLayout.INLINE) {
+                change.remove(BucketIndexEntry.body(version));
+            } else if (content.blob() != null) {
+                discard(List.of(content.blob()), change);
+            }
+            return CompletableFuture.completedFuture(null);
+        }
+        change.remove(BucketIndexEntry.body(version));
+        return findBody(key, version).thenAccept(value -> {
+            if (value != null) { // otherwise the commit fails, because the row has changed
+                discard(UploadedPart.all(value).stream().map(UploadedPart::blob).toList(), change);
+            }
+        });
+    }
+
+    /** Adds a garbage collection entry for blobs to a change. */
+    void discard(List<BlobRef> blobs, RowChange change) {
+        if (!blobs.isEmpty()) {
+            GarbageEntry garbage = new GarbageEntry(names.now().plus(garbageDelay), new ArrayList<>(blobs));
+            change.put(GarbageEntry.cell(names.unique()), GarbageEntry.CODEC.toBytes(garbage));
+        }
+    }
+
+    private <T> CompletableFuture<AttemptOutcome<T>> commit(RowChange change, T result, Runnable committed) {
+        return table.commit(change).thenApply(held -> {
+            if (held) {
+                committed.run();
+            }
+            return AttemptOutcome.doneIf(held, result);
+        });
+    }
+
+    /**
+     * Runs a change of a key, with retries. After a conflict, this gateway serializes its changes of the key, so that
+     * none starves.
+     */
+    private <T> CompletableFuture<T> change(Bytes key, Mutation<T> attempt) {
+        if (queues.hasQueue(key)) {
+            return queues.add(key, () -> repeat(number -> once(key, attempt)));
+        }
+        return once(key, attempt)
+                .thenCompose(first -> first instanceof AttemptOutcome.Done<T>(T result)
+                        ? CompletableFuture.completedFuture(result)
+                        : queues.add(key, () -> repeat(number -> once(key, attempt))));
+    }
+
+    private <T> CompletableFuture<AttemptOutcome<T>> once(Bytes key, Mutation<T> attempt) {
+        boolean isAlone = journals.get() == null;
+        return table.read(
+                        key,
+                        isAlone
+                                ? List.of(BucketIndexEntry.CELL)
+                                : List.of(BucketIndexEntry.CELL, ReplicationHooks.REMOVED_NULL))
+                .thenCompose(cells -> attempt.run(
+                        stored(cells),
+                        BucketIndexEntry.of(stored(cells)),
+                        isAlone ? null : cells.get(ReplicationHooks.REMOVED_NULL)));
+    }
+
+    /** Retries a change until it commits. Fails with OperationAborted after {@link #MAX_ATTEMPTS} attempts. */
+    static <T> CompletableFuture<T> repeat(IntFunction<CompletableFuture<AttemptOutcome<T>>> attempt) {
+        return AsyncLoop.retry(number -> {
+            S3Error.OPERATION_ABORTED.throwIf(number == MAX_ATTEMPTS);
+            return attempt.apply(number);
+        });
+    }
+
+    private static @Nullable Bytes stored(Map<TableCell, Bytes> cells) {
+        return cells.get(BucketIndexEntry.CELL);
+    }
+}

@@ -1,0 +1,79 @@
+package io.spirula.rgw.gateway;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
+import io.spirula.rgw.store.TableSection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bucket index entry of an object key, stored in the section CURRENT.
+ *
+ * @param current the newest version, which may be a delete marker
+ * @param olderNull the sort key of the null version if it is noncurrent; otherwise empty
+ */
+public record BucketIndexEntry(ObjectVersion current, String olderNull) {
+    public static final TableCell CELL = new TableCell(TableSection.CURRENT);
+
+    public Bytes toBytes() {
+        return new Encoder().put(ObjectVersion.CODEC, current).string(olderNull).toBytes();
+    }
+
+    public static @Nullable BucketIndexEntry of(@Nullable Bytes value) {
+        if (value == null) {
+            return null;
+        }
+        Decoder in = new Decoder(value);
+        return new BucketIndexEntry(in.get(ObjectVersion.CODEC), in.string());
+    }
+
+    /** Returns whether a version's {@link #body} cell still holds its data, and not that of a later null version. */
+    boolean hasBodyOf(ObjectVersion version) {
+        return !version.isNull() || version.order().equals(current.isNull() ? current.order() : olderNull);
+    }
+
+    /**
+     * Returns the index entry in which the newest noncurrent version has become current, or null if there is no such
+     * version. Adds the removal of that version's old cell to {@code change}.
+     *
+     * @param older the beginning of the key's entries in the section VERSION
+     */
+    public @Nullable BucketIndexEntry withoutCurrent(Table.Page older, RowChange change) {
+        if (older.entries().isEmpty()) {
+            return null;
+        }
+        Bytes value = older.entries().getFirst().value();
+        ObjectVersion next = ObjectVersion.CODEC.fromBytes(value);
+        TableCell cell = older(next.order());
+        change.remove(cell, value); // It may be deleted or changed at the same time.
+        return new BucketIndexEntry(next, next.isNull() ? "" : olderNull);
+    }
+
+    /** Returns the cell of the noncurrent version with this sort key. */
+    public static TableCell older(String order) {
+        return new TableCell(TableSection.VERSION, Bytes.of(order));
+    }
+
+    /** Returns the cell of a version's inline data or its list of parts. */
+    static TableCell body(ObjectVersion version) {
+        return body(version.id());
+    }
+
+    public static TableCell body(String versionId) {
+        return new TableCell(TableSection.BODY, Bytes.of(versionId));
+    }
+
+    /** Adds a version to the bucket's counters, or subtracts it if {@code sign} is -1. */
+    public static void count(RowChange change, ObjectVersion version, int sign) {
+        if (version.deleteMarker()) {
+            change.add(BucketIndex.PLACEHOLDERS, sign);
+        } else {
+            change.add(BucketIndex.OBJECTS, sign)
+                    .add(BucketIndex.BYTES, sign * version.size())
+                    .add(BucketIndex.ROUNDED, sign * Quota.rounded(version.size()));
+        }
+    }
+}

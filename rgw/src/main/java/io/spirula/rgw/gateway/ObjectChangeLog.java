@@ -1,0 +1,61 @@
+package io.spirula.rgw.gateway;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.store.RowChange;
+import io.spirula.rgw.store.Table;
+import io.spirula.rgw.store.TableCell;
+import io.spirula.rgw.store.TableSection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A bucket's log of records about object changes, such as undelivered notification events. A record is committed
+ * atomically with its change, and stays until its consumer removes it.
+ */
+public record ObjectChangeLog(Table table) {
+    private static final Bytes AFTER = Bytes.wrap(new byte[1]);
+
+    /** A record of the change log. Its name is unique among the records of its object key. */
+    public record Entry(Bytes key, String name, Bytes value) {}
+
+    /** A page of records in the order of their keys and names, and whether more follow. */
+    public record Page(List<Entry> entries, boolean more) {}
+
+    /** Adds a record to the change of an object. */
+    public static void add(RowChange change, String name, Bytes value) {
+        change.put(cell(name), value);
+    }
+
+    /** Returns up to {@code max} records that follow the one with this key and name. */
+    public CompletableFuture<Page> list(Bytes key, String name, int max) {
+        Bytes column = name.isEmpty() ? Bytes.EMPTY : Bytes.concat(List.of(Bytes.of(name), AFTER));
+        return table.scan(TableSection.LOG, key, column, max)
+                .thenApply(page -> new Page(
+                        page.entries().stream()
+                                .map(e -> new Entry(e.row(), e.column().utf8(), e.value()))
+                                .toList(),
+                        page.more()));
+    }
+
+    /** Stores a record on its own, without a change of the object. */
+    public CompletableFuture<Void> put(Bytes key, String name, Bytes value) {
+        return table.commit(new RowChange(key).put(cell(name), value)).thenAccept(x -> {});
+    }
+
+    /**
+     * Atomically replaces several records of one object key with a single record. Returns false if one of them is gone.
+     */
+    public CompletableFuture<Boolean> replace(Bytes key, List<Entry> old, String name, Bytes value) {
+        RowChange change = new RowChange(key);
+        old.forEach(e -> change.remove(cell(e.name()), e.value()));
+        return table.commit(change.put(cell(name), value));
+    }
+
+    public CompletableFuture<Void> remove(Bytes key, String name) {
+        return table.commit(new RowChange(key).remove(cell(name))).thenAccept(x -> {});
+    }
+
+    private static TableCell cell(String name) {
+        return new TableCell(TableSection.LOG, Bytes.of(name));
+    }
+}

@@ -1,0 +1,67 @@
+package io.spirula.rgw.http;
+
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.spirula.common.admin.http.ServerCertificate;
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.X509KeyManager;
+
+/** A server's certificate chain with its private key. */
+public final class TlsCertificate {
+    private final SslContext context;
+
+    private TlsCertificate(SslContext context) {
+        this.context = context;
+    }
+
+    /**
+     * Reads a certificate chain and its key from PEM files, which may be the same file.
+     *
+     * @throws IOException with a one-line message if they cannot be read or used
+     */
+    public static TlsCertificate read(File chain, File key) throws IOException {
+        ServerCertificate pem = new ServerCertificate(text(chain), text(key));
+        try {
+            KeyManagerFactory keys = pem.keyManagers();
+            return new TlsCertificate(SslContextBuilder.forServer(keys)
+                    .sslProvider(provider(keys))
+                    .build());
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot use the certificate " + chain
+                            + (key.equals(chain) ? " without ssl_private_key" : " with the key " + key) + ": "
+                            + e.getMessage(),
+                    e);
+        }
+    }
+
+    /**
+     * Chooses BoringSSL from netty-tcnative, which is several times faster than the JDK's TLS. The JDK serves if that
+     * library is missing, and for keys that Netty cannot pass to it, such as Ed25519.
+     */
+    private static SslProvider provider(KeyManagerFactory keys) {
+        X509KeyManager manager = (X509KeyManager) keys.getKeyManagers()[0];
+        boolean isSupported = Stream.of("RSA", "EC").anyMatch(type -> manager.getServerAliases(type, null) != null);
+        return isSupported && OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
+    }
+
+    private static String text(File file) throws IOException {
+        try (InputStream in = new FileInputStream(file)) {
+            return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+        } catch (IOException e) {
+            throw new IOException("cannot read " + e.getMessage(), e);
+        }
+    }
+
+    SslContext context() {
+        return context;
+    }
+}

@@ -1,0 +1,102 @@
+package io.spirula.rgw.store;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.FutureFailures;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serializes this gateway's updates of a contended table row. Among concurrent read-modify-write updates only one
+ * commit succeeds, so without a queue the retries grow quadratically.
+ */
+public final class RowUpdateQueues {
+    private record RowKey(String table, Bytes row) {}
+
+    private record QueuedUpdate<T>(Supplier<CompletableFuture<T>> change, CompletableFuture<T> result) {
+        /**
+         * Runs the queued update and completes its result. Returns true to continue with the queue; fails on a
+         * {@link StoreException}.
+         */
+        CompletableFuture<Boolean> take() {
+            return FutureFailures.attempt(change).handle((value, error) -> {
+                FutureFailures.settle(result, value, error);
+                if (error != null && FutureFailures.cause(error) instanceof StoreException failure) {
+                    throw failure;
+                }
+                return true;
+            });
+        }
+    }
+
+    /** The queued changes of each row that has a change in flight. Each belongs to a request in flight. */
+    private final Map<RowKey, Queue<QueuedUpdate<?>>> queues;
+
+    private final String table;
+
+    public RowUpdateQueues() {
+        this(new HashMap<>(), "");
+    }
+
+    private RowUpdateQueues(Map<RowKey, Queue<QueuedUpdate<?>>> queues, String table) {
+        this.queues = queues;
+        this.table = table;
+    }
+
+    /** Returns the queues of one table's rows. */
+    public RowUpdateQueues ofTable(String name) {
+        return new RowUpdateQueues(queues, name);
+    }
+
+    /** Returns whether updates of a row are currently being serialized through a queue. */
+    public boolean hasQueue(Bytes row) {
+        synchronized (queues) {
+            return !queues.isEmpty() && queues.containsKey(new RowKey(table, row));
+        }
+    }
+
+    /**
+     * Runs an update of a row after the updates already queued for it. If one of them fails with a
+     * {@link StoreException}, this one fails too, so that their timeouts do not add up.
+     */
+    public <T> CompletableFuture<T> add(Bytes row, Supplier<CompletableFuture<T>> change) {
+        RowKey rowKey = new RowKey(table, row);
+        QueuedUpdate<T> update = new QueuedUpdate<>(change, new CompletableFuture<>());
+        Queue<QueuedUpdate<?>> fresh = new ArrayDeque<>();
+        boolean isFirst;
+        synchronized (queues) {
+            isFirst = queues.putIfAbsent(rowKey, fresh) == null;
+            queues.getOrDefault(rowKey, fresh).add(update);
+        }
+        if (isFirst) {
+            AsyncLoop.whileTrue(() -> next(rowKey, fresh)).exceptionally(error -> failAll(rowKey, fresh, error));
+        }
+        return update.result;
+    }
+
+    /** Runs the oldest queued update of a row. Returns false, and removes the queue, if it is empty. */
+    private CompletableFuture<Boolean> next(RowKey rowKey, Queue<QueuedUpdate<?>> queue) {
+        QueuedUpdate<?> update;
+        synchronized (queues) {
+            update = queue.poll();
+            if (update == null) {
+                queues.remove(rowKey);
+                return CompletableFuture.completedFuture(false);
+            }
+        }
+        return update.take();
+    }
+
+    private @Nullable Void failAll(RowKey rowKey, Queue<QueuedUpdate<?>> queue, Throwable error) {
+        synchronized (queues) {
+            queues.remove(rowKey);
+        }
+        queue.forEach(waiting -> waiting.result.completeExceptionally(FutureFailures.cause(error)));
+        return null;
+    }
+}

@@ -1,0 +1,84 @@
+package io.spirula.rgw.store.file;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.store.StoreException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+
+/**
+ * Reads and writes the file of one blob piece: the data, followed by a little-endian CRC32C for each block of
+ * {@link Bytes#CRC_BLOCK_BYTES} bytes, including a last partial block.
+ */
+final class BlobPieceFile {
+    private static final int SUM_BYTES = 4;
+    /** The size in bytes of one read or write. The JDK copies as much to a buffer outside the heap. */
+    private static final int STEP = 256 << 10;
+
+    private BlobPieceFile() {}
+
+    static void write(Path file, Bytes data, boolean sync) throws IOException {
+        int[] sums = data.sums();
+        ByteBuffer end = ByteBuffer.allocate(sums.length * SUM_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        end.asIntBuffer().put(sums);
+        try (FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            ByteBuffer rest = ByteBuffer.wrap(data.backingArray(), data.backingOffset(), data.size());
+            int limit = rest.limit();
+            while (rest.position() < limit) {
+                rest.limit(Math.min(limit, rest.position() + STEP));
+                out.write(rest);
+            }
+            while (end.hasRemaining()) {
+                out.write(end);
+            }
+            if (sync) {
+                out.force(false);
+            }
+        }
+    }
+
+    /** Returns up to {@code length} bytes from {@code from} on. Throws {@link StoreException} if they are damaged. */
+    static Bytes read(Path file, int from, int length) throws IOException {
+        try (FileChannel in = FileChannel.open(file)) {
+            long fileSize = in.size();
+            int blocks = Math.toIntExact(
+                    (fileSize + Bytes.CRC_BLOCK_BYTES + SUM_BYTES - 1) / (Bytes.CRC_BLOCK_BYTES + SUM_BYTES));
+            int size = Math.toIntExact(fileSize - (long) blocks * SUM_BYTES);
+            if (from >= size || length == 0) {
+                return Bytes.EMPTY;
+            }
+            int end = from + Math.min(length, size - from);
+            int firstBlock = from / Bytes.CRC_BLOCK_BYTES;
+            int lastBlock = (end - 1) / Bytes.CRC_BLOCK_BYTES;
+            int start = firstBlock * Bytes.CRC_BLOCK_BYTES;
+            byte[] data = read(in, start, Math.min(size, (lastBlock + 1) * Bytes.CRC_BLOCK_BYTES) - start);
+            int[] sums = new int[lastBlock + 1 - firstBlock];
+            ByteBuffer.wrap(read(in, size + firstBlock * SUM_BYTES, sums.length * SUM_BYTES))
+                    .order(ByteOrder.LITTLE_ENDIAN)
+                    .asIntBuffer()
+                    .get(sums);
+            Bytes read = Bytes.wrap(data);
+            if (!Arrays.equals(sums, read.sums())) {
+                throw new StoreException("the file '" + file + "' is damaged: its checksum is wrong");
+            }
+            return read.slice(from - start, end - from);
+        }
+    }
+
+    private static byte[] read(FileChannel in, int at, int length) throws IOException {
+        byte[] data = new byte[length];
+        int done = 0;
+        while (done < length) {
+            int read = in.read(ByteBuffer.wrap(data, done, Math.min(STEP, length - done)), (long) at + done);
+            if (read < 0) {
+                throw new IOException("the file ends early");
+            }
+            done += read;
+        }
+        return data;
+    }
+}

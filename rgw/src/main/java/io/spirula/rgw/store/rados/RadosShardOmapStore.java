@@ -1,0 +1,106 @@
+package io.spirula.rgw.store.rados;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.op.OsdOp;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.AsyncIoCtx;
+import io.spirula.librados.OperationResult;
+import io.spirula.librados.RadosInternals;
+import io.spirula.librados.ReadOperation;
+import io.spirula.librados.Step;
+import io.spirula.librados.WriteOperation;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.TableRevision;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Reads and writes the omaps of table shards, which are objects in a RADOS pool. */
+record RadosShardOmapStore(AsyncIoCtx io) implements ShardOmapStore {
+    /** An object's version in RADOS. Each write raises it, also one that creates a removed object again. */
+    private record RadosObjectRevision(AsyncIoCtx io, Bytes object, long number) implements TableRevision {
+        @Override
+        public CompletableFuture<Boolean> isCurrent() {
+            ReadOperation op = new ReadOperation();
+            op.stat();
+            return io.operate(object, op)
+                    .handle((result, error) ->
+                            RadosErrors.succeeded(error, Errno.ENOENT) && result.version() == number);
+        }
+    }
+
+    @Override
+    public CompletableFuture<ReadResult> read(Bytes object, Collection<Bytes> keys) {
+        List<Bytes> wanted = new ArrayList<>(keys);
+        wanted.add(OmapKeys.STATE);
+        ReadOperation op = new ReadOperation();
+        Step<Map<Bytes, Bytes>> values = op.omapValues(wanted);
+        return read(object, op, result -> {
+            Map<Bytes, Bytes> found = result.get(values);
+            return new ReadResult(stateIn(found), found);
+        });
+    }
+
+    @Override
+    public CompletableFuture<Page> list(Bytes object, Bytes after, Bytes prefix, int max) {
+        ReadOperation op = new ReadOperation();
+        Step<Map<Bytes, Bytes>> state = op.omapValues(List.of(OmapKeys.STATE));
+        Step<RadosInternals.OmapPairs> page = RadosInternals.omapPairs(op, after, prefix, Math.min(max, MAX_ENTRIES));
+        return read(object, op, result -> {
+            RadosInternals.OmapPairs found = result.get(page);
+            return new Page(
+                    stateIn(result.get(state)),
+                    found.pairs(),
+                    found.more(),
+                    new RadosObjectRevision(io, object, result.version()));
+        });
+    }
+
+    private <T> CompletableFuture<T> read(Bytes object, ReadOperation op, Function<OperationResult, T> decode) {
+        return io.operate(object, op).handle((result, error) -> decode.apply(RadosErrors.translate(result, error)));
+    }
+
+    private static ShardState stateIn(Map<Bytes, Bytes> values) {
+        Bytes state = values.get(OmapKeys.STATE);
+        if (state == null) {
+            throw new StoreException.Missing("the omap of a shard object has no state key");
+        }
+        return ShardState.decode(state);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> create(Bytes object, Map<Bytes, Bytes> omap) {
+        return change(object, new WriteOperation().create(true).setOmap(omap), Errno.EEXIST);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> write(Bytes object, ShardWrite write) {
+        WriteOperation op = new WriteOperation().compareOmap(write.expected());
+        if (!write.removed().isEmpty()) {
+            op.removeOmap(write.removed());
+        }
+        write.removedRanges().forEach(range -> op.removeOmapRange(range.from(), range.to()));
+        write.batches().forEach(op::setOmap);
+        return change(object, op, Errno.ECANCELED);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> remove(Bytes object, ShardState state) {
+        WriteOperation op = new WriteOperation()
+                .compareOmap(Map.of(OmapKeys.STATE, state.encode()))
+                .remove();
+        return change(object, op, Errno.ECANCELED);
+    }
+
+    /**
+     * Runs a write operation. Returns false if it fails with the errno {@code refusal}. Fails, instead of blocking, if
+     * the pool is full.
+     */
+    private CompletableFuture<Boolean> change(Bytes object, WriteOperation op, int refusal) {
+        return RadosInternals.operate(io, object, op, OsdOp.FLAG_FULL_TRY)
+                .handle((result, error) -> RadosErrors.succeeded(error, refusal));
+    }
+}

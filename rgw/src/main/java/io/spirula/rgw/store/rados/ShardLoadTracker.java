@@ -1,0 +1,78 @@
+package io.spirula.rgw.store.rados;
+
+import io.spirula.common.encoding.Bytes;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures this gateway's writes of one shard, period by period, and finds the row at which a split would divide them
+ * evenly.
+ *
+ * <p>The load is the average number of rows that are being written. It grows with the rate of changes and with the time
+ * that a write takes, so it also shows what other gateways do, and needs no knowledge of the disks.
+ *
+ * <p>A period proposes a row, and the next one tests it. So a shard is not split for keys that ascend, because all
+ * their changes would go to the upper half.
+ */
+final class ShardLoadTracker {
+    /** The average number of row writes in flight at which a shard counts as overloaded: a quarter of a full batch. */
+    private static final int BUSY_ROWS = 32;
+    /**
+     * The minimum number of writes in a measuring period. Fewer writes indicate a stalled cluster, which a split would
+     * not help.
+     */
+    private static final int MIN_WRITES = 8;
+
+    private final long periodNanos;
+    private long beganNanos;
+    /** The total latency of all row writes in this measuring period. */
+    private long rowNanos;
+
+    private int writes;
+    private @Nullable Bytes proposed;
+    private long below;
+    private long above;
+    /** The rows of the largest batch in this measuring period, from which a split point is proposed. */
+    private List<Bytes> sample = List.of();
+
+    ShardLoadTracker(Duration period) {
+        periodNanos = period.toNanos();
+    }
+
+    /**
+     * Records a completed write of a batch. Returns the row at which to split the shard, or null if no split is needed.
+     */
+    @Nullable
+    Bytes add(List<OmapChange> batch, long startNanos, long endNanos) {
+        if (writes++ == 0) {
+            beganNanos = startNanos;
+        }
+        rowNanos += batch.size() * (endNanos - startNanos);
+        if (batch.size() >= Math.max(BUSY_ROWS, sample.size())) {
+            sample = batch.stream().map(commit -> commit.row).toList();
+        }
+        Bytes row = proposed;
+        if (row != null) {
+            long lower = batch.stream()
+                    .filter(commit -> commit.row.compareTo(row) < 0)
+                    .count();
+            below += lower;
+            above += batch.size() - lower;
+        }
+        if (endNanos - beganNanos < periodNanos) {
+            return null;
+        }
+        boolean busy = writes >= MIN_WRITES && rowNanos >= BUSY_ROWS * (endNanos - beganNanos);
+        boolean shares = row != null && 4 * Math.min(below, above) >= below + above;
+        proposed = busy && !shares
+                ? sample.stream().sorted().skip(sample.size() / 2).findFirst().orElse(null)
+                : null;
+        writes = 0;
+        rowNanos = 0;
+        below = 0;
+        above = 0;
+        sample = List.of();
+        return busy && shares ? row : null;
+    }
+}

@@ -1,0 +1,70 @@
+package io.spirula.rgw.store.rados;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.TableRevision;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.LoopStep;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Accesses the omaps of the shard objects in one pool. Every call is atomic. Reads return a shard's state together with
+ * its entries. Reads and writes fail with {@link StoreException.Missing} if the object does not exist.
+ */
+interface ShardOmapStore {
+    /** The most entries that an OSD returns by default: osd_max_omap_entries_per_request. */
+    int MAX_ENTRIES = 1024;
+
+    /** The result of reading omap keys of a shard: its state, and the values of the keys that exist. */
+    record ReadResult(ShardState state, Map<Bytes, Bytes> byKey) {
+        Bytes get(Bytes key) {
+            return byKey.getOrDefault(key, Bytes.EMPTY);
+        }
+    }
+
+    /**
+     * One page of a shard's omap: the shard's state, key-value pairs in order, whether more follow, and the object's
+     * revision.
+     */
+    record Page(ShardState state, List<Map.Entry<Bytes, Bytes>> pairs, boolean more, TableRevision revision) {}
+
+    CompletableFuture<ReadResult> read(Bytes object, Collection<Bytes> keys);
+
+    default CompletableFuture<ShardState> state(Bytes object) {
+        return read(object, Set.of()).thenApply(ReadResult::state);
+    }
+
+    /** Reads the pairs after the key {@code after} that start with {@code prefix}, up to {@link #MAX_ENTRIES}. */
+    CompletableFuture<Page> list(Bytes object, Bytes after, Bytes prefix, int max);
+
+    /**
+     * Passes all pairs that start with {@code prefix} to a visitor, page by page. Returns the state on the last page.
+     */
+    default CompletableFuture<ShardState> listAll(Bytes object, Bytes prefix, Consumer<Page> visitor) {
+        return AsyncLoop.iterate(
+                prefix,
+                after -> list(object, after, prefix, MAX_ENTRIES).thenApply(page -> {
+                    visitor.accept(page);
+                    Bytes last = page.pairs().isEmpty()
+                            ? after
+                            : page.pairs().getLast().getKey();
+                    return page.more() ? LoopStep.next(last) : LoopStep.last(page.state());
+                }));
+    }
+
+    /** Creates an object with an omap. Returns false if it exists. */
+    CompletableFuture<Boolean> create(Bytes object, Map<Bytes, Bytes> omap);
+
+    /**
+     * Applies a conditional write to a shard's omap. Returns false, and changes nothing, if an expected value differs.
+     */
+    CompletableFuture<Boolean> write(Bytes object, ShardWrite write);
+
+    /** Removes a shard object if it is in the given state. Returns false if it is in another state. */
+    CompletableFuture<Boolean> remove(Bytes object, ShardState state);
+}

@@ -1,0 +1,46 @@
+package io.spirula.rgw.store.rados;
+
+import io.spirula.common.encoding.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This gateway's cached view of one shard of a table. It may be stale, so every operation checks it against the stored
+ * state.
+ */
+final class TableShard {
+    final Bytes row;
+    final Bytes object;
+    /** The shard's last known or assumed state; null if it is unknown. */
+    @Nullable
+    ShardState state;
+
+    private @Nullable ShardWriter writer;
+
+    /** The estimated bytes that this gateway may still add before it checks whether the shard must be split. */
+    long bytesUntilSplitCheck;
+
+    /** The estimated bytes that this gateway has removed since it last checked whether the shard can be merged. */
+    long bytesRemoved;
+
+    /** True while this gateway measures, splits, merges or watches the shard. */
+    boolean busy;
+
+    /** @param state the shard's assumed state; null if it is unknown */
+    TableShard(ShardState.ShardRef link, @Nullable ShardState state, long bytesUntilSplitCheck) {
+        row = link.row();
+        object = link.object();
+        this.state = state;
+        this.bytesUntilSplitCheck = bytesUntilSplitCheck;
+    }
+
+    ShardState.ShardRef link() {
+        return new ShardState.ShardRef(row, object);
+    }
+
+    ShardWriter writer(RadosStoreContext context, ShardMap shards) {
+        if (writer == null) {
+            writer = new ShardWriter(context, shards, this);
+        }
+        return writer;
+    }
+}

@@ -1,0 +1,54 @@
+package io.spirula.rgw.stream;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Helpers for unwrapping and handling the exceptions of {@link CompletableFuture}s. */
+public final class FutureFailures {
+    private FutureFailures() {}
+
+    /** Returns the exception that a future failed with first, without the wrappers that later stages add. */
+    public static Throwable cause(Throwable error) {
+        Throwable cause = error;
+        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
+                && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause;
+    }
+
+    /** Returns the class and the message of the {@link #cause}, for a line of the log. */
+    public static String text(Throwable error) {
+        return cause(error).toString();
+    }
+
+    /** Starts an asynchronous step. Whatever the step throws fails the returned future, as in {@code thenCompose}. */
+    public static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> step) {
+        try {
+            return step.get();
+        } catch (RuntimeException | Error e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * Returns a handler for {@code exceptionallyCompose} that recovers from one type of exception with {@code next}.
+     */
+    public static <T> Function<Throwable, CompletableFuture<T>> on(
+            Class<? extends Throwable> kind, Supplier<CompletableFuture<T>> next) {
+        return error -> kind.isInstance(cause(error)) ? next.get() : CompletableFuture.failedFuture(error);
+    }
+
+    /** Completes a future: exceptionally if {@code error} is set, and otherwise with {@code value}. */
+    public static <T> void settle(CompletableFuture<T> future, @Nullable T value, @Nullable Throwable error) {
+        if (error == null) {
+            future.complete(value);
+        } else {
+            future.completeExceptionally(error);
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.spirula.rgw.sync;
+
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.replica.BucketReplica;
+import io.spirula.rgw.replica.SyncLogEntry;
+import io.spirula.rgw.store.ScanPosition;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.TableSection;
+import io.spirula.rgw.stream.AsyncLoop;
+import io.spirula.rgw.stream.FutureFailures;
+import io.spirula.rgw.zone.SyncBacklog;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One pass over the sync logs of all buckets that computes the backlog of each zone. Removes the entries (marks) that
+ * the sync policy no longer selects.
+ */
+final class SyncBacklogCounter {
+    private static final int MAX_LISTED = 1000;
+    private static final int MAX_BUCKETS = 20;
+    private static final int PARALLEL = 32;
+
+    /** Accumulates the sync backlog of one peer zone. */
+    private static final class ZoneCounts {
+        final PeerZoneReplicator peer;
+        final List<Bucket> behind = new ArrayList<>();
+        final List<SyncBacklog.BucketBacklog> buckets = new ArrayList<>();
+        final List<SyncBacklog.PendingChange> listed = new ArrayList<>();
+        long bytes;
+        long uncompared;
+
+        /** The number of sync log entries of the bucket that is being counted. */
+        long changes;
+
+        long oldestMs;
+
+        ZoneCounts(PeerZoneReplicator peer) {
+            this.peer = peer;
+        }
+
+        void add(Bucket bucket, SyncLogEntry mark) {
+            long since = mark.since().toEpochMilli();
+            oldestMs = changes++ == 0 ? since : Math.min(oldestMs, since);
+            bytes += mark.size();
+            if (listed.size() < MAX_LISTED) {
+                String change = mark.change().name().toLowerCase(Locale.ROOT);
+                String key = mark.key().utf8();
+                listed.add(new SyncBacklog.PendingChange(
+                        bucket.tenant(), bucket.name(), key, mark.id(), mark.order(), change, since));
+            }
+        }
+
+        void end(Bucket bucket) {
+            if (changes > 0) {
+                behind.add(RealmView.brief(bucket));
+                buckets.add(new SyncBacklog.BucketBacklog(
+                        ZoneRpc.BucketName.of(bucket).toString(), changes, oldestMs, peer.problem(bucket)));
+            }
+            changes = 0;
+        }
+
+        /** @param complete false if a log could not be read. Then no backlog is published. */
+        void publish(long countedMs, boolean complete) {
+            buckets.sort(Comparator.comparingLong(SyncBacklog.BucketBacklog::oldestMs));
+            long total = buckets.stream()
+                    .mapToLong(SyncBacklog.BucketBacklog::changes)
+                    .sum();
+            long sinceMs = buckets.isEmpty() ? countedMs : buckets.getFirst().oldestMs();
+            List<SyncBacklog.BucketBacklog> first =
+                    buckets.stream().limit(MAX_BUCKETS).toList();
+            SyncBacklog backlog = new SyncBacklog(countedMs, total, bytes, sinceMs, uncompared, first, listed);
+            peer.counted(behind, complete ? backlog : null);
+        }
+    }
+
+    private final RealmView zones;
+    private final Map<String, ZoneCounts> counts = new TreeMap<>();
+
+    /** @param peers the other zones by their ids */
+    SyncBacklogCounter(RealmView zones, Map<String, PeerZoneReplicator> peers) {
+        this.zones = zones;
+        peers.forEach((zone, peer) -> counts.put(zone, new ZoneCounts(peer)));
+    }
+
+    CompletableFuture<Void> run() {
+        long countedMs = zones.nowMs();
+        return zones.buckets()
+                .each(this::count)
+                .whenComplete((x, error) -> counts.values().forEach(count -> count.publish(countedMs, error == null)));
+    }
+
+    private CompletableFuture<Void> count(Bucket bucket) {
+        BucketReplica replica = zones.replica(bucket);
+        counts.values().forEach(count -> count.uncompared += count.peer.awaitsFullSync(bucket) ? 1 : 0);
+        ScanPosition start = ScanPosition.start(TableSection.PENDING);
+        return AsyncLoop.follow(
+                        start,
+                        from -> replica.marks(from)
+                                .thenCompose(page ->
+                                        count(bucket, page.entries()).thenApply(x -> Optional.ofNullable(page.next()))))
+                .whenComplete((x, error) -> counts.values().forEach(count -> count.end(bucket)))
+                .exceptionallyCompose(FutureFailures.on(StoreException.Missing.class, () -> restoreTable(bucket)));
+    }
+
+    /**
+     * Counts a page of sync log entries, and removes those that the sync policy no longer selects. Reads the policy
+     * again first, because a new full sync may rely on them.
+     */
+    private CompletableFuture<Void> count(Bucket listed, List<SyncLogEntry> marks) {
+        if (marks.isEmpty()) {
+            return CompletableFuture.allOf();
+        }
+        return zones.buckets().findAgain(listed).thenCompose(found -> {
+            Bucket bucket = found == null ? listed : found;
+            Map<String, List<String>> prefixes = new TreeMap<>();
+            zones.peers().forEach(zone -> prefixes.put(zone, zones.prefixes(bucket, zone)));
+            List<SyncLogEntry> unwanted = new ArrayList<>();
+            for (SyncLogEntry mark : marks) {
+                ZoneCounts count = counts.get(mark.zone());
+                if (!RealmView.includes(prefixes.getOrDefault(mark.zone(), List.of()), mark.key())) {
+                    unwanted.add(mark);
+                } else if (count != null) {
+                    count.add(bucket, mark);
+                }
+            }
+            return AsyncLoop.each(
+                    unwanted, PARALLEL, mark -> zones.replica(bucket).unmark(List.of(mark)));
+        });
+    }
+
+    /**
+     * Creates a bucket's missing index table again. A new master zone may bring back a bucket whose table is being
+     * dropped here; the other zones then refill it.
+     */
+    private CompletableFuture<Void> restoreTable(Bucket bucket) {
+        return zones.buckets()
+                .findAgain(bucket)
+                .thenCompose(now ->
+                        now != null ? zones.gateway().store().createTable(bucket.table()) : CompletableFuture.allOf());
+    }
+}

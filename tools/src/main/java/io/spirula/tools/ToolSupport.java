@@ -1,0 +1,43 @@
+package io.spirula.tools;
+
+import io.spirula.common.config.CommonOptions;
+import io.spirula.common.types.EntityType;
+import java.io.File;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+
+/** Helper functions that the command-line programs share. */
+public final class ToolSupport {
+    private ToolSupport() {}
+
+    /** Runs a program with standard output in UTF-8, and ends the process with its exit code. */
+    public static void exit(ToIntFunction<PrintStream> program) {
+        PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8);
+        int code = program.applyAsInt(out);
+        out.flush();
+        // Exit explicitly, because threads of a client could keep the process running.
+        System.exit(code);
+    }
+
+    /**
+     * Parses a client's common options, such as {@code -c} and {@code --id}, from a command line.
+     *
+     * @throws ConfigException if they are invalid
+     */
+    public static CommonOptions clientOptions(List<String> args, Map<String, String> environment) {
+        boolean needsNoCluster = !args.contains("--") && (wantsHelp(args) || args.contains("--version"));
+        if (needsNoCluster && !new File(environment.getOrDefault("CEPH_CONF", ".")).exists()) {
+            environment = Map.of("CEPH_CONF", "/dev/null"); // The variable outlives the cluster of a 'vstart destroy'.
+        }
+        return CommonOptions.parse(args, EntityType.CLIENT, CommonOptions.ProgramKind.CLIENT, environment);
+    }
+
+    public static boolean wantsHelp(List<String> words) {
+        return words.contains("--help") || words.contains("-h");
+    }
+}

@@ -1,0 +1,86 @@
+package io.spirula.tools.ceph;
+
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The interactive mode, {@code ceph} without a command: reads commands line by line until {@code quit} or the end of
+ * the input.
+ */
+final class InteractiveShell {
+    /** Runs the command of one line. */
+    interface LineHandler {
+        void run(List<String> words) throws IOException;
+    }
+
+    private InteractiveShell() {}
+
+    /** Returns whether input and output are a terminal. Since JDK 22, a console exists without one, too. */
+    @SuppressWarnings("SystemConsoleNull")
+    private static boolean isTerminal() {
+        Console console = System.console();
+        return console != null && console.isTerminal();
+    }
+
+    static int run(LineHandler line, InputStream in, PrintStream out) throws IOException {
+        BufferedReader reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
+        while (true) {
+            if (isTerminal()) {
+                out.print("ceph> ");
+                out.flush();
+            }
+            String text = reader.readLine();
+            if (text == null || List.of("q", "quit", "exit").contains(text.strip())) {
+                return 0;
+            }
+            List<String> words = words(text);
+            if (!words.isEmpty()) {
+                line.run(words);
+            }
+        }
+    }
+
+    /** Splits a line of the interactive mode into words as a shell does, with quotes and backslashes. */
+    static List<String> words(String line) {
+        List<String> words = new ArrayList<>();
+        StringBuilder word = new StringBuilder();
+        boolean begun = false;
+        char quote = 0;
+        for (int i = 0; i < line.length(); i++) {
+            char c = line.charAt(i);
+            if (c == '\\' && quote != '\'' && i + 1 < line.length()) {
+                word.append(line.charAt(++i));
+                begun = true;
+            } else if (quote != 0) {
+                if (c == quote) {
+                    quote = 0;
+                } else {
+                    word.append(c);
+                }
+            } else if (c == '"' || c == '\'') {
+                quote = c;
+                begun = true;
+            } else if (Character.isWhitespace(c)) {
+                if (begun) {
+                    words.add(word.toString());
+                    word.setLength(0);
+                    begun = false;
+                }
+            } else {
+                word.append(c);
+                begun = true;
+            }
+        }
+        if (begun) {
+            words.add(word.toString());
+        }
+        return words;
+    }
+}

@@ -1,0 +1,76 @@
+package io.spirula.tools.cli;
+
+import io.spirula.tools.CommandFailed;
+import io.spirula.tools.ToolSupport;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Answers the requests for information to a program with Ceph's syntax: shell completion, {@code --version}, and
+ * {@code --help} of a subcommand. The program prints its general help itself, because Ceph's programs differ in the
+ * stream and the exit code for that.
+ *
+ * @param owner a class in the package of the program's {@code help.txt}, which is read only on demand
+ */
+public record HelpHandler(String program, Class<?> owner) {
+    public HelpTable table() {
+        return new HelpTable(program, ClasspathResources.text(owner, "help.txt"));
+    }
+
+    /**
+     * Handles shell completion, {@code --version} or a subcommand's {@code --help}. Returns false if the arguments ask
+     * for none of these.
+     */
+    public boolean answer(List<String> args, Map<String, String> environment, PrintStream out) {
+        if (ShellCompletion.answer(args, out, request -> table().complete(request, environment))
+                || version(args, out)) {
+            return true;
+        }
+        String help = ToolSupport.wantsHelp(beforeDashes(args)) ? table().describe(args) : "";
+        out.print(help);
+        return !help.isEmpty();
+    }
+
+    /**
+     * Checks the spelling of a subcommand. Leaves a word that resembles no subcommand to the program's own error.
+     *
+     * @throws CommandFailed with the nearest subcommand
+     */
+    public void refuseTypo(String command) {
+        table().suggestion(List.of(command)).ifPresent(question -> {
+            throw new CommandFailed(program + ": no command " + command + "; " + question);
+        });
+    }
+
+    /**
+     * Handles shell completion and {@code --version} for a program without subcommands, whose options are taken from
+     * its usage text. Returns whether it did.
+     */
+    public static boolean answerFromUsage(Supplier<String> usage, List<String> args, PrintStream out) {
+        return ShellCompletion.answer(
+                        args,
+                        out,
+                        request -> request.isOption() ? ShellCompletion.optionsIn(usage.get()) : Stream.empty())
+                || version(args, out);
+    }
+
+    /**
+     * Prints the version and returns true if the command line has {@code --version} and begins with an option. After a
+     * path or a subcommand, the option may have another meaning.
+     */
+    private static boolean version(List<String> args, PrintStream out) {
+        boolean isAsked =
+                beforeDashes(args).contains("--version") && args.getFirst().startsWith("-");
+        if (isAsked) {
+            out.println(ProgramVersion.cephLine());
+        }
+        return isAsked;
+    }
+
+    private static List<String> beforeDashes(List<String> args) {
+        return args.contains("--") ? args.subList(0, args.indexOf("--")) : args;
+    }
+}

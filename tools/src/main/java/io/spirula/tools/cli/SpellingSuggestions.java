@@ -1,0 +1,69 @@
+package io.spirula.tools.cli;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the command that a user has mistyped. */
+public final class SpellingSuggestions {
+    /** A command whose words resemble the first words typed, with the number of edits between them. */
+    private record Match(String command, int words, int edits) {}
+
+    private SpellingSuggestions() {}
+
+    /** Returns the question "did you mean ...?", or empty if the words are no misspelled command. */
+    public static Optional<String> suggestion(List<String> typed, Collection<String> commands) {
+        return nearest(typed, commands).map(command -> "did you mean '" + command + "'?");
+    }
+
+    /**
+     * Returns the command that resembles most of the first words typed, and among those the one with the fewest edits.
+     * Returns empty if there is none, or if that command is spelled correctly.
+     *
+     * @param typed the words of the command, which its arguments may follow
+     * @param commands the names of the commands, with a blank between their words
+     */
+    public static Optional<String> nearest(List<String> typed, Collection<String> commands) {
+        return commands.stream()
+                .flatMap(command -> match(typed, command).stream())
+                .min(Comparator.comparingInt(Match::words).reversed().thenComparingInt(Match::edits))
+                .filter(match -> match.edits() > 0)
+                .map(Match::command);
+    }
+
+    private static Optional<Match> match(List<String> typed, String command) {
+        List<String> all = List.of(command.split(" "));
+        List<String> words = all.subList(0, Math.min(all.size(), typed.size()));
+        int edits = 0;
+        for (int i = 0; i < words.size(); i++) {
+            int distance = distance(typed.get(i), words.get(i));
+            if (distance > Math.clamp(words.get(i).length() / 3, 1, 2)) {
+                return Optional.empty();
+            }
+            edits += distance;
+        }
+        return Optional.of(new Match(String.join(" ", words), words.size(), edits));
+    }
+
+    /**
+     * Returns the number of insertions, deletions, substitutions and transpositions that turn one word into another.
+     */
+    private static int distance(String a, String b) {
+        int[][] edits = new int[a.length() + 1][b.length() + 1];
+        for (int i = 0; i <= a.length(); i++) {
+            for (int j = 0; j <= b.length(); j++) {
+                if (i == 0 || j == 0) {
+                    edits[i][j] = i + j;
+                    continue;
+                }
+                int substituted = edits[i - 1][j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
+                edits[i][j] = Math.min(substituted, Math.min(edits[i - 1][j], edits[i][j - 1]) + 1);
+                if (i > 1 && j > 1 && a.charAt(i - 1) == b.charAt(j - 2) && a.charAt(i - 2) == b.charAt(j - 1)) {
+                    edits[i][j] = Math.min(edits[i][j], edits[i - 2][j - 2] + 1);
+                }
+            }
+        }
+        return edits[a.length()][b.length()];
+    }
+}

@@ -1,0 +1,135 @@
+package io.spirula.tools.monstore;
+
+import io.spirula.common.config.Config;
+import io.spirula.common.config.ConfigException;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.encoding.Decoder;
+import io.spirula.common.encoding.Encoder;
+import io.spirula.common.encoding.MalformedInput;
+import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.common.store.DirectoryFsync;
+import io.spirula.librados.CommandResult;
+import io.spirula.librados.Rados;
+import io.spirula.librados.RadosEnvironment;
+import io.spirula.librados.RadosInternals;
+import io.spirula.mon.backup.MonStoreBackup;
+import io.spirula.rgw.admin.GatewayBackup;
+import io.spirula.rgw.checksum.ChecksumAlgorithm;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.store.rados.GatewayPools;
+import io.spirula.rgw.store.rados.RadosStore;
+import io.spirula.rgw.store.rados.RadosStoreSettings;
+import io.spirula.rgw.stream.FutureFailures;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The backup of a whole cluster's metadata. The file has a line of text, the answer of {@code mon backup}, the records
+ * of the S3 gateway, and the SHA-256 of all that. The answer of {@code mon backup} alone is accepted, too.
+ *
+ * @param gateway null if the cluster has no gateway, or if only the monitors were asked
+ */
+public record ClusterBackupFile(
+        MonStoreBackup monitors, @Nullable GatewayBackup gateway) {
+    private static final Bytes MAGIC = Bytes.of("spirula cluster backup\n");
+    private static final int DIGEST_BYTES = 32;
+    private static final int BYTES_MAX = 1 << 30;
+
+    /**
+     * Takes a backup from a running cluster.
+     *
+     * @throws ConfigException if the monitors refuse it, or the gateway's records cannot be read
+     * @throws RadosException if the cluster cannot be reached
+     */
+    static ClusterBackupFile take(Config config) {
+        try (NettyReactor reactor = NettyReactor.start("backup")) {
+            RadosEnvironment environment = RadosEnvironment.on(reactor);
+            try (Rados rados = RadosInternals.connect(config, environment)) {
+                CommandResult answer = rados.monCommand("{\"prefix\":\"mon backup\"}");
+                if (answer.code() < 0) {
+                    throw new ConfigException("the monitors refuse the backup: " + answer.status());
+                }
+                boolean hasGateway = RadosInternals.latestOsdMap(rados).poolId(GatewayPools.META) >= 0;
+                return new ClusterBackupFile(
+                        MonStoreBackup.decode(answer.output()), hasGateway ? take(rados, environment) : null);
+            }
+        }
+    }
+
+    private static @Nullable GatewayBackup take(Rados rados, RadosEnvironment environment) {
+        try (RadosStore store =
+                RadosStore.open(rados, environment, RadosStoreSettings.DEFAULT).join()) {
+            return GatewayBackup.take(store.table(ObjectGateway.ROOT)).join();
+        } catch (CompletionException e) {
+            if (FutureFailures.cause(e) instanceof StoreException.Missing) {
+                return null; // The pool is that of Ceph's own gateway.
+            }
+            throw new ConfigException(
+                    "cannot read the S3 gateway's users: "
+                            + FutureFailures.cause(e).getMessage() + "; 'ceph mon backup -o FILE' saves the rest",
+                    e);
+        }
+    }
+
+    /** Writes the backup to a file, atomically and readable only by its owner. */
+    void write(Path file) throws IOException {
+        Encoder out = new Encoder().raw(MAGIC).bytes(monitors.encode()).bool(gateway != null);
+        if (gateway != null) {
+            out.put(GatewayBackup.CODEC, gateway);
+        }
+        Bytes body = out.toBytes();
+        Path directory = file.toAbsolutePath().resolveSibling(".");
+        Path partial = Files.createTempFile(directory, "backup", ".partial");
+        try {
+            Bytes whole = Bytes.concat(List.of(body, ChecksumAlgorithm.SHA256.of(body)));
+            Files.write(partial, whole.toArray(), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+            DirectoryFsync.sync(directory);
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    /**
+     * Reads a backup file.
+     *
+     * @throws ConfigException if the file is missing, damaged or not a backup
+     */
+    public static ClusterBackupFile read(Path file) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            throw new ConfigException("there is no file " + file);
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            Bytes start = Bytes.wrap(in.readNBytes(MAGIC.size()));
+            boolean isWhole = start.equals(MAGIC);
+            Bytes all = Bytes.concat(
+                    List.of(start, Bytes.wrap(in.readNBytes(isWhole ? BYTES_MAX : MonStoreBackup.BYTES_MAX))));
+            return isWhole ? decode(all) : new ClusterBackupFile(MonStoreBackup.decode(all), null);
+        } catch (MalformedInput e) {
+            throw new ConfigException(file + " " + e.getMessage());
+        }
+    }
+
+    private static ClusterBackupFile decode(Bytes file) {
+        int end = file.size() - DIGEST_BYTES;
+        if (end < MAGIC.size()
+                || !ChecksumAlgorithm.SHA256.of(file.slice(0, end)).equals(file.slice(end, DIGEST_BYTES))) {
+            throw new MalformedInput("is damaged or incomplete, because its checksum is wrong: use another backup");
+        }
+        Decoder in = new Decoder(file.slice(0, end)).skip(MAGIC.size());
+        return new ClusterBackupFile(MonStoreBackup.decode(in.bytes()), in.bool() ? in.get(GatewayBackup.CODEC) : null);
+    }
+
+    @Override
+    public String toString() {
+        return monitors + (gateway == null ? "" : ", with " + gateway);
+    }
+}

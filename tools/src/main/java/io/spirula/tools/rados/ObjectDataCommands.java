@@ -1,0 +1,201 @@
+package io.spirula.tools.rados;
+
+import static io.spirula.tools.rados.RadosInvocation.attempt;
+import static io.spirula.tools.rados.RadosInvocation.failed;
+import static io.spirula.tools.rados.RadosInvocation.fetch;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.IoCtx;
+import io.spirula.librados.ObjectStat;
+import io.spirula.librados.OperationResult;
+import io.spirula.librados.RadosException;
+import io.spirula.librados.ReadOperation;
+import io.spirula.librados.Step;
+import io.spirula.librados.WriteOperation;
+import io.spirula.mgr.client.RadosCalls;
+import io.spirula.tools.CommandFailed;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** The commands that read and write an object's data. */
+final class ObjectDataCommands {
+    private static final long DEFAULT_BLOCK = 4 << 20;
+    /** The number of blocks of one object that are in flight concurrently. */
+    static final int MAX_BLOCKS_IN_FLIGHT = 4;
+
+    private ObjectDataCommands() {}
+
+    static Bytes readAll(InputStream in) {
+        try {
+            return Bytes.wrap(in.readAllBytes());
+        } catch (IOException e) {
+            throw new CommandFailed("error reading input: " + e.getMessage());
+        }
+    }
+
+    static Bytes readFile(Path file) {
+        try {
+            return Bytes.wrap(Files.readAllBytes(file));
+        } catch (IOException e) {
+            throw new CommandFailed("error reading input file " + file + ": " + OutputFormats.error(Errno.ENOENT));
+        }
+    }
+
+    static int blockSize(RadosInvocation s) {
+        // The striper transfers the RADOS objects of one block in parallel.
+        long usual = s.arguments().has("--striper") ? MAX_BLOCKS_IN_FLIGHT * DEFAULT_BLOCK : DEFAULT_BLOCK;
+        return Math.clamp(s.arguments().size("block-size", usual), 1, 64 << 20);
+    }
+
+    static void put(RadosInvocation s) {
+        new ObjectUpload(s, /* appends= */ false).from(s.word(1));
+    }
+
+    static void get(RadosInvocation s) {
+        String file = s.word(1);
+        try {
+            if (file.equals("-")) {
+                read(s, s.out());
+                return;
+            }
+            // Nothing is written to the file before the object is known to exist.
+            ObjectStat stat = s.stored().stat();
+            try (OutputStream out = Files.newOutputStream(Path.of(file))) {
+                if (stat.size() > 0) {
+                    read(s, out);
+                }
+            }
+        } catch (RadosException e) {
+            throw failed("error getting " + s.path(), e);
+        } catch (IOException e) {
+            throw new CommandFailed("error writing to " + file + ": " + e.getMessage());
+        }
+    }
+
+    private static void read(RadosInvocation s, OutputStream out) throws IOException {
+        PlainOrStripedObject object = s.stored();
+        int block = blockSize(s);
+        long size = object.stat().size();
+        ArrayDeque<CompletableFuture<Bytes>> inFlight = new ArrayDeque<>();
+        long asked = 0;
+        long got = 0;
+        try (TransferProgress progress = new TransferProgress(s.err(), "get", size)) {
+            boolean more = true;
+            while (more) {
+                // Reads at most one block beyond the known size, because the object may have grown.
+                while (inFlight.size() < MAX_BLOCKS_IN_FLIGHT && (asked < size || inFlight.isEmpty())) {
+                    inFlight.addLast(object.read(asked, block));
+                    asked += block;
+                }
+                Bytes data = RadosCalls.await(inFlight.removeFirst());
+                out.write(data.backingArray(), data.backingOffset(), data.size());
+                got += data.size();
+                progress.at(got);
+                more = data.size() == block;
+            }
+        }
+    }
+
+    static void append(RadosInvocation s) {
+        new ObjectUpload(s, /* appends= */ true).from(s.word(1));
+    }
+
+    static void truncate(RadosInvocation s) {
+        String text = s.word(1);
+        long size;
+        try {
+            size = Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            throw new CommandFailed("Invalid value for size: '" + text + "'");
+        }
+        if (size < 0) {
+            throw new CommandFailed("error, cannot truncate to negative value");
+        }
+        attempt(
+                "error truncating oid " + s.object() + " to " + size,
+                () -> s.stored().truncate(size));
+    }
+
+    static void stat(RadosInvocation s, boolean wholeSeconds) {
+        ObjectStat stat = fetch(" error stat-ing " + s.path(), () -> s.stored().stat());
+        Instant modified = wholeSeconds ? Instant.ofEpochSecond(stat.modified().getEpochSecond()) : stat.modified();
+        s.out().println(s.path() + " mtime " + OutputFormats.time(modified) + ", size " + stat.size());
+    }
+
+    static void rm(RadosInvocation s) {
+        for (String object : s.words(1)) {
+            attempt(
+                    "error removing " + s.io().poolName() + ">" + object,
+                    () -> s.stored(Bytes.of(object)).remove());
+        }
+    }
+
+    static void create(RadosInvocation s) {
+        attempt("error creating " + s.path(), () -> s.io().create(s.object(), true));
+    }
+
+    static void touch(RadosInvocation s) {
+        attempt("error touching " + s.path(), () -> s.io().create(s.object(), false));
+    }
+
+    static void setAllocHint(RadosInvocation s) {
+        List<String> words = s.words(3);
+        try {
+            WriteOperation hint =
+                    new WriteOperation().allocationHint(Long.parseLong(words.get(1)), Long.parseLong(words.get(2)));
+            s.io().operate(s.object(), hint);
+        } catch (NumberFormatException e) {
+            throw new CommandFailed("couldn't parse expected_object_size or expected_write_size");
+        }
+    }
+
+    static void cp(RadosInvocation s) {
+        String targetPool = s.arguments().find("target-pool");
+        String targetLocator = s.arguments().find("target-locator");
+        String targetNamespace = s.arguments().find("target-nspace");
+        IoCtx to = targetPool == null ? s.io() : s.rados().ioCtx(targetPool).withNamespace(s.io().namespace());
+        to = targetLocator == null ? to : to.withLocatorKey(Bytes.of(targetLocator));
+        to = targetNamespace == null ? to : to.withNamespace(targetNamespace);
+        Bytes target = s.words(1).size() > 1 ? Bytes.of(s.words().get(1)) : s.object();
+        if (target.equals(s.object()) && targetPool == null && targetLocator == null && targetNamespace == null) {
+            throw new CommandFailed("cannot copy object into itself");
+        }
+        try {
+            copy(s.io(), s.object(), to, target);
+        } catch (RadosException e) {
+            throw failed("error copying " + s.path() + " => " + to.poolName() + "/" + target, e);
+        }
+    }
+
+    /** Copies an object's data, attributes and omap through the client. */
+    static void copy(IoCtx from, Bytes source, IoCtx to, Bytes target) {
+        ReadOperation read = new ReadOperation();
+        Step<ObjectStat> stat = read.stat();
+        Step<Map<Bytes, Bytes>> xattrs = read.xattrs();
+        Step<Bytes> header = read.omapHeader();
+        OperationResult found = from.operate(source, read);
+        WriteOperation first = new WriteOperation().writeFull(Bytes.EMPTY).clearOmap();
+        found.get(xattrs).forEach((name, value) -> first.setXattr(name.utf8(), value));
+        if (!found.get(header).isEmpty()) {
+            first.setOmapHeader(found.get(header));
+        }
+        Map<Bytes, Bytes> omap = from.omap(source);
+        if (!omap.isEmpty()) {
+            first.setOmap(omap);
+        }
+        to.operate(target, first);
+        long size = found.get(stat).size();
+        for (long at = 0; at < size; at += DEFAULT_BLOCK) {
+            to.write(target, at, from.read(source, at, (int) Math.min(DEFAULT_BLOCK, size - at)));
+        }
+    }
+}

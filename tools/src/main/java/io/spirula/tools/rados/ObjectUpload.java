@@ -1,0 +1,140 @@
+package io.spirula.tools.rados;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.format.NumberFormats;
+import io.spirula.common.types.Errno;
+import io.spirula.librados.ObjectStat;
+import io.spirula.librados.RadosException;
+import io.spirula.librados.RadosInternals;
+import io.spirula.mgr.client.RadosCalls;
+import io.spirula.tools.CommandFailed;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+
+/** One run of {@code put} or {@code append}: copies a file or the standard input into an object, block by block. */
+final class ObjectUpload {
+    private final RadosInvocation session;
+    private final PlainOrStripedObject object;
+    private final boolean appends;
+    private final ArrayDeque<Block> inFlight = new ArrayDeque<>();
+    /** The bytes of the input that the OSDs have acknowledged. */
+    private long storedBytes;
+
+    private record Block(CompletableFuture<Void> written, int lengthBytes) {}
+
+    ObjectUpload(RadosInvocation session, boolean appends) {
+        this.session = session;
+        this.appends = appends;
+        object = session.stored();
+    }
+
+    /** Copies a file, or the standard input for {@code -}. */
+    void from(String file) {
+        try {
+            if (file.equals("-")) {
+                copy(session.in(), -1);
+                return;
+            }
+            Path path = Path.of(file);
+            try (InputStream in = Files.newInputStream(path)) {
+                copy(in, Files.size(path));
+            }
+        } catch (RadosException e) {
+            int alignment = RadosInternals.appendAlignment(session.io());
+            String hint = e.is(Errno.EOPNOTSUPP) && alignment != 0
+                    ? ": without allow_ec_overwrites, the pool only appends to whole stripes of " + alignment + " bytes"
+                    : "";
+            if (object instanceof StripedObject && !e.is(Errno.EOPNOTSUPP) && !e.is(Errno.EPERM)) {
+                // The striper records the new size before it writes the data.
+                hint = ": the object is incomplete and may end with zeros; put it again or truncate it";
+            }
+            throw failure(OutputFormats.error(e) + hint);
+        } catch (NoSuchFileException e) {
+            // Upstream Ceph's exit code is 0 in this case.
+            throw new CommandFailed(0, "error reading input file " + file + ": " + OutputFormats.error(Errno.ENOENT));
+        } catch (IOException e) {
+            throw new CommandFailed("error reading input file " + file + ": " + e.getMessage());
+        }
+    }
+
+    /**
+     * Copies a stream into the object, block by block.
+     *
+     * @param sizeBytes the size of the input; negative if unknown
+     */
+    private void copy(InputStream in, long sizeBytes) throws IOException {
+        long start = appends ? currentSize() : session.arguments().size("offset", 0);
+        int wanted = ObjectDataCommands.blockSize(session);
+        // A standard input that is redirected from a file reports that file's size as available.
+        long knownBytes = sizeBytes < 0 ? in.available() : sizeBytes;
+        if (knownBytes > wanted) { // The OSD itself accepts or refuses a single block as a whole.
+            checkLimit(start + knownBytes);
+        }
+        long end = start;
+        try (TransferProgress progress = new TransferProgress(session.err(), appends ? "append" : "put", sizeBytes)) {
+            boolean more = true;
+            while (more) {
+                long offset = end;
+                int block = object.blockBytes(offset, wanted);
+                Bytes data = Bytes.wrap(in.readNBytes(block));
+                end += data.size();
+                if (!data.isEmpty() || offset == start) {
+                    send(offset, data);
+                }
+                progress.at(end - start);
+                more = data.size() == block;
+            }
+            awaitAllBut(0);
+        } catch (RadosException e) {
+            if (e.is(Errno.EFBIG)) {
+                checkLimit(end);
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the object's size in bytes, or 0 if it does not exist or the client may only write. */
+    private long currentSize() {
+        ObjectStat stat = RadosCalls.unless(Errno.EPERM, () -> RadosCalls.orNull(object::stat));
+        return stat == null ? 0 : stat.size();
+    }
+
+    private void send(long offset, Bytes data) {
+        if (appends) {
+            // Appends go one by one, because a short block could succeed after the block before it has failed.
+            object.append(data);
+            storedBytes += data.size();
+        } else {
+            awaitAllBut(ObjectDataCommands.MAX_BLOCKS_IN_FLIGHT - 1);
+            // As in Ceph, the first block replaces the object.
+            inFlight.addLast(new Block(offset == 0 ? object.writeFull(data) : object.write(offset, data), data.size()));
+        }
+    }
+
+    private void awaitAllBut(int blocks) {
+        while (inFlight.size() > blocks) {
+            Block oldest = inFlight.removeFirst();
+            RadosCalls.await(oldest.written);
+            storedBytes += oldest.lengthBytes;
+        }
+    }
+
+    private void checkLimit(long sizeBytes) {
+        object.limitBelow(sizeBytes).ifPresent(limit -> {
+            String outcome = storedBytes == 0
+                    ? "nothing was written"
+                    : "only the first " + storedBytes + " bytes of the input were written";
+            throw failure(OutputFormats.error(Errno.EFBIG) + ": an object holds at most " + NumberFormats.bytes(limit)
+                    + " (osd_max_object_size), so " + outcome + "; store larger data with --striper");
+        });
+    }
+
+    private CommandFailed failure(String reason) {
+        return new CommandFailed((appends ? "error appending " : "error putting ") + session.path() + ": " + reason);
+    }
+}

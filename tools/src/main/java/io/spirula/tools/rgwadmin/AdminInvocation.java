@@ -1,0 +1,159 @@
+package io.spirula.tools.rgwadmin;
+
+import io.spirula.common.format.Formatter;
+import io.spirula.common.json.JsonFormatter;
+import io.spirula.rgw.admin.AdminError;
+import io.spirula.rgw.admin.AdminException;
+import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.rgw.admin.BucketAdmin;
+import io.spirula.rgw.admin.UserAdmin;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.gateway.ObjectGateway;
+import io.spirula.rgw.message.S3Exception;
+import io.spirula.rgw.store.StoreException;
+import io.spirula.rgw.stream.FutureFailures;
+import io.spirula.rgw.sync.MultisiteAgent;
+import io.spirula.rgw.xml.XmlFormatter;
+import io.spirula.rgw.zone.RealmMembership;
+import io.spirula.rgw.zone.ZoneConfigStore;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * One run of a {@code radosgw-admin} command: the gateway, the parsed options and the output streams.
+ *
+ * @param err for messages that accompany a success
+ */
+record AdminInvocation(
+        MultisiteAgent site, UserAdmin users, AdminParameters parameters, PrintStream out, PrintStream err) {
+    ObjectGateway gateway() {
+        return site.gateway();
+    }
+
+    BucketAdmin buckets() {
+        return new BucketAdmin(gateway());
+    }
+
+    ZoneConfigStore store() {
+        return site.store();
+    }
+
+    /** Reads the current period and the identity of this zone. */
+    RealmMembership membership() {
+        return await(store().membership());
+    }
+
+    /** Returns an option, or an empty text if it is missing. */
+    String text(String option) {
+        return parameters.text(option);
+    }
+
+    boolean has(String option) {
+        return parameters.has(option);
+    }
+
+    /** Returns whether the option {@code --yes-i-really-mean-it} is given. */
+    boolean isForced() {
+        return parameters.isOn("yes-i-really-mean-it");
+    }
+
+    /** Returns this session with one more parameter. */
+    AdminInvocation withParameter(String name, String value) {
+        return new AdminInvocation(site, users, parameters.with(name, value), out, err);
+    }
+
+    /** Waits for a result. The store bounds the time of each of its steps. */
+    static <T> T await(CompletableFuture<T> future) {
+        try {
+            return future.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreException("interrupted", e);
+        } catch (ExecutionException e) {
+            throw FutureFailures.cause(e) instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+        }
+    }
+
+    /**
+     * Waits for a result.
+     *
+     * @param failure the beginning of the message if the function is refused
+     */
+    <T> T await(String failure, Supplier<CompletableFuture<T>> function) {
+        try {
+            return await(function.get());
+        } catch (AdminException e) {
+            throw new AdminCommandFailed(e.error().exitCode(), failure + e.getMessage());
+        } catch (S3Exception e) {
+            throw new AdminCommandFailed(1, failure + e.getMessage());
+        }
+    }
+
+    /** Returns an option that the command needs. */
+    String required(String option) {
+        return required(option, "ERROR: --" + option + " was not specified");
+    }
+
+    /** Returns an option that the command needs. Fails with the message {@code missing} if it is empty. */
+    String required(String option, String missing) {
+        if (parameters.text(option).isEmpty()) {
+            throw AdminCommandFailed.invalid(missing);
+        }
+        return parameters.text(option);
+    }
+
+    /** Returns the parts of an option that is a list. */
+    List<String> list(String option) {
+        return Stream.of(parameters.text(option).split("[,\\s]+"))
+                .filter(part -> !part.isEmpty())
+                .toList();
+    }
+
+    /** Returns the bucket that {@code --bucket} names. Fails if there is none. */
+    Bucket bucket() {
+        return bucket("could not get bucket info for bucket=" + required("bucket"));
+    }
+
+    /** Returns the bucket that {@code --bucket} names. Fails with the message {@code missing} if there is none. */
+    Bucket bucket(String missing) {
+        return await("", () -> buckets().find(parameters, AdminError.NO_SUCH_BUCKET.exception(missing)));
+    }
+
+    /** Returns the value of a numeric option, or {@code otherwise} if the option is absent. */
+    long number(String option, long otherwise) {
+        return await("ERROR: ", () -> CompletableFuture.completedFuture(parameters.number(option, otherwise)));
+    }
+
+    /** Returns a formatter for the option format. Ceph's command always indents its output. */
+    Formatter formatter() {
+        return isXml() ? new XmlFormatter(true) : JsonFormatter.pretty();
+    }
+
+    private boolean isXml() {
+        return parameters.text("format").equals("xml");
+    }
+
+    /** Prints the document that {@code writer} writes. */
+    void show(Consumer<Formatter> writer) {
+        Formatter document = formatter();
+        writer.accept(document);
+        print(document);
+    }
+
+    /** Prints an object whose members {@code writer} writes. */
+    void showObject(String name, Consumer<Formatter> writer) {
+        show(document -> document.object(name, () -> writer.accept(document)));
+    }
+
+    void print(Formatter document) {
+        out.print(document);
+        if (isXml()) {
+            out.println();
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package io.spirula.tools.rgwadmin;
+
+import io.spirula.common.format.Formatter;
+import io.spirula.common.format.TimeFormats;
+import io.spirula.common.types.Errno;
+import io.spirula.rgw.admin.AdminParameters;
+import io.spirula.rgw.admin.MetadataAdmin;
+import io.spirula.rgw.admin.UsageDocument;
+import io.spirula.rgw.gateway.Bucket;
+import io.spirula.rgw.lifecycle.LifecycleConfiguration;
+import io.spirula.rgw.lifecycle.LifecycleWorker;
+import io.spirula.rgw.s3.object.HttpTime;
+import io.spirula.rgw.store.StorageClassPlacement;
+import io.spirula.rgw.store.rados.GatewayPools;
+import io.spirula.rgw.usage.UsageFilter;
+import java.time.Duration;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@code radosgw-admin} commands {@code gc}, {@code lc}, {@code usage} and {@code metadata}, and those that change
+ * storage classes.
+ */
+final class MaintenanceCommands {
+
+    private static final String TRIMS_ALL =
+            "usage trim without user/date/bucket specified will remove *all* users data";
+    private static final String CLEARS_ALL = "usage clear would remove *all* users usage data for all time";
+
+    private MaintenanceCommands() {}
+
+    static void addTo(Map<String, AdminSubcommand> commands) {
+        commands.put("gc list", MaintenanceCommands::listGarbage);
+        commands.put(
+                "gc process",
+                s -> AdminInvocation.await(
+                        s.gateway().garbageCollector().collect(s.parameters().isOn("include-all"))));
+        commands.put("lc list", MaintenanceCommands::listLifecycles);
+        commands.put("lc process", MaintenanceCommands::processLifecycles);
+        commands.put("usage show", MaintenanceCommands::showUsage);
+        commands.put("usage trim", s -> trimUsage(s, filter(s), TRIMS_ALL));
+        commands.put("usage clear", s -> trimUsage(s, UsageFilter.ALL, CLEARS_ALL));
+        commands.put("metadata list", s -> listNames(s, s.text("metadata-key"), "ERROR: can't get key: "));
+        commands.put("metadata get", MaintenanceCommands::showMetadata);
+
+        commands.put("zone placement add", MaintenanceCommands::addStorageClass);
+        commands.put("zone placement modify", MaintenanceCommands::addStorageClass);
+        commands.put("zone placement rm", s -> setPool(s, null));
+    }
+
+    private static void addStorageClass(AdminInvocation session) {
+        String pool = session.text("data-pool");
+        if (!pool.matches("[\\w.-]{1,120}")) {
+            throw AdminCommandFailed.invalid(
+                    "ERROR: --data-pool must name a pool with letters, digits, '.', '-' and '_'");
+        }
+        AdminInvocation.await(session.gateway().checkPool(pool));
+        setPool(session, pool);
+    }
+
+    /** Changes the pool for new objects of a storage class, and prints the zone. Null removes the class. */
+    private static void setPool(AdminInvocation session, @Nullable String pool) {
+        StorageClassPlacement before = ZoneCommands.placement(session);
+        String name = session.has("storage-class") ? session.text("storage-class") : "STANDARD";
+        if (!name.matches("\\w[\\w-]{0,63}")) {
+            throw AdminCommandFailed.invalid("ERROR: --storage-class must have up to 64 letters, digits, '-' and '_'");
+        }
+        QuotaAndRateLimitCommands.changeGlobal(session, StorageClassPlacement.SETTING + name, old -> pool);
+        SortedMap<String, String> pools = new TreeMap<>(before.pools());
+        pools.compute(name, (x, old) -> pool);
+        ZoneCommands.printZone(session, new StorageClassPlacement(pools));
+    }
+
+    private static void listGarbage(AdminInvocation session) {
+        Formatter out = session.formatter().openArray("entries");
+        AdminInvocation.await(session.gateway()
+                .garbageCollector()
+                .list(session.parameters().isOn("include-all"), garbage -> {
+                    out.openObject("chain_info")
+                            .put("tag", garbage.name())
+                            .put("time", TimeFormats.utc(garbage.due()))
+                            .openArray("objs");
+                    for (Map.Entry<String, String> blob : garbage.blobs().entrySet()) {
+                        out.openObject("obj")
+                                .put("pool", StorageClassPlacement.poolOfPlace(blob.getValue(), GatewayPools.DATA))
+                                .put("oid", blob.getKey())
+                                .put("key", "")
+                                .put("instance", "")
+                                .close();
+                    }
+                    out.close().close();
+                }));
+        session.print(out.close());
+    }
+
+    private static LifecycleWorker lifecycle(AdminInvocation session) {
+        return new LifecycleWorker(session.gateway(), Duration.ofDays(1));
+    }
+
+    /** Lists the buckets that have lifecycle rules, with the result of their last processing. */
+    private static void listLifecycles(AdminInvocation session) {
+        Formatter out = session.formatter().openArray("lifecycle_list");
+        AdminInvocation.await(session.gateway().buckets().each(bucket -> {
+            if (bucket.document(LifecycleConfiguration.DOCUMENT) == null) {
+                return CompletableFuture.completedFuture(null);
+            }
+            return lifecycle(session)
+                    .progress(bucket)
+                    .thenAccept(progress -> out.openObject("bucket_lc_info")
+                            .put("bucket", bucket.tenant() + ":" + bucket.name() + ":" + bucket.id())
+                            .put("started", HttpTime.format(progress.started()))
+                            .put("status", progress.status().toString())
+                            .close());
+        }));
+        session.print(out.close());
+    }
+
+    /** Applies the lifecycle rules of the bucket that the option names, or of all buckets. */
+    private static void processLifecycles(AdminInvocation session) {
+        if (session.text("bucket").isEmpty()) {
+            AdminInvocation.await(lifecycle(session).processAll());
+            return;
+        }
+        Bucket bucket = session.bucket();
+        session.await("", () -> lifecycle(session).process(bucket));
+    }
+
+    private static UsageFilter filter(AdminInvocation session) {
+        try {
+            return session.parameters().usageFilter(" date");
+        } catch (IllegalArgumentException e) {
+            throw new AdminCommandFailed(1, "ERROR: " + e.getMessage());
+        }
+    }
+
+    private static void showUsage(AdminInvocation session) {
+        AdminParameters parameters = session.parameters();
+        UsageDocument document = new UsageDocument(
+                filter(session),
+                parameters.categories(),
+                parameters.isOn("show-log-entries", true),
+                parameters.isOn("show-log-sum", true));
+        session.show(
+                out -> AdminInvocation.await(document.write(session.gateway().usageLog(), out)));
+    }
+
+    /**
+     * Removes the usage log entries that match a filter.
+     *
+     * @param warning the message if the filter selects everything and the operator has not confirmed that
+     */
+    private static void trimUsage(AdminInvocation session, UsageFilter filter, String warning) {
+        if (filter.equals(UsageFilter.ALL) && !session.isForced()) {
+            throw new AdminCommandFailed(1, warning + "\ndo you really mean it? (requires --yes-i-really-mean-it)");
+        }
+        AdminInvocation.await(session.gateway().usageLog().trim(filter));
+    }
+
+    /** Prints the keys of a metadata section, such as {@code user} or {@code bucket}. */
+    static void listNames(AdminInvocation session, String section, String failure) {
+        session.show(out -> session.await(
+                failure, () -> new MetadataAdmin(session.gateway()).list(section, session.parameters(), out)));
+    }
+
+    private static void showMetadata(AdminInvocation session) {
+        String key = session.text("metadata-key");
+        if (key.isEmpty()) {
+            throw new AdminCommandFailed(Errno.EOPNOTSUPP, "ERROR: can't get key: (95) Operation not supported");
+        }
+        session.show(out ->
+                session.await("ERROR: can't get key: ", () -> new MetadataAdmin(session.gateway()).write(key, out)));
+    }
+}

@@ -1,0 +1,83 @@
+package io.spirula.tools.vstart;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code vstart start} that describe a new cluster. An option that is not given is null. */
+final class NewClusterOptions {
+    private static final int MOST_DAEMONS = 26;
+    private static final int LAST_PORT = 65535;
+
+    @Option(names = "--mons", paramLabel = "N", description = "The number of monitors (default: 1).")
+    @Nullable
+    Integer mons;
+
+    @Option(names = "--osds", paramLabel = "N", description = "The number of OSDs (default: 3).")
+    @Nullable
+    Integer osds;
+
+    @Option(names = "--mds", paramLabel = "N", description = "The number of metadata servers for CephFS (default: 0).")
+    @Nullable
+    Integer mds;
+
+    @Option(names = "--port", paramLabel = "PORT", description = "The first monitor's port (default: a free one).")
+    @Nullable
+    Integer port;
+
+    @Option(names = "--rgw", paramLabel = "PORT", description = "Add an S3 gateway on this port.")
+    @Nullable
+    Integer rgw;
+
+    @Option(names = "--auth", paramLabel = "cephx|none", description = "The authentication (default: cephx).")
+    @Nullable
+    String auth;
+
+    @Option(
+            names = "--objectstore",
+            paramLabel = "rocks|memory",
+            description = "The OSDs' store (default: rocks). With 'memory', an OSD loses its data when it stops.")
+    @Nullable
+    String objectStore;
+
+    boolean isEmpty() {
+        return Stream.of(mons, osds, mds, port, rgw, auth, objectStore).allMatch(Objects::isNull);
+    }
+
+    /**
+     * Returns the parameters of the new cluster.
+     *
+     * @param freePorts returns the first of a number of consecutive free ports
+     * @throws VstartException if a value is out of range
+     */
+    ClusterSpec plan(IntUnaryOperator freePorts) {
+        int monitors = mons == null ? 1 : inRange(mons, "--mons", 1, MOST_DAEMONS);
+        return new ClusterSpec(
+                monitors,
+                osds == null ? 3 : inRange(osds, "--osds", 0, 1000),
+                mds == null ? 0 : inRange(mds, "--mds", 0, MOST_DAEMONS),
+                oneOf(auth, "--auth", List.of("cephx", "none")),
+                port == null ? freePorts.applyAsInt(monitors) : inRange(port, "--port", 1, LAST_PORT - monitors),
+                oneOf(objectStore, "--objectstore", List.of("rocks", "memory")),
+                rgw == null ? 0 : inRange(rgw, "--rgw", 1, LAST_PORT));
+    }
+
+    private static int inRange(int value, String option, int least, int most) {
+        if (value < least || value > most) {
+            throw new VstartException(
+                    "vstart: " + option + " is a number from " + least + " to " + most + ", not " + value);
+        }
+        return value;
+    }
+
+    /** Returns the value of an option whose default is the first choice. */
+    private static String oneOf(@Nullable String value, String option, List<String> choices) {
+        if (value != null && !choices.contains(value)) {
+            throw new VstartException("vstart: " + option + " is " + String.join(" or ", choices) + ", not " + value);
+        }
+        return value == null ? choices.getFirst() : value;
+    }
+}
