@@ -164,7 +164,7 @@ public final class MonitorClient {
         uncommitted.computeIfPresent(value.key(), (key, newest) -> newest == value ? null : newest);
     }
 
-    /** Commits the staged changes like {@link #commit(Consumer)}. The future fails with a Refusal if one is refused. */
+    /** Commits the staged changes like {@link #commit(Consumer)}. The future fails with a CommandException if one is refused. */
     public CompletableFuture<Outcome> commit() {
         CompletableFuture<Outcome> done = new CompletableFuture<>();
         commit(outcome -> {
@@ -178,7 +178,7 @@ public final class MonitorClient {
     }
 
     /**
-     * Sends one change, with any others that are staged, to the monitor. The future fails with a Refusal if the monitor
+     * Sends one change, with any others that are staged, to the monitor. The future fails with a CommandException if the monitor
      * rejects it.
      */
     public CompletableFuture<Outcome> submit(MonitorChange change) {

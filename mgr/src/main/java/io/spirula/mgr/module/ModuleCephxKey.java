@@ -28,7 +28,7 @@ public record ModuleCephxKey(ClusterView cluster, MonitorClient monitor, ModuleC
 
     /**
      * Asks the monitor to create the module's cephx key if necessary. The future completes when the key is committed,
-     * or fails with a Refusal.
+     * or fails with a CommandException.
      */
     public CompletableFuture<?> created() {
         return client.needsNewKey(known())

@@ -103,7 +103,7 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
     /**
      * Classifies the given OSDs as safe or unsafe to destroy.
      *
-     * @throws Refusal if a string is not an OSD id
+     * @throws CommandException if a string is not an OSD id
      */
     public SafeToDestroyReport verdict(List<String> ids) {
         return sorted(osds(ids));
@@ -138,7 +138,7 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
         return new SafeToDestroyReport(sorted.safe, sorted.active, sorted.missing, sorted.stored, mappedPgs);
     }
 
-    /** Throws a Refusal unless the OSDs are safe to destroy. {@code advice} is appended to the error message. */
+    /** Throws a CommandException unless the OSDs are safe to destroy. {@code advice} is appended to the error message. */
     private void requireSafe(SafeToDestroyReport sorted, String advice) {
         long unknown = pgMap.count(state -> state == 0);
         refuseIf(unknown > 0, Errno.EAGAIN, unknown + " pgs have unknown state; cannot draw any conclusions" + advice);

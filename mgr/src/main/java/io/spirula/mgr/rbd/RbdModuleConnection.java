@@ -91,7 +91,7 @@ public final class RbdModuleConnection {
     }
 
     /**
-     * Runs {@code change} and commits the changes that it stages to the monitor. The future fails with a Refusal if the
+     * Runs {@code change} and commits the changes that it stages to the monitor. The future fails with a CommandException if the
      * monitor rejects them.
      */
     CompletableFuture<Outcome> commit(Runnable change) {

@@ -270,7 +270,7 @@ final class RbdTaskQueue {
         runNext();
     }
 
-    /** Converts the error of a failed future to a Refusal. Any other exception becomes EIO. */
+    /** Converts the error of a failed future to a CommandException. Any other exception becomes EIO. */
     static CommandException refusal(Throwable error) {
         Throwable cause = error instanceof CompletionException ? error.getCause() : error;
         return cause instanceof CommandException refusal

@@ -32,7 +32,7 @@ record QuiesceCommand(CommandCall call, Predicate<Map<String, String>> allowed) 
     private static final Duration AWAIT_TIMEOUT = TIMEOUT.plusHours(1);
 
     /**
-     * Sends the quiesce command to MDS rank 0. An error is thrown as a {@code Refusal}, fails the future, or is its
+     * Sends the quiesce command to MDS rank 0. An error is thrown as a {@code CommandException}, fails the future, or is its
      * result.
      */
     CompletableFuture<Outcome> run(SubvolumeBackend client, SubvolumeBackend.Volume volume, MdsMap fs) {

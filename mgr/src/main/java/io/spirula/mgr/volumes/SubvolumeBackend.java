@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Asynchronous operations on CephFS subvolumes, for the module volumes. The futures may complete on any thread, and
- * fail with a {@code Refusal}.
+ * fail with a {@code CommandException}.
  */
 public interface SubvolumeBackend {
     /** Creates the backend through which the manager works on CephFS subvolumes. */

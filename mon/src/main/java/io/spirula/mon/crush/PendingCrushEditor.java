@@ -107,7 +107,7 @@ public record PendingCrushEditor(OsdmapService osdmap) {
         osdmap.change(inc -> inc.crush(encoded));
     }
 
-    /** Throws a Refusal if a CRUSH map needs newer clients than {@code require_min_compat_client}. */
+    /** Throws a CommandException if a CRUSH map needs newer clients than {@code require_min_compat_client}. */
     private void requireOldClients(CrushMap map) {
         CephRelease supported = osdmap.pendingMap().requireMinCompatClient();
         CephRelease needed = osdmap.pendingMap().minCompatClient(map);

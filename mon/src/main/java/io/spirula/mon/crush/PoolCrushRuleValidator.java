@@ -30,7 +30,7 @@ public final class PoolCrushRuleValidator {
         invalidIf(size > rule.maxSize(), "pool size is bigger than the crush rule max size");
     }
 
-    /** Throws a Refusal if a CRUSH map has no suitable rule for one of the pools. */
+    /** Throws a CommandException if a CRUSH map has no suitable rule for one of the pools. */
     static void requireForAll(CrushMap crush, OsdMap map) {
         map.pools().forEach((id, pool) -> {
             int number = pool.crushRule();

@@ -76,7 +76,7 @@ record FsCapsMerger(Map<String, String> caps) {
     }
 
     /**
-     * Returns the mon, osd and mds caps with grants for the directories added. Throws a Refusal if an existing cap is
+     * Returns the mon, osd and mds caps with grants for the directories added. Throws a CommandException if an existing cap is
      * invalid.
      */
     Map<String, String> with(String fileSystem, List<PathGrant> directories) {

@@ -33,7 +33,7 @@ public record FsLookup(MdsmapService mdsmap) {
         return visible(call, mdsmap.pending());
     }
 
-    /** Returns the id of the file system in the argument fs_name. Throws a Refusal unless the sender may change it. */
+    /** Returns the id of the file system in the argument fs_name. Throws a CommandException unless the sender may change it. */
     int toChange(CommandCall call) {
         String name = call.string("fs_name");
         int id = pending(call).idOf(name);
@@ -43,7 +43,7 @@ public record FsLookup(MdsmapService mdsmap) {
     }
 
     /**
-     * Throws a Refusal unless the sender may change the named file system. The empty name stands for standby daemons
+     * Throws a CommandException unless the sender may change the named file system. The empty name stands for standby daemons
      * and global settings.
      */
     void checkChange(CommandCall call, String name) {
@@ -51,7 +51,7 @@ public record FsLookup(MdsmapService mdsmap) {
     }
 
     /**
-     * Throws a Refusal if a failover of the MDS would take long, unless the command has {@code --yes-i-really-mean-it}.
+     * Throws a CommandException if a failover of the MDS would take long, unless the command has {@code --yes-i-really-mean-it}.
      */
     void checkFailure(CommandCall call, MdsInfo daemon) {
         refuseIf(
@@ -63,7 +63,7 @@ public record FsLookup(MdsmapService mdsmap) {
     }
 
     /**
-     * Parses {@code RANK} or {@code FILESYSTEM:RANK}. Throws a Refusal if there is no such rank. Ceph:
+     * Parses {@code RANK} or {@code FILESYSTEM:RANK}. Throws a CommandException if there is no such rank. Ceph:
      * FSMap::parse_role.
      */
     static MdsRole role(FsMap map, String text) {

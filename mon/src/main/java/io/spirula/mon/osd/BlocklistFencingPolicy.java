@@ -70,7 +70,7 @@ final class BlocklistFencingPolicy {
     }
 
     /**
-     * Charges a new blocklist entry to its sender's quota. Throws a Refusal if the sender may not blocklist the address
+     * Charges a new blocklist entry to its sender's quota. Throws a CommandException if the sender may not blocklist the address
      * or exceeds the quota.
      */
     void admit(CommandCall call, EntityAddr addr, double seconds, OsdMap map) {

@@ -70,7 +70,7 @@ public record OsdQueryCommands(
         return osdmap.map();
     }
 
-    /** Returns the map of the epoch that a command names, or the newest. Throws Refusal if the map does not exist. */
+    /** Returns the map of the epoch that a command names, or the newest. Throws CommandException if the map does not exist. */
     private OsdMap map(CommandCall call) {
         long epoch = ClusterMapJson.epoch(call, map().epoch());
         return orMissing(osdmap.mapOf(epoch), "there is no map for epoch " + epoch);

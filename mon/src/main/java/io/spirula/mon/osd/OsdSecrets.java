@@ -65,7 +65,7 @@ public record OsdSecrets(AuthService auth, ConfigKeyService values) {
     }
 
     /**
-     * Throws a Refusal if the secrets of {@code osd new} differ from stored ones. For an existing OSD, every given
+     * Throws a CommandException if the secrets of {@code osd new} differ from stored ones. For an existing OSD, every given
      * secret must already be stored.
      */
     void check(int osd, Uuid uuid, SuppliedSecrets given, boolean isNew) {

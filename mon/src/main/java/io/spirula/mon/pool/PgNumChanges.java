@@ -21,7 +21,7 @@ import java.util.Map;
 record PgNumChanges(Config config) {
 
     /**
-     * Returns the pool with pg_num, pgp_num or their {@code _actual} variant set in {@code epoch}. Throws Refusal if
+     * Returns the pool with pg_num, pgp_num or their {@code _actual} variant set in {@code epoch}. Throws CommandException if
      * the value is not allowed.
      */
     PgPool.Builder set(OsdMap map, long id, PgPool pool, String variable, String value, int epoch) {
@@ -103,7 +103,7 @@ record PgNumChanges(Config config) {
         invalidIf(wanted > pgNum, "specified pgp_num " + wanted + " > pg_num " + pgNum);
     }
 
-    /** Throws Refusal if a pool would give the OSDs too many placement groups. {@code id} is -1 for a new pool. */
+    /** Throws CommandException if a pool would give the OSDs too many placement groups. {@code id} is -1 for a new pool. */
     void checkPgsPerOsd(OsdMap map, long id, int pgNum, int size) {
         long projected = (long) pgNum * size;
         for (Map.Entry<Long, PgPool> e : map.pools().entrySet()) {

@@ -219,7 +219,7 @@ public final class PoolRequestHandler {
         }
     }
 
-    /** Creates or removes a snapshot. Returns the data for the reply, or null. Throws Refusal. */
+    /** Creates or removes a snapshot. Returns the data for the reply, or null. Throws CommandException. */
     private @Nullable Bytes changeSnapshots(MonSession session, PoolOp m) {
         PgPool pool = orMissing(osdmap.pendingMap().pool(m.pool()), "no such pool");
         refuseIf(
@@ -261,7 +261,7 @@ public final class PoolRequestHandler {
         return null;
     }
 
-    /** Removes the record of a snapshot's owner. Throws Refusal if the client may not remove the snapshot now. */
+    /** Removes the record of a snapshot's owner. Throws CommandException if the client may not remove the snapshot now. */
     private void admitRemoval(MonSession session, PoolOp m) {
         boolean isLimited = queued(m.pool()).ranges().size() >= REMOVED_RANGES_MAX
                 && !session.caps().allows("osd", "w");

@@ -27,7 +27,7 @@ public record PoolSnaps(OsdmapService osdmap, Clock clock) {
     }
 
     /**
-     * Creates a pool snapshot. Throws Refusal if its name is too long or the cluster has too many.
+     * Creates a pool snapshot. Throws CommandException if its name is too long or the cluster has too many.
      *
      * @return false if the pool has a snapshot with this name
      */

@@ -63,7 +63,7 @@ record SelfManagedSnapOwners(
     }
 
     /**
-     * Removes the owner record of a self-managed snapshot. Throws Refusal if the client may not remove the snapshot.
+     * Removes the owner record of a self-managed snapshot. Throws CommandException if the client may not remove the snapshot.
      */
     void remove(MonSession session, PoolOp m) {
         String key = m.pool() + "_" + m.snap();

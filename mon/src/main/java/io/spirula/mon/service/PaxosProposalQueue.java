@@ -138,7 +138,7 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
         }
     }
 
-    /** Throws a Refusal if changes are not allowed now. */
+    /** Throws a CommandException if changes are not allowed now. */
     public void throwIfClosed() {
         if (closed != null) {
             throw closed;

@@ -68,7 +68,7 @@ public abstract class PaxosService {
     }
 
     /**
-     * Requests a commit of the pending state. Must be called before the state is changed, because it throws a Refusal
+     * Requests a commit of the pending state. Must be called before the state is changed, because it throws a CommandException
      * if changes are not allowed.
      */
     protected final void propose() {

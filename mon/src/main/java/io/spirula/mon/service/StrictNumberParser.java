@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses the numbers in text arguments of commands. Throws Refusal with Ceph's message if a number is invalid. Source:
+ * Parses the numbers in text arguments of commands. Throws CommandException with Ceph's message if a number is invalid. Source:
  * common/strtol.cc.
  */
 public final class StrictNumberParser {

@@ -343,7 +343,7 @@ public final class PgRegistry {
             return;
         }
         if (message.epoch() < host.map().epoch()) {
-            // The interval may have changed while the request waited. See ClientOps.reset for why the client must know.
+            // The interval may have changed while the request waited. PgClientOpQueue.reset says why to tell the client.
             host.shareMap(op.connection());
         }
         pg.ops().handle(op);

@@ -64,7 +64,7 @@ public final class UnfoundListing {
                 .put("more", more);
     }
 
-    /** Parses an object's id. Throws Refusal if it is malformed. Ceph: hobject_t::decode(json_spirit::Value). */
+    /** Parses an object's id. Throws CommandException if it is malformed. Ceph: hobject_t::decode(json_spirit::Value). */
     private static ObjectId read(String text) {
         try {
             JsonNode n = MAPPER.readTree(text);

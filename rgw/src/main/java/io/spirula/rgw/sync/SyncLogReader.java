@@ -77,7 +77,7 @@ final class SyncLogReader {
                     }
                     return true;
                 })
-                .exceptionally(error -> true); // BacklogCounter reports an unreadable log.
+                .exceptionally(error -> true); // SyncBacklogCounter reports an unreadable log.
     }
 
     /**

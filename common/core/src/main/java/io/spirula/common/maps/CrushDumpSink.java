@@ -4,7 +4,7 @@ import io.spirula.common.format.Formatter;
 import io.spirula.crush.DumpFormatter;
 
 /**
- * Passes a CRUSH map's dump to a formatter: {@code new CrushDump(map, new FormatterSink(f)).all()} writes {@code ceph
+ * Passes a CRUSH map's dump to a formatter: {@code new CrushDump(map, new CrushDumpSink(f)).all()} writes {@code ceph
  * osd crush dump}.
  */
 public record CrushDumpSink(Formatter formatter) implements DumpFormatter {

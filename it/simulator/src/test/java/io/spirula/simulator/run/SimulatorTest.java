@@ -162,7 +162,7 @@ class SimulatorTest {
 
     /**
      * Repeats runs that once failed. They are ordinary runs by now, because each change of a daemon changes the events
-     * of a seed. ActingChoiceTest has the case of seed 131217, and ScrubTest that of seed 304641.
+     * of a seed. ActingSetChoiceTest has the case of seed 131217, and ScrubTest that of seed 304641.
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

@@ -112,7 +112,7 @@ public enum Role {
     /**
      * Returns the role with a name.
      *
-     * @throws Refusal with ENOENT if there is none
+     * @throws CommandException with ENOENT if there is none
      */
     public static Role named(String name) {
         return orMissing(find(name), "Role '" + CommandCall.shown(name) + "' does not exist");
