@@ -36,7 +36,7 @@ public final class SyncStatusDocument {
                     .put("period_problem", peer.periodProblem())
                     .put("delay", peer.delay())
                     .put("clock_ahead_ms", peer.clockAheadMs())
-                    .put("mended_versions", peer.mended())
+                    .put("repaired_versions", peer.repaired())
                     .put("counted_ms", backlog.countedMs())
                     .put("behind_seconds", backlog.behindSeconds())
                     .put("pending_changes", backlog.changes())

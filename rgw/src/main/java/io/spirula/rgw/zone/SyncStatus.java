@@ -23,7 +23,7 @@ public record SyncStatus(
      * @param periodProblem the reason why both cannot agree on a period; empty if they do
      * @param delay the reason why changes wait although calls succeed; empty if none is known
      * @param clockAheadMs the time by which its clock is ahead of this zone's
-     * @param mended the number of versions that periodic comparisons, not counting the full sync, have found missing
+     * @param repaired the number of versions that periodic comparisons, not counting the full sync, have found missing
      *     there since the gateway started
      */
     public record Peer(
@@ -32,6 +32,6 @@ public record SyncStatus(
             String periodProblem,
             String delay,
             long clockAheadMs,
-            long mended,
+            long repaired,
             SyncBacklog backlog) {}
 }

@@ -231,8 +231,8 @@ record SyncStatusCommands(
             detail("bucket " + bucket.bucket() + ": " + count(bucket.changes(), "change") + ", " + behind + " s behind"
                     + (bucket.problem().isEmpty() ? "" : "; " + bucket.problem() + "; tried again within 10 s"));
         }
-        if (peer.mended() > 0) {
-            detail("comparisons have found " + count(peer.mended(), "version") + " missing there, and sent them");
+        if (peer.repaired() > 0) {
+            detail("comparisons have found " + count(peer.repaired(), "version") + " missing there, and sent them");
         }
     }
 

@@ -335,7 +335,7 @@ final class RealmRun {
     private void checkLogs() {
         long repaired = realm.zones.stream()
                 .flatMap(zone -> requireNonNull(zone.site().status()).peers().stream())
-                .mapToLong(SyncStatus.Peer::mended)
+                .mapToLong(SyncStatus.Peer::repaired)
                 .sum();
         require(
                 repaired == 0 || realm.zones.size() > 2 || counts.containsKey("lost log"),

@@ -317,7 +317,7 @@ class ReplicationTest {
         pass(70);
         assertThat(realm.await(b.site().audit().verify(b.bucket(PLAIN), "a")).differences())
                 .isZero();
-        assertThat(peer(a).mended()).isEqualTo(1);
+        assertThat(peer(a).repaired()).isEqualTo(1);
     }
 
     @Test
