@@ -1,5 +1,5 @@
 /*
- * A stock client for cephfs-against-ceph: small-files CONF SOCKET PHASE NUMBER FILES BYTES DIRECTORY...
+ * A libcephfs client for cephfs-against-ceph: small-files CONF SOCKET PHASE NUMBER FILES BYTES DIRECTORY...
  *
  * Works in the first directory, or lists all. Prints its CPU time after mounting, working and unmounting, and each time
  * waits for a line of input.

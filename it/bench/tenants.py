@@ -1,9 +1,6 @@
 """The tenants of noisy-neighbor, one class for each type of daemon. Their requests are ordinary ones in large sizes."""
-
 import base64
-import datetime
 import hashlib
-import hmac
 import http.client
 import json
 import os
@@ -11,11 +8,11 @@ import re
 import subprocess
 import threading
 import time
-import urllib.parse
 
 import cephfs
 import rados
-from clusters import BIN, call, make_pool
+
+from harness.s3 import Credentials, canonical_query
 
 MIB = 1 << 20
 SMALL, MEDIUM = os.urandom(4096), os.urandom(MIB)
@@ -23,7 +20,7 @@ LARGE = MEDIUM * 38  # An OSD with a heap of 512 MiB refuses requests above 40 M
 
 
 def workload(threads, connections=1):
-    """Marks a method as a workload: so many threads call it again and again, with the number of the call."""
+    """Marks a method as a workload: `threads` threads call it again and again, with the number of the call."""
 
     def mark(method):
         method.load = (threads, connections, method)
@@ -32,25 +29,21 @@ def workload(threads, connections=1):
     return mark
 
 
-def ceph(directory, *words):
-    return call("ceph", "-c", f"{directory}/ceph.conf", *words)
-
-
 class Tenant:
     """One connection of a tenant. Subclasses have `create`, the quiet tenant's `small`, and the workload `busy`."""
 
-    def __init__(self, directory, name):
-        self.directory, self.name = directory, name
+    def __init__(self, cluster, name):
+        self.cluster, self.name = cluster, name
 
     @classmethod
     def workloads(cls):
         return {name: method.load for name, method in vars(cls).items() if hasattr(method, "load")}
 
     def fill(self):
-        """Stores what the heavy workloads read."""
+        """Stores the data that the heavy workloads read."""
 
     def forget_neighbor(self):
-        """Removes what a killed workload has left and the next one would wait for."""
+        """Removes the sessions of a killed workload, for which the next workload would wait."""
 
     def close(self):
         pass
@@ -59,28 +52,28 @@ class Tenant:
 class CephTenant(Tenant):
     REFUSALS = (rados.Error, cephfs.Error, subprocess.CalledProcessError)
 
-    def __init__(self, directory, name):
-        super().__init__(directory, name)
-        self.conf, self.keyring = f"{directory}/ceph.conf", f"{directory}/{name}.keyring"
+    def __init__(self, cluster, name):
+        super().__init__(cluster, name)
+        self.conf, self.keyring = cluster.conf, f"{cluster.directory}/{name}.keyring"
         options = {"keyring": self.keyring, "log_file": "/dev/null", "admin_socket": "", "client_cache_size": "9000000"}
         options |= {"objecter_inflight_op_bytes": "2G", "rados_osd_op_timeout": "120", "rados_mon_op_timeout": "120"}
-        self.cluster = rados.Rados(name, conffile=self.conf, conf=options)
-        self.cluster.connect(timeout=60)
+        self.client = rados.Rados(name, conffile=self.conf, conf=options)
+        self.client.connect(timeout=60)
 
     @staticmethod
-    def create(directory, name):
-        make_pool(directory, 32, name)
+    def create(cluster, name):
+        cluster.create_pool(name, 32)
         caps = ["mon", "allow r", "mgr", "allow r", "osd", f"allow rwx pool={name}"]
-        ceph(directory, "auth", "get-or-create", f"client.{name}", *caps, "-o", f"{directory}/{name}.keyring")
+        cluster.ceph("auth", "get-or-create", f"client.{name}", *caps, "-o", f"{cluster.directory}/{name}.keyring")
 
     def close(self):
-        self.cluster.shutdown()
+        self.client.shutdown()
 
 
 class OsdTenant(CephTenant):
-    def __init__(self, directory, name):
-        super().__init__(directory, name)
-        self.pool = self.cluster.open_ioctx(name)
+    def __init__(self, cluster, name):
+        super().__init__(cluster, name)
+        self.pool = self.client.open_ioctx(name)
 
     def fill(self):
         for n in range(8):
@@ -127,7 +120,7 @@ class OsdTenant(CephTenant):
 class MonitorTenant(CephTenant):
     def command(self, prefix, send=None, **arguments):
         text = json.dumps({"prefix": prefix, "format": "json-pretty", **arguments})
-        code, _, error = (send or self.cluster.mon_command)(text, b"")
+        code, _, error = (send or self.client.mon_command)(text, b"")
         if code:
             raise rados.Error(f"{prefix}: {error}")
 
@@ -144,7 +137,7 @@ class MonitorTenant(CephTenant):
 
     @workload(128, 16)
     def pg_dumps(self, n):
-        self.command("pg dump", self.cluster.mgr_command)
+        self.command("pg dump", self.client.mgr_command)
 
     @workload(128, 16)
     def descriptions(self, n):
@@ -156,26 +149,28 @@ class MonitorTenant(CephTenant):
 
     @workload(8)
     def connections(self, n):
-        CephTenant(self.directory, self.name).close()
+        CephTenant(self.cluster, self.name).close()
 
 
 class MdsTenant(CephTenant):
-    def __init__(self, directory, name):
-        super().__init__(directory, name)
-        self.fs = cephfs.LibCephFS(rados_inst=self.cluster)
+    def __init__(self, cluster, name):
+        super().__init__(cluster, name)
+        self.fs = cephfs.LibCephFS(rados_inst=self.client)
         self.fs.mount(f"/{name}".encode())
-        self.own = f"/{self.cluster.get_instance_id()}"
+        self.own = f"/{self.client.get_instance_id()}"
         self.fs.mkdir(self.own, 0o755)
 
     @staticmethod
-    def create(directory, name):
-        if "home" not in ceph(directory, "fs", "ls"):
-            ceph(directory, "fs", "volume", "create", "home")
-        while "up:active" not in ceph(directory, "mds", "stat"):
+    def create(cluster, name):
+        if "home" not in cluster.ceph("fs", "ls"):
+            cluster.ceph("fs", "volume", "create", "home")
+        while "up:active" not in cluster.ceph("mds", "stat"):
             time.sleep(0.5)
-        with cephfs.LibCephFS(conffile=f"{directory}/ceph.conf") as fs:
+        with cephfs.LibCephFS(conffile=cluster.conf) as fs:
             fs.mkdir(name, 0o777)
-        ceph(directory, "fs", "authorize", "home", f"client.{name}", f"/{name}", "rws", "-o", f"{directory}/{name}.keyring")
+        cluster.ceph(
+            "fs", "authorize", "home", f"client.{name}", f"/{name}", "rws", "-o", f"{cluster.directory}/{name}.keyring"
+        )
 
     def fill(self):
         self.fs.mkdir("/wide", 0o755)
@@ -184,7 +179,7 @@ class MdsTenant(CephTenant):
         self.close()
 
     def forget_neighbor(self):
-        ceph(self.directory, "tell", "mds.home:0", "client", "evict", "auth_name=noisy")
+        self.cluster.ceph("tell", "mds.home:0", "client", "evict", "auth_name=noisy")
 
     def close(self):
         self.fs.unmount()
@@ -225,39 +220,25 @@ class S3Tenant(Tenant):
 
     REFUSALS = (OSError, http.client.HTTPException)
 
-    def __init__(self, directory, name):
-        super().__init__(directory, name)
-        with open(f"{directory}/ceph.conf") as conf:
+    def __init__(self, cluster, name):
+        super().__init__(cluster, name)
+        with open(cluster.conf) as conf:
             self.host = re.search(r"endpoint=(\S+)", conf.read()).group(1)
         self.thread = threading.local()
 
     @staticmethod
-    def create(directory, name):
+    def create(cluster, name):
         user = [f"--{option}={name}" for option in ("uid", "display-name", "access-key", "secret-key")]
-        call(f"{BIN}/radosgw-admin", "-c", f"{directory}/ceph.conf", "user", "create", *user)
-        S3Tenant(directory, name).send("PUT")
-
-    def sign(self, method, path, query, headers):
-        """Returns the headers with Signature Version 4."""
-        now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y%m%dT%H%M%SZ")
-        scope = f"{now[:8]}/us-east-1/s3/aws4_request"
-        headers = {"host": self.host, "x-amz-date": now, "x-amz-content-sha256": "UNSIGNED-PAYLOAD", **headers}
-        names = ";".join(sorted(headers))
-        lines = "".join(f"{name}:{value}\n" for name, value in sorted(headers.items()))
-        canonical = "\n".join([method, path, query, lines, names, headers["x-amz-content-sha256"]])
-        text = f"AWS4-HMAC-SHA256\n{now}\n{scope}\n{hashlib.sha256(canonical.encode()).hexdigest()}"
-        key = f"AWS4{self.name}".encode()
-        for part in [*scope.split("/"), text]:
-            key = hmac.digest(key, part.encode(), "sha256")
-        fields = f"Credential={self.name}/{scope}, SignedHeaders={names}, Signature={key.hex()}"
-        return {**headers, "authorization": f"AWS4-HMAC-SHA256 {fields}"}
+        cluster.run_own("radosgw-admin", "user", "create", *user)
+        S3Tenant(cluster, name).send("PUT")
 
     def send(self, method, key="", body=None, headers=None, pause=0, **parameters):
         """Returns the first MiB of the answer. Waits `pause` seconds after each MiB."""
         path = f"/{self.name}/{key}"
-        query = urllib.parse.urlencode(sorted(parameters.items()), quote_via=urllib.parse.quote)
+        query = canonical_query(parameters)
         connection = vars(self.thread).pop("connection", None) or http.client.HTTPConnection(self.host, timeout=120)
-        connection.request(method, f"{path}?{query}", body, self.sign(method, path, query, headers or {}))
+        headers = Credentials(self.name, self.name).sign(self.host, method, path, query, headers or {})
+        connection.request(method, f"{path}?{query}", body, headers)
         answer = connection.getresponse()
         first = answer.read(MIB)
         while answer.read(MIB):

@@ -4,7 +4,10 @@ import re
 import socket
 import threading
 
-from .cluster import CEPH, equal, free_port, passed, require, s3_client, until
+from harness.checks import expect
+from harness.ports import free_port
+
+from .testbed import CEPH, equal, passed, s3_client, until
 
 DAEMONS = ["mon.a", "osd.0", "mds.a", "rgw"]
 CONFIGURATION = """
@@ -42,9 +45,9 @@ def receive(server, values):
             values[path] = float(value)
 
 
-def paths(cluster, daemon):
+def paths(testbed, daemon):
     """Returns the path that each counter of a daemon's schema must have in Graphite."""
-    schema = json.loads(cluster.run(CEPH, "daemon", cluster.socket(daemon), "perf", "schema"))
+    schema = json.loads(testbed.run(CEPH, "daemon", testbed.socket(daemon), "perf", "schema"))
     found = {}
     for group, counters in schema.items():
         for counter, about in counters.items():
@@ -58,28 +61,28 @@ def paths(cluster, daemon):
     return found
 
 
-def check(cluster, _):
-    cluster.start("--osds", "1", "--mds", "1")
+def check(testbed, _):
+    testbed.cluster.start(osds=1, mds=1)
     port = free_port()
-    cluster.gateway("rgw", port)
-    cluster.file_system("files")
+    testbed.gateway("rgw", port)
+    testbed.file_system("files")
     s3 = s3_client(port)
     s3.create_bucket(Bucket="bucket")
-    expected = {daemon: paths(cluster, daemon) for daemon in DAEMONS}
+    expected = {daemon: paths(testbed, daemon) for daemon in DAEMONS}
 
     values = {}
     server = socket.create_server(("127.0.0.1", 0))
-    daemons = "\n".join(f'<Daemon "{name}">\nSocketPath "{cluster.socket(name)}"\n</Daemon>' for name in DAEMONS)
-    text = CONFIGURATION.format(directory=cluster.directory, daemons=daemons, port=server.getsockname()[1])
+    daemons = "\n".join(f'<Daemon "{name}">\nSocketPath "{testbed.socket(name)}"\n</Daemon>' for name in DAEMONS)
+    text = CONFIGURATION.format(directory=testbed.directory, daemons=daemons, port=server.getsockname()[1])
     threading.Thread(target=receive, args=(server, values), daemon=True).start()
-    process = cluster.spawn("collectd", "/usr/sbin/collectd", "-f", "-C", cluster.write("collectd.conf", text))
+    process = testbed.spawn("collectd", "/usr/sbin/collectd", "-f", "-C", testbed.write("collectd.conf", text))
 
     def arrived(wanted):
-        require(process.poll() is None, f"collectd ended:\n{cluster.log('collectd')}")
+        expect(process.poll() is None, f"collectd ended:\n{testbed.log('collectd')}")
         return values.keys() >= set(wanted.values())
 
     for daemon, wanted in expected.items():
-        require(wanted, f"{daemon} has no counters")
+        expect(wanted, f"{daemon} has no counters")
         until(f"the counters of {daemon} have arrived", lambda: arrived(wanted))
         passed(f"{len(wanted)} counters of {daemon} arrive")
 
@@ -89,8 +92,13 @@ def check(cluster, _):
     written = value("osd.0", "osd.op_in_bytes")
     for number in range(7):
         s3.put_object(Bucket="bucket", Key=str(number), Body=bytes(100_000))
-    until("the uploads are counted", lambda: value("rgw", "rgw.put") == 7 and value("rgw", "rgw.put_b") == 700_000
-          and value("osd.0", "osd.op_in_bytes") >= written + 700_000 and value("rgw", "rgw.put_initial_lat") > 0)
-    require(0 < value("osd.0", "osd.op_w_latency") < 60, "the OSD's latency is not in seconds")
-    equal(cluster.log("collectd").count("ceph plugin"), 0, f"the complaints in\n{cluster.log('collectd')}")
+    until(
+        "the uploads are counted",
+        lambda: value("rgw", "rgw.put") == 7
+        and value("rgw", "rgw.put_b") == 700_000
+        and value("osd.0", "osd.op_in_bytes") >= written + 700_000
+        and value("rgw", "rgw.put_initial_lat") > 0,
+    )
+    expect(0 < value("osd.0", "osd.op_w_latency") < 60, "the OSD's latency is not in seconds")
+    equal(testbed.log("collectd").count("ceph plugin"), 0, f"the complaints in\n{testbed.log('collectd')}")
     passed("the values follow the work, and collectd logs no complaint")

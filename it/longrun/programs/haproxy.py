@@ -5,7 +5,9 @@ import os
 import random
 import urllib.request
 
-from .cluster import MIB, PATIENCE_SECONDS, equal, free_port, listens, passed, s3_client, until
+from harness.ports import free_port, listens
+
+from .testbed import MIB, PATIENCE_SECONDS, equal, passed, s3_client, until
 
 # The backend `ingress` and the defaults have the settings of cephadm's ingress service for gateways.
 CONFIGURATION = """
@@ -53,14 +55,20 @@ class Balancer:
     def column(self, backend, name):
         """Returns a column of haproxy's statistics for the servers a and b."""
         page = fetch(f"http://127.0.0.1:{self.ports['statistics']}/stats;csv").decode().removeprefix("# ")
-        return [row[name] for row in csv.DictReader(io.StringIO(page))
-                if row["pxname"] == backend and row["svname"] in ("a", "b")]
+        return [
+            row[name]
+            for row in csv.DictReader(io.StringIO(page))
+            if row["pxname"] == backend and row["svname"] in ("a", "b")
+        ]
 
     def expect(self, backend, *checks):
         """Waits until the servers' last checks have these results, and haproxy has acted on them."""
         states = ["UP" if result == "L7OK" else "DOWN" for result in checks]
-        until(f"the checks of {backend} give {checks}", lambda: self.column(backend, "status") == states
-              and [text.removeprefix("* ") for text in self.column(backend, "check_status")] == list(checks))
+        until(
+            f"the checks of {backend} give {checks}",
+            lambda: self.column(backend, "status") == states
+            and [text.removeprefix("* ") for text in self.column(backend, "check_status")] == list(checks),
+        )
 
     def use(self, backend):
         """Writes objects and reads all so far. Returns whether each server got requests."""
@@ -79,14 +87,14 @@ class Balancer:
         return [now != then for now, then in zip(self.column(backend, "lbtot"), before)]
 
 
-def check(cluster, _):
-    cluster.start("--osds", "1")
+def check(testbed, _):
+    testbed.cluster.start(osds=1)
     ports = {name: free_port() for name in ("a", "b", "ingress", "draining", "statistics")}
-    drain = f"{cluster.directory}/drain-b"
-    first = cluster.gateway("a", ports["a"])
-    cluster.gateway("b", ports["b"], "--rgw-healthcheck-disabling-path", drain)
-    configuration = cluster.write("haproxy.cfg", CONFIGURATION.format(**ports))
-    cluster.spawn("haproxy", "/usr/sbin/haproxy", "-db", "-f", configuration)
+    drain = f"{testbed.directory}/drain-b"
+    first = testbed.gateway("a", ports["a"])
+    testbed.gateway("b", ports["b"], "--rgw-healthcheck-disabling-path", drain)
+    configuration = testbed.write("haproxy.cfg", CONFIGURATION.format(**ports))
+    testbed.spawn("haproxy", "/usr/sbin/haproxy", "-db", "-f", configuration)
     until("haproxy listens", lambda: listens(ports["statistics"]))
     balancer = Balancer(ports)
 
@@ -95,18 +103,18 @@ def check(cluster, _):
     equal(balancer.use("ingress"), [True, True], "the use of the gateways")
     passed("both gateways pass cephadm's check, and share signed requests")
 
-    cluster.write("drain-b", "")
+    testbed.write("drain-b", "")
     balancer.expect("draining", "L7OK", "L7STS")
     equal(balancer.use("draining"), [True, False], "the use of the gateways")
     os.remove(drain)
     balancer.expect("draining", "L7OK", "L7OK")
     passed("rgw_healthcheck_disabling_path drains a gateway")
 
-    cluster.stop(first)
+    testbed.stop(first)
     balancer.use("ingress")  # haproxy may not have noticed yet.
     balancer.expect("ingress", "L4CON", "L7OK")
     equal(balancer.use("ingress"), [False, True], "the use of the gateways")
-    cluster.gateway("a", ports["a"])
+    testbed.gateway("a", ports["a"])
     balancer.expect("ingress", "L7OK", "L7OK")
     equal(balancer.use("ingress"), [True, True], "the use of the gateways")
     passed("no request fails while a gateway is stopped, and it is used again after its start")

@@ -9,13 +9,18 @@ import uuid
 import rados
 import rbd
 
-from .cluster import CEPH, MIB, equal, passed, refused, require
+from harness.checks import expect
+
+from .testbed import CEPH, MIB, equal, passed, refused
 
 GIB = 1 << 30
 CAPABILITIES = {
     "glance": ("profile rbd pool=images", "profile rbd pool=images"),
-    "cinder": ("profile rbd pool=volumes, profile rbd pool=vms, profile rbd-read-only pool=images",
-               "profile rbd pool=volumes, profile rbd pool=vms")}
+    "cinder": (
+        "profile rbd pool=volumes, profile rbd pool=vms, profile rbd-read-only pool=images",
+        "profile rbd pool=volumes, profile rbd pool=vms",
+    ),
+}
 CONFIGURATION = """
 [glance_store]
 stores = rbd
@@ -35,9 +40,10 @@ rbd_exclusive_cinder_pool = false
 class OpenStack:
     """The two drivers. Cinder's objects for volumes and snapshots are not in a database here."""
 
-    def __init__(self, cluster):
+    def __init__(self, testbed):
         # The other checks do not need these packages, which take long to load.
         import cinder.objects
+
         cinder.objects.register_all()
         import glance_store
         from cinder import context, exception
@@ -46,10 +52,10 @@ class OpenStack:
         from oslo_config import cfg
 
         logging.disable(logging.WARNING)  # The drivers warn about the guide's options and about expected refusals.
-        self.cluster, self.glance, self.objects, self.errors = cluster, glance_store, cinder.objects, exception
-        text = "".join(f"[client.{user}]\nkeyring = {cluster.directory}/{user}.keyring\n" for user in CAPABILITIES)
-        self.conf = cluster.write("ceph.conf", cluster.run(CEPH, "config", "generate-minimal-conf") + text)
-        files = ["--config-file", cluster.write("openstack.conf", CONFIGURATION.format(conf=self.conf))]
+        self.testbed, self.glance, self.objects, self.errors = testbed, glance_store, cinder.objects, exception
+        text = "".join(f"[client.{user}]\nkeyring = {testbed.directory}/{user}.keyring\n" for user in CAPABILITIES)
+        self.conf = testbed.write("ceph.conf", testbed.run(CEPH, "config", "generate-minimal-conf") + text)
+        files = ["--config-file", testbed.write("openstack.conf", CONFIGURATION.format(conf=self.conf))]
         self.settings = cfg.ConfigOpts()
         glance_store.register_opts(self.settings)
         self.settings(files)
@@ -61,8 +67,16 @@ class OpenStack:
         self.cinder.check_for_setup_error()
 
     def volume(self, size):
-        return self.objects.Volume(self.context, id=str(uuid.uuid4()), _name_id=None, size=size, volume_type=None,
-                                   volume_type_id=None, encryption_key_id=None, use_quota=True)
+        return self.objects.Volume(
+            self.context,
+            id=str(uuid.uuid4()),
+            _name_id=None,
+            size=size,
+            volume_type=None,
+            volume_type_id=None,
+            encryption_key_id=None,
+            use_quota=True,
+        )
 
     def snapshot(self, volume):
         return self.objects.Snapshot(self.context, id=str(uuid.uuid4()), volume=volume, volume_size=volume.size)
@@ -86,13 +100,16 @@ class OpenStack:
 
 def image_in_use(stack, url):
     """Glance lists an image's clones before its deletion. With the guide's key, librbd may not read their pool."""
+
     def delete():
         stack.glance.delete_from_backend(url)
 
     osd, mgr = CAPABILITIES["glance"]
-    for more, error in ((", profile rbd-read-only pool=volumes", stack.glance.exceptions.InUseByStore),
-                        ("", rbd.PermissionError)):
-        stack.cluster.ceph("auth", "caps", "client.glance", "mon", "profile rbd", "osd", osd + more, "mgr", mgr)
+    for more, error in (
+        (", profile rbd-read-only pool=volumes", stack.glance.exceptions.InUseByStore),
+        ("", rbd.PermissionError),
+    ):
+        stack.testbed.ceph("auth", "caps", "client.glance", "mon", "profile rbd", "osd", osd + more, "mgr", mgr)
         refused(error, "the deletion of an image in use", delete)
 
 
@@ -106,7 +123,7 @@ def life_cycle(stack, clone_format):
 
     booted = stack.volume(1)
     _, cloned = cinder.clone_image(stack.context, booted, (url, None), {"disk_format": "raw"}, None)
-    require(cloned, "Cinder did not clone the image")
+    expect(cloned, "Cinder did not clone the image")
     stack.require_data(booted, 1, data)
     image_in_use(stack, url)
 
@@ -137,26 +154,28 @@ def life_cycle(stack, clone_format):
         cinder.create_cloned_volume(clone, source)
     statistics = cinder.get_volume_stats(refresh=True)
     equal((statistics["backend_state"], statistics["provisioned_capacity_gb"]), ("up", 4), "the statistics")
-    require(0 < statistics["free_capacity_gb"] <= statistics["total_capacity_gb"], f"the capacity in {statistics}")
+    expect(0 < statistics["free_capacity_gb"] <= statistics["total_capacity_gb"], f"the capacity in {statistics}")
     for volume in chain:  # Parents are deleted before their clones.
         stack.require_data(volume, 1, data)
         cinder.delete_volume(volume)
 
     for pool in ("images", "volumes"):
-        left = stack.cluster.run("rados", "-p", pool, "ls").split()
+        left = stack.testbed.run("rados", "-p", pool, "ls").split()
         equal([name for name in left if "." in name], [], f"the objects of images that are left in {pool}")
 
 
-def check(cluster, _):
-    cluster.start("--osds", "1")
+def check(testbed, _):
+    testbed.cluster.start(osds=1)
     for pool in ("images", "volumes", "vms"):
-        cluster.rbd_pool(pool)
+        testbed.rbd_pool(pool)
     for user, (osd, mgr) in CAPABILITIES.items():
-        cluster.run(CEPH, "auth", "get-or-create", f"client.{user}", "mon", "profile rbd", "osd", osd, "mgr", mgr,
-                    "-o", f"{cluster.directory}/{user}.keyring")
-    os.environ["PATH"] = cluster.environment["PATH"]  # Cinder runs `ceph mon dump`.
-    stack = OpenStack(cluster)
+        testbed.run(
+            CEPH, "auth", "get-or-create", f"client.{user}", "mon", "profile rbd", "osd", osd, "mgr", mgr, "-o",
+            f"{testbed.directory}/{user}.keyring",
+        )
+    os.environ["PATH"] = testbed.environment["PATH"]  # Cinder runs `ceph mon dump`.
+    stack = OpenStack(testbed)
     for release, clone_format in (("luminous", 1), ("mimic", 2)):
-        cluster.ceph("osd", "set-require-min-compat-client", release)
+        testbed.ceph("osd", "set-require-min-compat-client", release)
         life_cycle(stack, clone_format)
         passed(f"an image, volumes, snapshots, resizes, statistics and deletion work with clone format {clone_format}")

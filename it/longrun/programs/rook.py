@@ -9,19 +9,21 @@ import rbd
 import requests
 from awsauth import S3Auth
 
-from .cluster import PATIENCE_SECONDS, equal, free_port, passed, refused, require, until
+from harness.checks import expect
+from harness.ports import free_port
+
+from .testbed import PATIENCE_SECONDS, equal, passed, refused, until
 
 
 class Script:
-    def __init__(self, cluster, checkout):
-        self.cluster, self.path = cluster, f"{checkout}/deploy/examples/create-external-cluster-resources.py"
-        require(os.path.isfile(self.path), f"{checkout} is no copy of rook/rook")
+    def __init__(self, testbed, checkout):
+        self.testbed, self.path = testbed, f"{checkout}/deploy/examples/create-external-cluster-resources.py"
+        expect(os.path.isfile(self.path), f"{checkout} is no copy of rook/rook")
 
     def output(self, words):
         """Returns what the script prints. It reports some failures only on its standard error."""
-        done = self.cluster.attempt(sys.executable, self.path, *words.split())
-        require(done.returncode == 0 and not done.stderr,
-                f"the script failed with {words}:\n{done.stdout}{done.stderr}")
+        done = self.testbed.attempt(sys.executable, self.path, *words.split())
+        expect(done.returncode == 0 and not done.stderr, f"the script failed with {words}:\n{done.stdout}{done.stderr}")
         return done.stdout
 
     def resources(self, words):
@@ -29,17 +31,17 @@ class Script:
         return {resource["name"]: resource["data"] for resource in json.loads(self.output(words))}
 
 
-def connect(cluster, secret):
+def connect(testbed, secret):
     name = "client." + secret["userID"].removeprefix("client.")
-    return rados.Rados(conffile=cluster.conf, name=name, conf={"key": secret["userKey"], "keyring": ""})
+    return rados.Rados(conffile=testbed.conf, name=name, conf={"key": secret["userKey"], "keyring": ""})
 
 
-def use_image(cluster, provisioner, node, pool, namespace="", data_pool=None):
+def use_image(testbed, provisioner, node, pool, namespace="", data_pool=None):
     """Creates, writes and removes an image with the two keys that ceph-csi gets."""
-    with connect(cluster, provisioner) as creator, creator.open_ioctx(pool) as images:
+    with connect(testbed, provisioner) as creator, creator.open_ioctx(pool) as images:
         images.set_namespace(namespace)
         rbd.RBD().create(images, "pvc", 1 << 24, data_pool=data_pool)
-        with connect(cluster, node) as user, user.open_ioctx(pool) as io:
+        with connect(testbed, node) as user, user.open_ioctx(pool) as io:
             io.set_namespace(namespace)
             with rbd.Image(io, "pvc") as image:
                 image.write(b"data", 5000)
@@ -47,13 +49,13 @@ def use_image(cluster, provisioner, node, pool, namespace="", data_pool=None):
         rbd.RBD().remove(images, "pvc")
 
 
-def use_subvolume(cluster, provisioner, node, group):
-    with connect(cluster, provisioner) as creator:
+def use_subvolume(testbed, provisioner, node, group):
+    with connect(testbed, provisioner) as creator:
         for verb in ("create", "getpath"):
             command = {"prefix": f"fs subvolume {verb}", "vol_name": "files", "sub_name": "pvc", "group_name": group}
             code, path, text = creator.mgr_command(json.dumps(command), b"")
             equal(code, 0, f"fs subvolume {verb} ({text})")
-    with connect(cluster, node) as user:
+    with connect(testbed, node) as user:
         fs = cephfs.LibCephFS(rados_inst=user)
         fs.mount(path.strip())
         file = fs.open("file", "w+", 0o644)
@@ -64,81 +66,89 @@ def use_subvolume(cluster, provisioner, node, group):
         fs.shutdown()
 
 
-def dry_run(cluster, script, endpoint):
-    before = cluster.ceph("auth", "ls")
+def dry_run(testbed, script, endpoint):
+    before = testbed.ceph("auth", "ls")
     output = script.output(f"--rbd-data-pool-name blocks --rgw-endpoint {endpoint} --dry-run")
-    require("auth get-or-create client.csi-rbd-node" in output, f"the dry run printed:\n{output}")
-    equal(cluster.ceph("auth", "ls"), before, "the keys after a dry run")
+    expect("auth get-or-create client.csi-rbd-node" in output, f"the dry run printed:\n{output}")
+    equal(testbed.ceph("auth", "ls"), before, "the keys after a dry run")
     passed("a dry run creates no keys")
 
 
-def plain(cluster, script, endpoint, metrics_port):
+def plain(testbed, script, endpoint, metrics_port):
     words = f"--rbd-data-pool-name blocks --rgw-endpoint {endpoint}"
     made = script.resources(words)
-    equal(made["rook-ceph-mon"]["fsid"], cluster.ceph("fsid")["fsid"], "the fsid")
-    equal(made["monitoring-endpoint"], {"MonitoringEndpoint": "127.0.0.1", "MonitoringPort": str(metrics_port)},
-          "the monitoring endpoint")
+    equal(made["rook-ceph-mon"]["fsid"], testbed.ceph("fsid")["fsid"], "the fsid")
+    equal(
+        made["monitoring-endpoint"],
+        {"MonitoringEndpoint": "127.0.0.1", "MonitoringPort": str(metrics_port)},
+        "the monitoring endpoint",
+    )
     equal(made["ceph-rgw"]["endpoint"], endpoint, "the gateway")
     equal(script.resources(words), made, "the resources of a second run")
     passed("the script finds the metrics and the gateway, and a second run gives the same resources")
 
-    use_image(cluster, made["rook-csi-rbd-provisioner"], made["rook-csi-rbd-node"], "blocks")
-    use_subvolume(cluster, made["rook-csi-cephfs-provisioner"], made["rook-csi-cephfs-node"], "csi")
-    with connect(cluster, made["rook-ceph-operator-creds"]) as operator:
+    use_image(testbed, made["rook-csi-rbd-provisioner"], made["rook-csi-rbd-node"], "blocks")
+    use_subvolume(testbed, made["rook-csi-cephfs-provisioner"], made["rook-csi-cephfs-node"], "csi")
+    with connect(testbed, made["rook-ceph-operator-creds"]) as operator:
         for prefix in ("status", "quorum_status", "version", "versions", "mgr dump", "df"):
             equal(operator.mon_command(json.dumps({"prefix": prefix, "format": "json"}), b"")[0], 0, prefix)
     keys = made["rgw-admin-ops-user"]
     session = requests.Session()
     session.trust_env = False
-    answer = session.put(f"http://{endpoint}/admin/user?uid=claim&display-name=claim", timeout=PATIENCE_SECONDS,
-                         auth=S3Auth(keys["accessKey"], keys["secretKey"], endpoint))
+    answer = session.put(
+        f"http://{endpoint}/admin/user?uid=claim&display-name=claim",
+        timeout=PATIENCE_SECONDS,
+        auth=S3Auth(keys["accessKey"], keys["secretKey"], endpoint),
+    )
     equal(answer.status_code, 200, "the creation of an S3 user")
     passed("its keys create and use an image, a subvolume and an S3 user")
 
 
-def v2_port(cluster, script):
-    address = cluster.ceph("mon", "dump")["mons"][0]["public_addrs"]["addrvec"][0]
+def v2_port(testbed, script):
+    address = testbed.ceph("mon", "dump")["mons"][0]["public_addrs"]["addrvec"][0]
     equal(address["type"], "v2", "the monitor's first address")
     output = script.output("--rbd-data-pool-name blocks --v2-port-enable --format bash")
-    require(f"export ROOK_EXTERNAL_CEPH_MON_DATA=a={address['addr']}\n" in output, f"the script printed:\n{output}")
+    expect(f"export ROOK_EXTERNAL_CEPH_MON_DATA=a={address['addr']}\n" in output, f"the script printed:\n{output}")
     passed("--v2-port-enable names the monitor's port for msgr2")
 
 
-def restricted(cluster, script):
-    cluster.run("rbd", "namespace", "create", "blocks/team")
-    made = script.resources("--rbd-data-pool-name blocks --restricted-auth-permission true --k8s-cluster-name k8s"
-                            " --rados-namespace team --cephfs-filesystem-name files --subvolume-group team")
+def restricted(testbed, script):
+    testbed.run("rbd", "namespace", "create", "blocks/team")
+    made = script.resources(
+        "--rbd-data-pool-name blocks --restricted-auth-permission true --k8s-cluster-name k8s"
+        " --rados-namespace team --cephfs-filesystem-name files --subvolume-group team"
+    )
     keys = made["rook-csi-rbd-provisioner-k8s-blocks-team"], made["rook-csi-rbd-node-k8s-blocks-team"]
-    use_image(cluster, *keys, "blocks", "team")
-    refused(rbd.PermissionError, "an image outside of the namespace", lambda: use_image(cluster, *keys, "blocks"))
+    use_image(testbed, *keys, "blocks", "team")
+    refused(rbd.PermissionError, "an image outside of the namespace", lambda: use_image(testbed, *keys, "blocks"))
     keys = made["rook-csi-cephfs-provisioner-k8s-files"], made["rook-csi-cephfs-node-k8s-files"]
-    use_subvolume(cluster, *keys, "team")
+    use_subvolume(testbed, *keys, "team")
     passed("restricted keys work in their namespace and subvolume group, and in no other namespace")
 
 
-def upgrade(cluster, script):
-    before = cluster.ceph("auth", "get", "client.csi-rbd-node")
-    cluster.ceph("auth", "caps", "client.csi-rbd-node", "mon", "profile rbd", "osd", "profile rbd")
+def upgrade(testbed, script):
+    before = testbed.ceph("auth", "get", "client.csi-rbd-node")
+    testbed.ceph("auth", "caps", "client.csi-rbd-node", "mon", "profile rbd", "osd", "profile rbd")
     equal(script.output("--upgrade").count("successfully"), 5, "the number of upgraded users")
-    equal(cluster.ceph("auth", "get", "client.csi-rbd-node"), before, "the key after the upgrade")
+    equal(testbed.ceph("auth", "get", "client.csi-rbd-node"), before, "the key after the upgrade")
     made = script.resources("--rbd-data-pool-name blocks --cephx-key-rotate rotate")
     equal(made["rook-csi-rbd-node"]["userID"], "csi-rbd-node.1", "the rotated user")
-    use_image(cluster, made["rook-csi-rbd-provisioner"], made["rook-csi-rbd-node"], "blocks")
+    use_image(testbed, made["rook-csi-rbd-provisioner"], made["rook-csi-rbd-node"], "blocks")
     passed("--upgrade adds missing capabilities, and rotated keys work")
 
 
-def check(cluster, options):
-    script = Script(cluster, options.rook)
-    cluster.start("--osds", "1", "--mds", "1")
+def check(testbed, options):
+    script = Script(testbed, options.rook)
+    testbed.cluster.start(osds=1, mds=1)
     port, metrics_port = free_port(), free_port()
-    cluster.ceph("config", "set", "mgr", "mgr/prometheus/server_port", str(metrics_port))
-    cluster.ceph("mgr", "module", "enable", "prometheus")
-    cluster.gateway("rgw", port)
-    cluster.rbd_pool("blocks")
-    cluster.file_system("files")
-    until("the metrics are served", lambda: "prometheus" in cluster.ceph("mgr", "services"))
-    dry_run(cluster, script, f"127.0.0.1:{port}")
-    plain(cluster, script, f"127.0.0.1:{port}", metrics_port)
-    v2_port(cluster, script)
-    restricted(cluster, script)
-    upgrade(cluster, script)
+    testbed.ceph("config", "set", "mgr", "mgr/prometheus/server_port", str(metrics_port))
+    testbed.ceph("mgr", "module", "enable", "prometheus")
+    testbed.gateway("rgw", port)
+    testbed.rbd_pool("blocks")
+    testbed.file_system("files")
+    until("the metrics are served", lambda: "prometheus" in testbed.ceph("mgr", "services"))
+    dry_run(testbed, script, f"127.0.0.1:{port}")
+    plain(testbed, script, f"127.0.0.1:{port}", metrics_port)
+    v2_port(testbed, script)
+    restricted(testbed, script)
+    upgrade(testbed, script)

@@ -46,7 +46,7 @@ public final class S3TestsGateway {
      * until its input ends.
      *
      * <p>Arguments: the seconds of a day in lifecycle rules; a PEM file for TLS or an empty text; and {@code memory},
-     * {@code folder} with a directory, or {@code rados} with a cluster's ceph.conf.
+     * {@code directory} with a directory, or {@code rados} with a cluster's ceph.conf.
      */
     public static void main(String[] args) throws IOException {
         NettyReactor reactor = NettyReactor.start("rgw");
@@ -92,7 +92,7 @@ public final class S3TestsGateway {
         RadosEnvironment environment = RadosEnvironment.on(reactor);
         return switch (args[2]) {
             case "memory" -> new MemoryStore();
-            case "folder" -> FileStore.open(Path.of(args[3]), reactor, true);
+            case "directory" -> FileStore.open(Path.of(args[3]), reactor, true);
             default -> {
                 var client = Rados.builder().conf(Path.of(args[3])).environment(environment);
                 yield RadosStore.open(client.connect(), environment, RadosStoreSettings.DEFAULT)

@@ -34,7 +34,10 @@ def lines(file, title, x_unit, y_unit, series):
     for row, (name, points) in enumerate(sorted(series.items(), key=lambda item: -item[1][-1][1])):
         colour = COLOURS[row % len(COLOURS)]
         path = " ".join("{:.0f},{:.0f}".format(*at(*point)) for point in points[:: 1 + len(points) // 250])
-        parts += [f'<polyline points="{path}" fill="none" stroke="{colour}"/>', text(RIGHT + 12, TOP + 4 + 16 * row, name, colour=colour)]
+        parts += [
+            f'<polyline points="{path}" fill="none" stroke="{colour}"/>',
+            text(RIGHT + 12, TOP + 4 + 16 * row, name, colour=colour),
+        ]
     write(file, HEIGHT, parts)
 
 
@@ -49,7 +52,9 @@ def ratios(file, title, names, panels):
         parts.append(text(left, TOP, caption))
         for row, value in enumerate(values):
             top = TOP + 11 + ROW * row
-            parts.append(f'<rect x="{left}" y="{top}" width="{value * unit:.0f}" height="14" fill="{COLOURS[column]}"/>')
+            parts.append(
+                f'<rect x="{left}" y="{top}" width="{value * unit:.0f}" height="14" fill="{COLOURS[column]}"/>'
+            )
             parts.append(text(left + max(value, 1) * unit + 5, top + 11, f"{value:g}"))
         parts.append(f'<path d="M{left + unit:.0f} {TOP + 6}V{bottom}" stroke="#222"/>')
     write(file, bottom + 8, parts)
@@ -57,5 +62,6 @@ def ratios(file, title, names, panels):
 
 def write(file, height, parts):
     with open(file, "w") as f:
-        f.write(f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {height}" font-family="sans-serif" font-size="12">\n')
+        f.write(f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {height}"')
+        f.write(' font-family="sans-serif" font-size="12">\n')
         f.write("\n".join([f'<rect width="{WIDTH}" height="{height}" fill="#fff"/>', *parts, "</svg>\n"]))

@@ -1,4 +1,4 @@
-"""Prints the results of the benchmarks as the Markdown tables that `all` puts into docs/reference/benchmarks.md."""
+"""Summarizes measurements, and prints the Markdown tables that it/bench/all puts into the documents."""
 
 import statistics
 
@@ -6,6 +6,11 @@ import statistics
 def medians(rounds):
     """Returns the median of each figure, given a list of the figures for each round."""
     return [statistics.median(figure) for figure in zip(*rounds)]
+
+
+def percentile(ascending, share):
+    """Returns the value below which a share (0 to 1) of the sorted values lie."""
+    return ascending[min(len(ascending) - 1, int(len(ascending) * share))]
 
 
 def number(value):
@@ -18,9 +23,9 @@ def columns(*names):
     return [heading for name in names for heading in (name, "Ceph", "ratio")]
 
 
-def versus(ours, stock):
+def versus(ours, theirs):
     """Returns three cells for each figure of the two lists: Spirula's, Ceph's, and their ratio."""
-    return [cell for a, b in zip(ours, stock, strict=True) for cell in (a, b, a / b)]
+    return [cell for a, b in zip(ours, theirs, strict=True) for cell in (a, b, a / b)]
 
 
 def show(head, rows):
