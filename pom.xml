@@ -111,7 +111,6 @@
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${awssdk.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
-      <dependency><groupId>com.palantir.javaformat</groupId><artifactId>palantir-java-format</artifactId><version>${palantir-format.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -135,6 +134,24 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
+        <plugin>
+          <!-- ./mvnw spotless:apply formats all sources in place. -->
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+          <configuration>
+            <lineEndings>UNIX</lineEndings>
+            <java>
+              <!-- The samples are not modules, so the root project formats them. -->
+              <includes><include>src/*/java/**/*.java</include><include>samples/*/src/**/*.java</include></includes>
+              <palantirJavaFormat>
+                <version>${palantir-format.version}</version>
+                <style>PALANTIR</style>
+                <formatJavadoc>true</formatJavadoc>
+              </palantirJavaFormat>
+            </java>
+          </configuration>
+        </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
@@ -170,12 +187,7 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Only the module that holds the formatter runs it, for all sources. -->
-            <id>format</id>
-            <configuration><skip>true</skip><executable>java</executable></configuration>
-          </execution>
-          <execution>
-            <!-- The same for the simulator's class path. -->
+            <!-- Only the modules of the simulator and of the fuzzer write their class path. -->
             <id>classpath</id>
             <configuration><skip>true</skip><executable>echo</executable></configuration>
           </execution>
@@ -220,6 +232,25 @@
       <id>checks</id>
       <activation><property><name>!fast</name></property></activation>
       <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>formatter-environment</id>
+                <inherited>false</inherited>
+                <phase>verify</phase>
+                <goals><goal>enforce</goal></goals>
+                <configuration>
+                  <rules>
+                    <requireJavaVersion><version>[25,)</version><level>WARN</level><message>The formatting is not checked, because Maven itself must run on JDK 25 for that: use ./mvnw.</message></requireJavaVersion>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
         <pluginManagement>
           <plugins>
             <plugin>
@@ -250,6 +281,20 @@
             </plugin>
           </plugins>
         </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- Fails the build if a source is not formatted. The formatter parses with the compiler of Maven's own JDK. -->
+      <id>check-format</id>
+      <activation><property><name>!fast</name></property><jdk>[25,)</jdk></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions><execution><goals><goal>check</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <profile>

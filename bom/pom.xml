@@ -41,4 +41,11 @@
       <dependency><groupId>io.spirula</groupId><artifactId>spirula-tools</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
+
+  <build>
+    <plugins>
+      <!-- This module has no sources, but 'mvn spotless:apply' fails unless every module knows the plugin. -->
+      <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version></plugin>
+    </plugins>
+  </build>
 </project>

@@ -14,10 +14,8 @@
   <properties>
     <module.name>io.spirula.it</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- The formatter uses the compiler's parser. -->
-    <format.jvm>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</format.jvm>
     <!-- The clusters in memory need the optimizing compiler. It inlines as little as in the daemons, see launch.sh. -->
-    <test.jvm.extra>${format.jvm} -XX:FreqInlineSize=80 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=6</test.jvm.extra>
+    <test.jvm.extra>-XX:FreqInlineSize=80 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=6</test.jvm.extra>
     <!-- How many classes of system tests run at a time. They wait so much that four keep two cores busy. -->
     <system.forks>4</system.forks>
   </properties>
@@ -41,7 +39,6 @@
     </dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.palantir.javaformat</groupId><artifactId>palantir-java-format</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -71,16 +68,6 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
-          <execution>
-            <!-- mvn -q -pl it/system -am test-compile exec:exec@format: formats all sources in place. -->
-            <id>format</id>
-            <configuration>
-              <skip>false</skip>
-              <executable>java</executable>
-              <classpathScope>test</classpathScope>
-              <commandlineArgs>${format.jvm} -cp %classpath io.spirula.it.rules.SourceFormat "${maven.multiModuleProjectDirectory}"</commandlineArgs>
-            </configuration>
-          </execution>
           <execution>
             <!-- Writes the class path for the script fuzz. -->
             <id>classpath</id>

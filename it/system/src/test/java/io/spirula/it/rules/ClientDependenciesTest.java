@@ -47,7 +47,7 @@ class ClientDependenciesTest {
     @Test
     void theCoreHasOnlyPackagesThatClientsUse() throws IOException {
         Path core = CHECKOUT.resolve("common/core/src/main/java/io/spirula/common");
-        List<String> packages = SourceFormat.sources(CHECKOUT).stream()
+        List<String> packages = SourceFiles.sources(CHECKOUT).stream()
                 .filter(file -> file.startsWith(core) && !file.endsWith("package-info.java"))
                 .map(file -> core.relativize(file.getParent()).toString().replace('/', '.'))
                 .distinct()

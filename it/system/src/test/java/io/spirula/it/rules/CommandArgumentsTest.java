@@ -71,7 +71,7 @@ class CommandArgumentsTest {
     private final Map<Callee, List<Object>> methods = new LinkedHashMap<>();
 
     CommandArgumentsTest() throws IOException {
-        for (Path file : SourceFormat.sources(CHECKOUT)) {
+        for (Path file : SourceFiles.sources(CHECKOUT)) {
             String[] parts = file.toString().split("/src/main/java/", -1);
             if (parts.length == 2
                     && !file.endsWith("package-info.java")

@@ -21,7 +21,7 @@ class OptionsTest {
     void everySettingIsRead() throws IOException {
         // DaemonOptions passes this one on as the argument --monmap.
         Set<String> used = new HashSet<>(Set.of("MONMAP"));
-        for (Path file : SourceFormat.sources(CHECKOUT)) {
+        for (Path file : SourceFiles.sources(CHECKOUT)) {
             if (file.toString().contains("/src/main/java/") && !file.startsWith(CHECKOUT.resolve("it"))) {
                 USE.matcher(Files.readString(file))
                         .results()

@@ -21,22 +21,8 @@ class SourcesTest {
     private static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
 
     @Test
-    void everySourceIsFormatted() throws Exception {
-        List<Path> unformatted = new ArrayList<>();
-        for (Path file : SourceFormat.sources(CHECKOUT)) {
-            String text = Files.readString(file);
-            if (!SourceFormat.format(text).equals(text)) {
-                unformatted.add(CHECKOUT.relativize(file));
-            }
-        }
-        assertThat(unformatted)
-                .as("format them with: mvn -q -pl it/system -am test-compile exec:exec@format")
-                .isEmpty();
-    }
-
-    @Test
     void everyPackageSaysWhatItOwns() throws IOException {
-        List<Path> silent = SourceFormat.sources(CHECKOUT).stream()
+        List<Path> silent = SourceFiles.sources(CHECKOUT).stream()
                 .filter(f -> f.toString().contains("/src/main/java/"))
                 .map(Path::getParent)
                 .distinct()
@@ -48,7 +34,7 @@ class SourcesTest {
 
     @Test
     void noPackageHas40Files() throws IOException {
-        Map<Path, Long> large = SourceFormat.sources(CHECKOUT).stream()
+        Map<Path, Long> large = SourceFiles.sources(CHECKOUT).stream()
                 .collect(Collectors.groupingBy(
                         f -> CHECKOUT.relativize(f.getParent()), TreeMap::new, Collectors.counting()));
         large.values().removeIf(files -> files < 40);
@@ -59,7 +45,7 @@ class SourcesTest {
     @Test
     void noPackageIsInTwoModules() throws IOException {
         Map<String, Set<String>> modules = new TreeMap<>();
-        for (Path file : SourceFormat.sources(CHECKOUT)) {
+        for (Path file : SourceFiles.sources(CHECKOUT)) {
             String[] parts = CHECKOUT.relativize(file.getParent()).toString().split("/src/main/java/", -1);
             if (parts.length == 2 && !parts[0].startsWith("samples/")) {
                 modules.computeIfAbsent(parts[1], p -> new TreeSet<>()).add(parts[0]);
@@ -79,7 +65,7 @@ class SourcesTest {
     @Test
     void commentsAndDocumentsEndAtColumn120() throws IOException {
         List<String> tooLong = new ArrayList<>();
-        for (Path file : SourceFormat.sources(CHECKOUT)) {
+        for (Path file : SourceFiles.sources(CHECKOUT)) {
             tooLong.addAll(longLines(file, Pattern.compile("\\s*(\\*|//|/\\*).*")));
         }
         for (String folder : List.of("", "docs", "it", "testing")) {
@@ -112,7 +98,7 @@ class SourcesTest {
 
     private static List<Path> filesMatching(String folder, Pattern pattern) throws IOException {
         List<Path> found = new ArrayList<>();
-        for (Path file : SourceFormat.sources(CHECKOUT)) {
+        for (Path file : SourceFiles.sources(CHECKOUT)) {
             boolean self = file.endsWith("SourcesTest.java");
             if (!self
                     && file.toString().contains(folder)
