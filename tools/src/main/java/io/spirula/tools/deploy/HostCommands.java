@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that create the cluster, and add and remove hosts. */
-record HostCommands(Site site) {
+record HostCommands(Deployment deployment) {
     private static final Duration START = Duration.ofMinutes(2);
     private static final Duration DRAIN = Duration.ofDays(7);
     private static final int MONITORS = 3;
@@ -24,19 +24,21 @@ record HostCommands(Site site) {
     /** Creates a cluster with one monitor, on this host. Completes an interrupted run. */
     void bootstrap(Host local, String address) {
         String name = probe(local, address);
-        site.run(
+        deployment.run(
                 local,
                 name,
                 "create the first monitor",
                 firstMonitor(name, address, new SecureRandom(), Instant.now()));
-        site.retry("the monitor answers", START, () -> {
-            if (!site.inventory().containsKey(name)) { // Otherwise, the operator may have changed the option since.
-                // Clients that need the old behaviour are from 2021 and older, and its permission is a health warning.
+        deployment.retry("the monitor answers", START, () -> {
+            if (!deployment
+                    .inventory()
+                    .containsKey(name)) { // Otherwise, the operator may have changed the option since.
+                // Only clients from before April 2021 need insecure reclaim, and allowing it raises a health warning.
                 String option = "auth_allow_insecure_global_id_reclaim";
-                site.cluster().run("config set", Map.of("who", "mon", "name", option, "value", "false"));
+                deployment.cluster().run("config set", Map.of("who", "mon", "name", option, "value", "false"));
             }
         });
-        site.register(name, address);
+        deployment.register(name, address);
     }
 
     /** Returns the script that creates the first monitor, with new keys. */
@@ -45,10 +47,16 @@ record HostCommands(Site site) {
         Keyring mon = Keyring.EMPTY.withNewKey(EntityName.parse("mon."), EntityAuth.MON_CAPS, random, now);
         String conf = "[global]\n\tfsid = " + Uuid.random(random) + "\n\tmon_host = "
                 + (address.contains(":") ? "[" + address + "]" : address);
-        return Scripts.firstMonitor(name, address, conf, admin.print(), mon.print());
+        String adminKeyring = admin.print().strip();
+        return HostScript.CREATE_FIRST_MONITOR.with(
+                name,
+                address,
+                conf,
+                adminKeyring,
+                adminKeyring + "\n" + mon.print().strip());
     }
 
-    /** Returns the numeric form of a host's address or name, which may be used in scripts. */
+    /** Returns the numeric IP address for a host's address or name. */
     static String numeric(String address) {
         InetAddress[] all;
         try {
@@ -70,9 +78,13 @@ record HostCommands(Site site) {
         return address.getHostAddress().replaceFirst("%.*", "");
     }
 
-    /** Returns a host's name. Throws DeployException if daemons could not use that name or the address. */
+    /**
+     * Returns a host's short name.
+     *
+     * @throws DeployException if daemons could not use that name or the address
+     */
     private String probe(Host host, String address) {
-        Host.Result result = host.run(Scripts.probe());
+        Host.Result result = host.run(HostScript.PROBE_HOST.with());
         if (result.isUnreachable()) {
             throw new DeployException("root@" + address + " does not answer ssh: " + result.error()
                     + "\nAdd this host's key to /root/.ssh/authorized_keys there, and connect once with ssh.");
@@ -103,16 +115,16 @@ record HostCommands(Site site) {
      * @param wantsMonitor whether the host gets a monitor in any case
      */
     void add(String address, boolean wantsMonitor) {
-        Host host = site.hosts().apply(address);
+        Host host = deployment.hosts().apply(address);
         String name = probe(host, address);
-        String known = site.inventory().get(name);
+        String known = deployment.inventory().get(name);
         if (known != null && !known.equals(address)) {
             throw new DeployException("there is a host " + name + " already, at " + known
                     + ": give the new host another name with hostnamectl, or remove the old one");
         }
-        site.run(host, name, "write /etc/ceph/ceph.conf", Scripts.configuration(site.minimalConf()));
-        site.register(name, address);
-        List<String> monitors = site.monitors();
+        deployment.run(host, name, "write /etc/ceph/ceph.conf", HostScript.WRITE_CONF.with(deployment.minimalConf()));
+        deployment.register(name, address);
+        List<String> monitors = deployment.monitors();
         if (monitors.contains(name) || wantsMonitor || monitors.size() < MONITORS) {
             addMonitor(host, name, address);
         }
@@ -120,101 +132,103 @@ record HostCommands(Site site) {
 
     private void addMonitor(Host host, String name, String address) {
         String admin = keyring("client.admin");
-        site.run(host, name, "write the administrator's key", Scripts.adminKeyring(admin));
-        site.run(host, name, "start a monitor", Scripts.monitor(name, address, admin.strip() + "\n" + keyring("mon.")));
-        site.await("mon." + name + " is in the quorum", START, () -> quorum().contains(name) ? null : "it is not");
-        site.refreshConfigurations();
+        deployment.run(host, name, "write the administrator's key", HostScript.WRITE_ADMIN_KEYRING.with(admin));
+        deployment.run(
+                host,
+                name,
+                "start a monitor",
+                HostScript.START_MONITOR.with(name, address, admin + "\n" + keyring("mon.")));
+        deployment.await(
+                "mon." + name + " is in the quorum", START, () -> quorum().contains(name) ? null : "it is not");
+        deployment.refreshConfigurations();
     }
 
     /** Starts a metadata server on a host. It is a standby until a file system needs it. */
     void addMds(String name) {
-        Host host = site.host(name);
-        String id = Site.mdsName(name);
+        Host host = deployment.host(name);
+        String id = Deployment.mdsName(name);
         List<String> caps =
                 List.of("mds", "allow", "mgr", "profile mds", "mon", "profile mds", "osd", "allow rwx tag cephfs *=*");
-        site.cluster().run("auth get-or-create", Map.of("entity", "mds." + id, "caps", caps));
-        site.run(host, name, "start mds." + id, Scripts.mds(id, keyring("mds." + id)));
-        site.retry("mds." + id + " runs", START, () -> site.cluster().run("mds metadata", Map.of("who", id)));
+        deployment.cluster().run("auth get-or-create", Map.of("entity", "mds." + id, "caps", caps));
+        deployment.run(host, name, "start mds." + id, HostScript.START_MDS.with(id, keyring("mds." + id)));
+        deployment.retry(
+                "mds." + id + " runs", START, () -> deployment.cluster().run("mds metadata", Map.of("who", id)));
     }
 
     private void removeMds(@Nullable Host host, String name) {
-        String id = Site.mdsName(name);
+        String id = Deployment.mdsName(name);
         if (host != null) {
-            site.run(
-                    host,
-                    name,
-                    "stop mds." + id,
-                    Scripts.stop("ceph-mds@" + id) + "rm -rf /var/lib/ceph/mds/ceph-" + id);
+            deployment.run(host, name, "stop mds." + id, HostScript.REMOVE_DAEMON.with("mds", id));
         }
-        site.cluster().run("mds fail", Map.of("role_or_gid", id, "yes_i_really_mean_it", true));
-        site.cluster().run("auth rm", Map.of("entity", "mds." + id));
+        deployment.cluster().run("mds fail", Map.of("role_or_gid", id, "yes_i_really_mean_it", true));
+        deployment.cluster().run("auth rm", Map.of("entity", "mds." + id));
     }
 
     private String keyring(String entity) {
-        return site.cluster()
+        return deployment
+                .cluster()
                 .run("auth get", Map.of("entity", entity, "format", "plain"))
-                .asText();
+                .asText()
+                .strip();
     }
 
     private List<String> quorum() {
-        return Site.texts(site.cluster().run("quorum_status").path("quorum_names"));
+        return Deployment.texts(deployment.cluster().run("quorum_status").path("quorum_names"));
     }
 
     /** Moves a host's data to the other hosts, and removes its daemons from the cluster. */
     void remove(String name) {
-        TreeMap<String, String> inventory = site.inventory();
+        TreeMap<String, String> inventory = deployment.inventory();
         if (!inventory.containsKey(name)
-                && site.osdsOf(name).isEmpty()
-                && !site.monitors().contains(name)) {
-            site.out().println("the cluster has no host " + name);
+                && deployment.osdsOf(name).isEmpty()
+                && !deployment.monitors().contains(name)) {
+            deployment.out().println("the cluster has no host " + name);
             return;
         }
-        List<String> osds = site.osdsOf(name);
+        List<String> osds = deployment.osdsOf(name);
         if (!osds.isEmpty()) {
-            site.cluster().run("osd out", Map.of("ids", osds));
-            site.retry(
+            deployment.cluster().run("osd out", Map.of("ids", osds));
+            deployment.retry(
                     "the data of " + name + " is on other hosts",
                     DRAIN,
-                    () -> site.cluster().run("osd safe-to-destroy", Map.of("ids", osds)));
+                    () -> deployment.cluster().run("osd safe-to-destroy", Map.of("ids", osds)));
         }
         String address = inventory.get(name);
         Host host = reachable(address);
         if (host == null) {
-            site.out().println(name + " does not answer. Erase its disks before it is used again.");
+            deployment.out().println(name + " does not answer. Erase its disks before it is used again.");
         }
-        if (site.hasMds(name)) {
+        if (deployment.hasMds(name)) {
             removeMds(host, name);
         }
         for (String osd : osds) {
             if (host != null) {
-                site.run(host, name, "stop osd." + osd, Scripts.stop("ceph-osd@" + osd));
+                deployment.run(host, name, "stop osd." + osd, HostScript.STOP_OSD.with(osd));
             }
-            site.retry("osd." + osd + " is removed", START, () -> {
-                site.cluster().run("osd down", Map.of("ids", List.of(osd)));
-                site.cluster().run("osd purge", Map.of("id", Integer.parseInt(osd), "yes_i_really_mean_it", true));
+            deployment.retry("osd." + osd + " is removed", START, () -> {
+                deployment.cluster().run("osd down", Map.of("ids", List.of(osd)));
+                deployment
+                        .cluster()
+                        .run("osd purge", Map.of("id", Integer.parseInt(osd), "yes_i_really_mean_it", true));
             });
         }
-        if (site.monitors().contains(name)) {
-            site.cluster().run("mon ok-to-rm", Map.of("id", name));
-            site.cluster().run("mon rm", Map.of("name", name));
+        if (deployment.monitors().contains(name)) {
+            deployment.cluster().run("mon ok-to-rm", Map.of("id", name));
+            deployment.cluster().run("mon rm", Map.of("name", name));
         }
         if (host != null) {
-            // Also if an interrupted run has removed the monitor from the map: its old store could never start again.
-            site.run(
-                    host,
-                    name,
-                    "delete the monitor's store",
-                    Scripts.stop("ceph-mon@" + name) + "rm -rf /var/lib/ceph/mon/ceph-" + name);
+            // Also needed if an interrupted run removed the monitor from the map: its store could never start again.
+            deployment.run(host, name, "delete the monitor's store", HostScript.REMOVE_DAEMON.with("mon", name));
         }
-        site.cluster().run("osd crush rm", Map.of("name", name));
+        deployment.cluster().run("osd crush rm", Map.of("name", name));
         if (address != null) {
-            site.forget(name);
+            deployment.forget(name);
         }
-        site.refreshConfigurations();
+        deployment.refreshConfigurations();
     }
 
     private @Nullable Host reachable(@Nullable String address) {
-        Host host = address == null ? null : site.hosts().apply(address);
+        Host host = address == null ? null : deployment.hosts().apply(address);
         return host == null || host.run("true").isUnreachable() ? null : host;
     }
 }

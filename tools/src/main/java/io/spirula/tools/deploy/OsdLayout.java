@@ -1,11 +1,14 @@
 package io.spirula.tools.deploy;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The places of an OSD on its host. The constructor throws DeployException if an OSD could not start there.
+ * The disks or directories that hold an OSD's data and database. The constructor throws DeployException if an OSD could
+ * not start there.
  *
  * @param data the absolute path of a disk or a directory for the data
  * @param isRaw whether the data is on the disk without a file system
@@ -13,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  *     share; null if they are with the data. Ceph: block.db
  */
 record OsdLayout(String data, boolean isRaw, @Nullable String database) {
-    /** The folders that the unit ceph-osd@ hides or makes read-only, and the one whose mounts are replaced. */
+    /**
+     * The directories that the unit ceph-osd@ hides or makes read-only, and the one in which {@code spirula} replaces
+     * mounts.
+     */
     private static final List<String> RESERVED =
             List.of("/boot", "/etc", "/home", "/root", "/run/user", "/tmp", "/usr", "/var/lib/ceph/osd", "/var/tmp");
 
@@ -30,14 +36,25 @@ record OsdLayout(String data, boolean isRaw, @Nullable String database) {
         }
     }
 
+    /** Returns the script that prepares the disks or directories, and prints the OSD's uuid. */
+    String prepareScript() {
+        return HostScript.PREPARE_OSD.with(data, isRaw ? "yes" : "", requireNonNullElse(database, ""));
+    }
+
+    /** Returns the script that creates the OSD's store, unless it is complete, and starts the OSD. */
+    String startScript(String id, String uuid, String keyring) {
+        return HostScript.START_OSD.with(
+                data, isRaw ? "yes" : "", requireNonNullElse(database, ""), id, uuid, keyring.strip());
+    }
+
     private static void check(String path) {
         if (!path.matches("/[^'\"\\\\%\\s]+")) { // These characters have a meaning in a unit file.
             throw new DeployException(path + " is not an absolute path without spaces, quotes and percent signs");
         }
-        for (String folder : RESERVED) {
-            if (Path.of(path).normalize().startsWith(folder)) {
+        for (String directory : RESERVED) {
+            if (Path.of(path).normalize().startsWith(directory)) {
                 throw new DeployException(
-                        "an OSD's folder can't be below " + folder + ": choose a folder such as /srv/osd");
+                        "an OSD's directory can't be below " + directory + ": choose a directory such as /srv/osd");
             }
         }
     }

@@ -26,11 +26,11 @@ import picocli.CommandLine.Parameters;
 public final class Spirula {
     private static final Path CONF = Path.of("/etc/ceph/ceph.conf");
 
-    private final Site site;
+    private final Deployment deployment;
     private final Host local;
 
-    Spirula(Site site, Host local) {
-        this.site = site;
+    Spirula(Deployment deployment, Host local) {
+        this.deployment = deployment;
         this.local = local;
     }
 
@@ -39,9 +39,9 @@ public final class Spirula {
     }
 
     static int run(List<String> words, PrintStream out, PrintStream err) {
-        try (RadosCluster cluster = new RadosCluster(CONF)) {
-            Site site = new Site(cluster, SshHost::at, out, Spirula::second);
-            return PicocliProgram.run(new Spirula(site, SshHost.local()), words, out, err, (failure, _, _) -> {
+        try (RadosCommandClient cluster = new RadosCommandClient(CONF)) {
+            Deployment deployment = new Deployment(cluster, SshHost::at, out, Spirula::second);
+            return PicocliProgram.run(new Spirula(deployment, SshHost.local()), words, out, err, (failure, _, _) -> {
                 if (!(failure instanceof DeployException || failure instanceof ConfigException)) {
                     throw failure;
                 }
@@ -62,7 +62,7 @@ public final class Spirula {
 
     @Command(description = "Create a cluster. This host gets the first monitor.", footer = "spirula bootstrap 10.0.0.1")
     void bootstrap(@Parameters(paramLabel = "ADDRESS", description = "This host's address.") String address) {
-        new HostCommands(site).bootstrap(local, HostCommands.numeric(address));
+        new HostCommands(deployment).bootstrap(local, HostCommands.numeric(address));
     }
 
     @Command(name = "add-host", description = "Add a host to the cluster.", footer = "spirula add-host 10.0.0.2")
@@ -70,7 +70,7 @@ public final class Spirula {
             @Parameters(paramLabel = "ADDRESS", description = "The host's address.") String address,
             @Option(names = "--monitor", description = "Add a monitor. The first three hosts get one in any case.")
                     boolean wantsMonitor) {
-        new HostCommands(site).add(HostCommands.numeric(address), wantsMonitor);
+        new HostCommands(deployment).add(HostCommands.numeric(address), wantsMonitor);
     }
 
     @Command(
@@ -86,7 +86,7 @@ public final class Spirula {
                             description = "Empty disks or directories.")
                     List<String> paths,
             @Mixin LayoutOptions layout) {
-        OsdCommands osds = new OsdCommands(site);
+        OsdCommands osds = new OsdCommands(deployment);
         paths.stream().map(layout::with).toList().forEach(one -> osds.add(host, one));
     }
 
@@ -101,7 +101,7 @@ public final class Spirula {
         if (!id.matches("(osd\\.)?[0-9]{1,9}")) {
             throw new DeployException(id + " is not the number of an OSD");
         }
-        new OsdCommands(site).replace(id.replace("osd.", ""), layout.with(path));
+        new OsdCommands(deployment).replace(id.replace("osd.", ""), layout.with(path));
     }
 
     @Command(
@@ -109,7 +109,7 @@ public final class Spirula {
             description = "Start a metadata server for file systems.",
             footer = "spirula add-mds host2")
     void addMds(@Parameters(paramLabel = "HOST", description = "The host's name.") String host) {
-        new HostCommands(site).addMds(host);
+        new HostCommands(deployment).addMds(host);
     }
 
     @Command(
@@ -117,12 +117,12 @@ public final class Spirula {
             description = "Move a host's data away, then remove its daemons.",
             footer = "spirula remove-host host2")
     void removeHost(@Parameters(paramLabel = "HOST", description = "The host's name.") String host) {
-        new HostCommands(site).remove(host);
+        new HostCommands(deployment).remove(host);
     }
 
     @Command(description = "Show the hosts, their daemons and the cluster's health.", footer = "spirula status")
     int status() {
-        return new Overview(site, site.out()).status();
+        return new ReportCommands(deployment, deployment.out()).status();
     }
 
     @Command(
@@ -141,21 +141,23 @@ public final class Spirula {
         if (waitSeconds < 0) {
             throw new DeployException("--wait needs a number of seconds");
         }
-        Release release = Release.of(file, local);
-        // Looking for a missing file opens all jars of this program, which its upgrade replaces. Open jars stay
-        // readable.
+        DebianPackage release = DebianPackage.of(file, local);
+        // The upgrade replaces this program's jars. A search for a missing resource opens all of them now, so that
+        // classes can still be loaded afterwards.
         ClassLoader.getSystemResource("io/spirula/none");
-        new Upgrade(site, Duration.ofSeconds(waitSeconds), interruptsClients).run(release);
+        new RollingUpgrade(deployment, Duration.ofSeconds(waitSeconds), interruptsClients).run(release);
     }
 
     @Command(description = "Report missing or dangerous settings of the hosts.", footer = "spirula doctor --here")
     int doctor(@Option(names = "--here", description = "Check only this host.") boolean isHere) {
-        Overview overview = new Overview(site, site.out());
+        ReportCommands overview = new ReportCommands(deployment, deployment.out());
         if (isHere || !Files.exists(CONF)) {
             return overview.doctor(Map.of("this host", local));
         }
         Map<String, Host> hosts = new TreeMap<>();
-        site.inventory().forEach((name, address) -> hosts.put(name, site.hosts().apply(address)));
+        deployment
+                .inventory()
+                .forEach((name, address) -> hosts.put(name, deployment.hosts().apply(address)));
         int code = Math.max(overview.doctor(hosts), overview.ports());
         overview.centralOptions();
         return code;

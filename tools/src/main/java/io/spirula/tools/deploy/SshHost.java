@@ -45,7 +45,7 @@ record SshHost(List<String> prefix) implements Host {
 
     @Override
     public Result run(String script) {
-        // The shell runs a group when it has read all of it. So no command reads the rest of the script from the
+        // The shell reads all of { ... } before it runs it. So no command reads the rest of the script from the
         // standard input, and nothing runs if the connection breaks in the middle.
         byte[] group = ("{\n" + script + "\n}\n").getBytes(StandardCharsets.UTF_8);
         return run(List.of("sh", "-s"), in -> in.write(group));

@@ -5,6 +5,7 @@ import static io.spirula.common.config.GlobalConf.KEYRING;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.types.EntityName;
+import io.spirula.tools.cli.Resources;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,8 +30,7 @@ record DaemonProcess(ClusterFolder folder, String name, Path bin) {
      * is no child of this one, because a JVM with children takes 300 ms longer to end. If a signal ends the outer
      * shell, the line cannot be printed, and the command does not start.
      */
-    private static final String DETACH =
-            "setsid -f sh -c 'echo $$ > \"$0\" && echo && exec \"$@\" >&2' \"$0\" \"$@\" | cat";
+    private static final String DETACH = Resources.text(DaemonProcess.class, "detach.sh");
 
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(15);
     private static final int REASON_LINES = 5;

@@ -9,14 +9,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class HostCommandsTest {
-    private final FakeSite fake = new FakeSite();
+    private final FakeDeployment fake = new FakeDeployment();
 
     @Test
     void anInterruptedRemovalIsCompleted() {
         fake.answers.put("mon dump", "{\"mons\": [{\"name\": \"h1\"}, {\"name\": \"h2\"}]}");
-        new HostCommands(fake.site).remove("h3");
+        new HostCommands(fake.deployment).remove("h3");
         assertThat(fake.changes).doesNotContain("mon rm");
-        assertThat(fake.site.inventory()).containsOnlyKeys("h1", "h2");
+        assertThat(fake.deployment.inventory()).containsOnlyKeys("h1", "h2");
         assertThat(fake.printed.toString(StandardCharsets.UTF_8)).contains("h3: delete the monitor's store");
     }
 
@@ -28,9 +28,9 @@ class HostCommandsTest {
     })
     void aHostWithAnUnusableNameOrAddressIsRefused(String facts, String reason) {
         fake.output = facts;
-        assertThatThrownBy(() -> new HostCommands(fake.site).add("10.0.0.4", false))
+        assertThatThrownBy(() -> new HostCommands(fake.deployment).add("10.0.0.4", false))
                 .hasMessageContaining(reason);
-        assertThat(fake.site.inventory()).hasSize(3);
+        assertThat(fake.deployment.inventory()).hasSize(3);
     }
 
     @Test

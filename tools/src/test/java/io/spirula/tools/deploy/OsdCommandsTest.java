@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 
 class OsdCommandsTest {
-    private final FakeSite fake = new FakeSite();
-    private final OsdCommands osds = new OsdCommands(fake.site);
+    private final FakeDeployment fake = new FakeDeployment();
+    private final OsdCommands osds = new OsdCommands(fake.deployment);
 
     private static OsdLayout at(String path) {
         return new OsdLayout(path, false, null);

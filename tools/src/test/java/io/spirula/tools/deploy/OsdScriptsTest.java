@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the scripts on loop devices, with stand-ins for systemd, udev and ceph-osd. Requires root. */
+/** Runs the scripts that create OSDs on loop devices, with stand-ins for systemd, udev and ceph-osd. Requires root. */
 class OsdScriptsTest {
     private final Host local = SshHost.local();
     private final List<String> disks = new ArrayList<>();
@@ -69,15 +69,15 @@ class OsdScriptsTest {
     }
 
     private String add(int id, OsdLayout layout) {
-        String uuid = ok(OsdScripts.prepare(layout)).lines().findFirst().orElseThrow();
-        ok(OsdScripts.start(Integer.toString(id), uuid, layout, "[osd]"));
+        String uuid = ok(layout.prepareScript()).lines().findFirst().orElseThrow();
+        ok(layout.startScript(Integer.toString(id), uuid, "[osd]"));
         return uuid;
     }
 
     private void assertIsRefused(OsdLayout layout, String reason) {
         String sums = "sync; cksum " + root + "/image*";
         String before = ok(sums);
-        Host.Result result = run(OsdScripts.prepare(layout));
+        Host.Result result = run(layout.prepareScript());
         assertThat(result.code()).isEqualTo(1);
         assertThat(result.error()).contains(reason);
         assertThat(ok(sums)).isEqualTo(before);
@@ -93,7 +93,7 @@ class OsdScriptsTest {
         for (int id = 0; id < layouts.size(); id++) {
             String uuid = add(id, layouts.get(id));
             assertThat(add(id, layouts.get(id))).isEqualTo(uuid);
-            assertThat(ok(OsdScripts.prepare(layouts.get(id)))).isEqualTo(uuid + "\nused");
+            assertThat(ok(layouts.get(id).prepareScript())).isEqualTo(uuid + "\nused");
             Path database = Files.readSymbolicLink(root.resolve("ceph/osd/ceph-" + id + "/block.db"));
             assertThat(ok("findmnt -no SOURCE --target " + database + "/made")).isEqualTo(fast);
             assertThat(settings(id)).content().contains("RequiresMountsFor=" + database + "\n");

@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class DoctorTest {
-    private static final Doctor.Span SPAN = new Doctor.Span(1000, 1001);
+class HostDiagnosisTest {
+    private static final HostDiagnosis.TimeInterval SPAN = new HostDiagnosis.TimeInterval(1000, 1001);
 
     private static final String FINE = """
         time 1000.2
@@ -21,7 +21,7 @@ class DoctorTest {
 
     @Test
     void aHealthyHostHasNoFindings() {
-        assertThat(Doctor.findings(FINE, SPAN)).isEmpty();
+        assertThat(HostDiagnosis.findings(FINE, SPAN)).isEmpty();
     }
 
     @ParameterizedTest
@@ -35,7 +35,7 @@ class DoctorTest {
         "disk /srv 20 99, true, used 99 % of its inodes",
         "readonly /srv, true, /srv can't be written to",
         "unmounted /srv, true, the disk of /srv is not mounted",
-        "missing /srv, true, the folder behind /srv is gone",
+        "missing /srv, true, the directory behind /srv is gone",
         "failed ceph-osd@1.service, true, journalctl -u ceph-osd@1.service",
         "taken 3300, false, another program listens at port 3300",
         "conf mon hosts = 10.0.0.1, false, ceph.conf:1: ignoring the unknown option mon_hosts; did you mean mon_host?",
@@ -44,7 +44,7 @@ class DoctorTest {
         "conf [global, true, no daemon can start: /etc/ceph/ceph.conf:1:",
     })
     void oneFactMakesOneFinding(String fact, boolean isDangerous, String text) {
-        assertThat(Doctor.findings(FINE + fact, SPAN)).singleElement().satisfies(finding -> {
+        assertThat(HostDiagnosis.findings(FINE + fact, SPAN)).singleElement().satisfies(finding -> {
             assertThat(finding.text()).contains(text);
             assertThat(finding.isDangerous()).isEqualTo(isDangerous);
         });
@@ -52,11 +52,11 @@ class DoctorTest {
 
     @Test
     void centralOptionsWithoutEffectAreNamed() {
-        FakeSite fake = new FakeSite();
+        FakeDeployment fake = new FakeDeployment();
         fake.answers.put("config dump", """
             [{"section": "osd", "name": "bluestore_cache_autotune", "value": "false"},
              {"section": "mon", "name": "mon_allow_pool_delete", "value": "true"}]""");
-        new Overview(fake.site, fake.site.out()).centralOptions();
+        new ReportCommands(fake.deployment, fake.deployment.out()).centralOptions();
         assertThat(fake.printed.toString(StandardCharsets.UTF_8))
                 .hasLineCount(1)
                 .contains("section osd: bluestore_cache_autotune has no effect");

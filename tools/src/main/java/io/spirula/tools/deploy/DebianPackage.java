@@ -8,22 +8,27 @@ import java.util.stream.Stream;
 /**
  * A Debian package of Spirula.
  *
- * @param formats the formats of OSDs' stores that it opens, in ascending order; empty if it does not declare them
+ * @param formats the OSD store formats that this version can open, in ascending order; empty if the package does not
+ *     declare them
  */
-record Release(Path file, String version, List<Integer> formats) {
-    /** Reads a package's description. Throws DeployException if the file is something else. */
-    static Release of(Path file, Host local) {
+record DebianPackage(Path file, String version, List<Integer> formats) {
+    /**
+     * Reads the control fields of a package file.
+     *
+     * @throws DeployException if the file is not a package of Spirula
+     */
+    static DebianPackage of(Path file, Host local) {
         if (!Files.isRegularFile(file)) {
             throw new DeployException("there is no file " + file);
         }
-        Host.Result fields = local.run("dpkg-deb --show --showformat '${Package} ${Version} ${Spirula-Store-Formats}' "
-                + Scripts.quoted(file.toAbsolutePath().toString()));
+        Host.Result fields =
+                local.run(HostScript.DESCRIBE_PACKAGE.with(file.toAbsolutePath().toString()));
         if (!fields.isOk() || !fields.out().matches("spirula \\S+( [0-9]{1,9})*")) {
             throw new DeployException(
                     file + " is not a package of Spirula: " + (fields.isOk() ? fields.out() : fields.error()));
         }
         String[] words = fields.out().split(" ");
-        return new Release(
+        return new DebianPackage(
                 file, words[1], Stream.of(words).skip(2).map(Integer::valueOf).toList());
     }
 }

@@ -3,14 +3,14 @@ package io.spirula.tools.deploy;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 
-/** The cluster's monitors, as the source of all state. */
-interface Cluster {
+/** Sends commands to the cluster's monitors and manager, which hold all state of {@code spirula}. */
+interface CommandClient {
     /**
-     * Runs a monitor command and returns its JSON, or a text node if the answer is not JSON. Throws DeployException if
-     * the command fails or no monitor answers.
+     * Runs a monitor command and returns its JSON, or a text node if the answer is not JSON.
      *
      * @param prefix the command, such as {@code osd tree}
      * @param arguments its arguments; lists are allowed as values
+     * @throws DeployException if the command fails or no monitor answers
      */
     JsonNode run(String prefix, Map<String, Object> arguments);
 

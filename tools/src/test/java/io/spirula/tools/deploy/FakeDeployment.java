@@ -19,7 +19,7 @@ import java.util.Set;
  * Three hosts, h1 to h3 at 10.0.0.1 to 10.0.0.3, each with a monitor and an OSD. Records the changes. Answers that a
  * test does not set are empty.
  */
-final class FakeSite {
+final class FakeDeployment {
     static final String HEALTHY = """
         {"monmap": {"num_mons": 3}, "quorum": [0, 1, 2],
          "pgmap": {"pgs_by_state": [{"state_name": "active+clean", "count": 8}]}}""";
@@ -27,7 +27,7 @@ final class FakeSite {
     static final String DEGRADED = HEALTHY.replace("active+clean", "active+undersized+degraded");
 
     final Map<String, String> answers = new HashMap<>();
-    /** The output of {@link Installation#SCRIPT}, by address. */
+    /** The output of {@link HostScript#DESCRIBE_INSTALLATION}, by address. */
     final Map<String, String> installations = new HashMap<>();
 
     final Map<String, String> keys = new HashMap<>();
@@ -38,9 +38,9 @@ final class FakeSite {
     final Set<String> lost = new HashSet<>();
     final List<String> changes = new ArrayList<>();
     final ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    final Site site;
+    final Deployment deployment;
 
-    FakeSite() {
+    FakeDeployment() {
         for (int host = 1; host <= 3; host++) {
             keys.put("spirula/host/h" + host, "10.0.0." + host);
         }
@@ -51,7 +51,8 @@ final class FakeSite {
               {"id": -4, "name": "h3", "type": "host", "children": [2]}]}""");
         answers.put("mon dump", "{\"mons\": [{\"name\": \"h1\"}, {\"name\": \"h2\"}, {\"name\": \"h3\"}]}");
         answers.put("status", HEALTHY);
-        site = new Site(this::answer, FakeHost::new, new PrintStream(printed, true, StandardCharsets.UTF_8), () -> {});
+        deployment = new Deployment(
+                this::answer, FakeHost::new, new PrintStream(printed, true, StandardCharsets.UTF_8), () -> {});
     }
 
     private JsonNode answer(String prefix, Map<String, Object> arguments) {
@@ -93,7 +94,7 @@ final class FakeSite {
             if (lost.contains(address)) {
                 return new Result(Result.UNREACHABLE, "", "connection timed out");
             }
-            if (script.equals(Installation.SCRIPT)) {
+            if (script.equals(HostScript.DESCRIBE_INSTALLATION.with())) {
                 return new Result(0, installations.getOrDefault(address, "1 installed"), "");
             }
             if (script.contains("dpkg --force-confold --install")) {

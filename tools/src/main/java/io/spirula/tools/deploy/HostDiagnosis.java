@@ -5,74 +5,49 @@ import io.spirula.common.config.ConfigException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds what is missing or dangerous on a host, in facts that a script collects there. */
-final class Doctor {
+/** Finds what is missing or dangerous on a host, from the output of {@link HostScript#COLLECT_FACTS}. */
+final class HostDiagnosis {
     private static final long MIB_KIB = 1024;
-    /** A daemon with the smallest heap that docs/operate/operations.md recommends. */
+    /** The memory of a daemon with the smallest heap that docs/operate/operations.md recommends. */
     private static final long DAEMON_KIB = 1024 * MIB_KIB;
 
-    private static final int FULL = 95;
-    private static final int NEARLY_FULL = 85;
+    private static final int FULL_PERCENT = 95;
+    private static final int NEARLY_FULL_PERCENT = 85;
     private static final double SKEW_SECONDS = 0.1;
 
     private final List<Finding> findings = new ArrayList<>();
 
-    private Doctor() {}
+    private HostDiagnosis() {}
 
     /**
-     * A finding.
+     * A problem that {@code spirula doctor} reports about a host.
      *
      * @param isDangerous whether daemons fail or data is at risk, now or soon
      */
     record Finding(boolean isDangerous, String text) {}
 
-    /** The time during which a host was examined, by the clock of this host, in seconds since 1970. */
-    record Span(double start, double end) {
-        /** Returns how far a clock is ahead of this host's clock, at least; 0 if they may be equal. */
+    /** The time during which a remote host was examined, by the local clock, in seconds since 1970. */
+    record TimeInterval(double start, double end) {
+        /**
+         * Returns the least number of seconds by which the remote clock is ahead (negative: behind), or 0 if the clocks
+         * may agree.
+         */
         double ahead(double clock) {
             return clock < start ? clock - start : Math.max(0, clock - end);
         }
     }
 
-    /** Prints a line for each fact: its name and its values, separated by spaces. */
-    static String script() {
-        return """
-            echo "time $(date +%s.%N)"
-            echo "user $(getent passwd ceph > /dev/null && echo yes || echo no)"
-            awk '/^MemTotal:/ { print "memory", $2 }' /proc/meminfo
-            echo "daemons $(ls -d /var/lib/ceph/mon/ceph-* /var/lib/ceph/osd/ceph-* /var/lib/ceph/mds/ceph-* /var/lib/ceph/radosgw/ceph-* 2> /dev/null | wc -l)"
-            if command -v timedatectl > /dev/null; then echo "synchronized $(timedatectl show --property NTPSynchronized --value 2> /dev/null)"; fi
-            for folder in / /var/log/ceph /var/lib/ceph /var/lib/ceph/mon/ceph-* /var/lib/ceph/osd/ceph-* /var/lib/ceph/osd/ceph-*/block.db; do
-              [ -d "$folder" ] || { [ -L "$folder" ] && echo "missing $folder"; continue; }
-              df --output=pcent,ipcent "$folder" 2> /dev/null | awk -v folder="$folder" 'NR == 2 { print "disk", folder, $1 + 0, $2 + 0 }'
-              findmnt --noheadings --output OPTIONS --target "$folder" | grep -qE '(^|,)ro(,|$)' && echo "readonly $folder"
-            done
-            for link in /var/lib/ceph/osd/ceph-*/block; do
-              if [ -L "$link" ] && ! [ -e "$link" ]; then echo "detached $link"; fi
-            done
-            awk '$2 ~ "^/var/lib/ceph/" { print $2 }' /etc/fstab 2> /dev/null | while read -r folder; do
-              findmnt "$folder" > /dev/null || echo "unmounted $folder"
-            done
-            systemctl list-units --failed --plain --no-legend 'ceph-*' 2> /dev/null | awk '{ print "failed", $1 }'
-            if grep -qsE '^ *[0-9]+: [0-9A-F]+:0CE4 [0-9A-F:]+ 0A ' /proc/net/tcp /proc/net/tcp6 && ! pgrep -f 'ceph-mo[n]' > /dev/null; then
-              echo "taken 3300"
-            fi
-            [ -r /etc/ceph/ceph.conf ] && awk '{ print "conf", $0 }' /etc/ceph/ceph.conf
-            true
-            """;
-    }
-
     /**
-     * Returns the findings.
+     * Returns the problems that a host's facts show.
      *
-     * @param facts the output of the script
+     * @param facts the output of {@link HostScript#COLLECT_FACTS}
      * @param span the time during which the script ran
      */
-    static List<Finding> findings(String facts, Span span) {
-        return new Doctor().examine(facts, span);
+    static List<Finding> findings(String facts, TimeInterval span) {
+        return new HostDiagnosis().examine(facts, span);
     }
 
-    private List<Finding> examine(String facts, Span span) {
+    private List<Finding> examine(String facts, TimeInterval span) {
         long memory = 0;
         long daemons = 0;
         StringBuilder conf = new StringBuilder();
@@ -101,7 +76,7 @@ final class Doctor {
                 case "unmounted" -> danger("the disk of " + value + " is not mounted: 'mount " + value + "' says why");
                 case "detached" ->
                     danger("the disk behind " + value + " is gone: see 'dmesg' and 'spirula replace-osd'");
-                case "missing" -> danger("the folder behind " + value + " is gone: is its disk mounted?");
+                case "missing" -> danger("the directory behind " + value + " is gone: is its disk mounted?");
                 case "failed" ->
                     danger(value + " has failed: 'journalctl -u " + value + "' says why; 'systemctl reset-failed "
                             + value + "' lets it start again");
@@ -136,12 +111,13 @@ final class Doctor {
         }
     }
 
-    private void disk(String folder, int usedPercent, int inodesPercent) {
+    private void disk(String directory, int usedPercent, int inodesPercent) {
         int most = Math.max(usedPercent, inodesPercent);
-        if (most >= NEARLY_FULL) {
+        if (most >= NEARLY_FULL_PERCENT) {
             String what = usedPercent >= inodesPercent ? "space" : "inodes";
             findings.add(new Finding(
-                    most >= FULL, "the file system of " + folder + " has used " + most + " % of its " + what));
+                    most >= FULL_PERCENT,
+                    "the file system of " + directory + " has used " + most + " % of its " + what));
         }
     }
 

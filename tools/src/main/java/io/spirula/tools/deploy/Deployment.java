@@ -13,12 +13,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster with its hosts. The names and addresses of the hosts are in the cluster's {@code config-key} store.
+ * The cluster that {@code spirula} manages, with its hosts. The names and addresses of the hosts are in the cluster's
+ * {@code config-key} store.
  *
  * @param hosts returns the host at an address
  * @param pause waits for one second
  */
-record Site(Cluster cluster, Function<String, Host> hosts, PrintStream out, Runnable pause) {
+record Deployment(CommandClient cluster, Function<String, Host> hosts, PrintStream out, Runnable pause) {
     private static final String KEY = "spirula/host/";
     private static final String UNFINISHED = "spirula/upgrading/";
     private static final long REPORT_SECONDS = 15;
@@ -28,7 +29,7 @@ record Site(Cluster cluster, Function<String, Host> hosts, PrintStream out, Runn
         return values(KEY);
     }
 
-    /** Returns the hosts whose upgrade has begun and has not ended well, each with the note of {@link #begin}. */
+    /** Returns the hosts whose upgrade has started and not yet succeeded, each with the note of {@link #begin}. */
     Map<String, String> unfinished() {
         return values(UNFINISHED);
     }
@@ -68,10 +69,11 @@ record Site(Cluster cluster, Function<String, Host> hosts, PrintStream out, Runn
     }
 
     /**
-     * Runs a step on a host and returns its output. Throws DeployException if it fails.
+     * Runs a script on a host and returns its output.
      *
      * @param title what the step does, for the operator
-     * @param script the shell script, which changes nothing if it has run before
+     * @param script the shell script, which must be idempotent
+     * @throws DeployException if the script fails or the host is unreachable
      */
     String run(Host host, String name, String title, String script) {
         out.println(name + ": " + title);
@@ -91,7 +93,7 @@ record Site(Cluster cluster, Function<String, Host> hosts, PrintStream out, Runn
     void refreshConfigurations() {
         String conf = minimalConf();
         inventory().forEach((name, address) -> {
-            Host.Result result = hosts.apply(address).run(Scripts.configuration(conf));
+            Host.Result result = hosts.apply(address).run(HostScript.WRITE_CONF.with(conf));
             if (!result.isOk()) {
                 out.println(name + ": the new monitor addresses are not in its /etc/ceph/ceph.conf: " + result.error());
             }
@@ -100,18 +102,19 @@ record Site(Cluster cluster, Function<String, Host> hosts, PrintStream out, Runn
 
     /** Returns the ceph.conf that every host gets. All other options are in the monitors' configuration database. */
     String minimalConf() {
-        return cluster.run("config generate-minimal-conf").asText();
+        return cluster.run("config generate-minimal-conf").asText().strip();
     }
 
     /**
-     * Waits until {@code problem} returns null. Throws DeployException with the last problem after {@code most}.
+     * Polls {@code problem} once a second until it returns null.
      *
      * @param what the awaited state, for the message
+     * @throws DeployException with the last problem, after {@code timeout}
      */
-    void await(String what, Duration most, Supplier<@Nullable String> problem) {
+    void await(String what, Duration timeout, Supplier<@Nullable String> problem) {
         String last = "";
         @Nullable String now = "";
-        for (long second = 0; second <= most.toSeconds(); second++) {
+        for (long second = 0; second <= timeout.toSeconds(); second++) {
             try {
                 now = problem.get();
             } catch (DeployException e) {
@@ -126,12 +129,12 @@ record Site(Cluster cluster, Function<String, Host> hosts, PrintStream out, Runn
             }
             pause.run();
         }
-        throw new DeployException("gave up after " + most.toSeconds() + " s of waiting until " + what + ": " + now);
+        throw new DeployException("gave up after " + timeout.toSeconds() + " s of waiting until " + what + ": " + now);
     }
 
-    /** Repeats an attempt until it throws no DeployException, as {@link #await} does. */
-    void retry(String what, Duration most, Runnable attempt) {
-        await(what, most, () -> {
+    /** Retries an action once a second until it throws no DeployException, with a timeout as in {@link #await}. */
+    void retry(String what, Duration timeout, Runnable attempt) {
+        await(what, timeout, () -> {
             attempt.run();
             return null;
         });
@@ -142,7 +145,7 @@ record Site(Cluster cluster, Function<String, Host> hosts, PrintStream out, Runn
         return cluster.run("osd dump").path("osds").valueStream();
     }
 
-    /** Returns the elements of a JSON array as texts. */
+    /** Returns the elements of a JSON array as strings. */
     static List<String> texts(JsonNode array) {
         return array.valueStream().map(JsonNode::asText).toList();
     }

@@ -21,8 +21,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster of a ceph.conf. Connects at the first command, and again after an error. */
-final class RadosCluster implements Cluster, AutoCloseable {
+/**
+ * Sends commands through librados to the cluster that a ceph.conf names. Connects at the first command, and again after
+ * an error.
+ */
+final class RadosCommandClient implements CommandClient, AutoCloseable {
     private static final ObjectMapper JSON = Jackson.mapper();
 
     /** The commands that the manager handles, and not the monitors. */
@@ -32,7 +35,7 @@ final class RadosCluster implements Cluster, AutoCloseable {
     private final Path conf;
     private @Nullable Rados rados;
 
-    RadosCluster(Path conf) {
+    RadosCommandClient(Path conf) {
         this.conf = conf;
     }
 

@@ -14,41 +14,42 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The commands that change nothing: {@code status} and {@code doctor}. */
-record Overview(Site site, PrintStream out) {
+record ReportCommands(Deployment deployment, PrintStream out) {
     private static final int CONNECT_MILLIS = 3000;
 
     /** Prints a line for each host, and the cluster's health. Returns the exit code: 0 if nothing is wrong. */
     int status() {
-        List<String> monitors = site.monitors();
+        List<String> monitors = deployment.monitors();
         boolean allAnswer = true;
-        for (Map.Entry<String, String> host : site.inventory().entrySet()) {
-            Host.Result version = site.hosts().apply(host.getValue()).run(Installation.SCRIPT);
+        for (Map.Entry<String, String> host : deployment.inventory().entrySet()) {
+            Host.Result version =
+                    deployment.hosts().apply(host.getValue()).run(HostScript.DESCRIBE_INSTALLATION.with());
             allAnswer &= version.isOk();
             List<String> daemons = new ArrayList<>();
             if (monitors.contains(host.getKey())) {
                 daemons.add("mon." + host.getKey());
             }
-            site.osdsOf(host.getKey()).forEach(osd -> daemons.add("osd." + osd));
-            if (site.hasMds(host.getKey())) {
-                daemons.add("mds." + Site.mdsName(host.getKey()));
+            deployment.osdsOf(host.getKey()).forEach(osd -> daemons.add("osd." + osd));
+            if (deployment.hasMds(host.getKey())) {
+                daemons.add("mds." + Deployment.mdsName(host.getKey()));
             }
             out.printf(
                     "%-16s %-24s %-20s %s%n",
                     host.getKey(),
                     host.getValue(),
-                    version.isOk() ? describe(Installation.of(version.out(), List.of())) : "does not answer",
+                    version.isOk() ? describe(InstalledPackage.of(version.out(), List.of())) : "does not answer",
                     String.join(" ", daemons));
         }
-        JsonNode status = site.cluster().run("status");
+        JsonNode status = deployment.cluster().run("status");
         out.println(status.path("health").path("status").asText());
-        String trouble = Health.trouble(site.cluster());
-        if (trouble != null) {
-            out.println(trouble);
+        String problem = RedundancyCheck.problem(deployment.cluster());
+        if (problem != null) {
+            out.println(problem);
         }
-        return allAnswer && trouble == null ? 0 : 1;
+        return allAnswer && problem == null ? 0 : 1;
     }
 
-    private static String describe(Installation installed) {
+    private static String describe(InstalledPackage installed) {
         return installed.version() + (installed.isComplete() ? "" : " (incomplete)");
     }
 
@@ -57,24 +58,27 @@ record Overview(Site site, PrintStream out) {
         boolean isFine = true;
         for (Map.Entry<String, Host> host : new TreeMap<>(hosts).entrySet()) {
             long before = System.currentTimeMillis();
-            Host.Result facts = host.getValue().run(Doctor.script());
-            Doctor.Span span = new Doctor.Span(before / 1000.0, System.currentTimeMillis() / 1000.0);
-            List<Doctor.Finding> findings = facts.isOk()
-                    ? Doctor.findings(facts.out(), span)
-                    : List.of(new Doctor.Finding(true, "does not answer: " + facts.error()));
+            Host.Result facts = host.getValue().run(HostScript.COLLECT_FACTS.with());
+            HostDiagnosis.TimeInterval span =
+                    new HostDiagnosis.TimeInterval(before / 1000.0, System.currentTimeMillis() / 1000.0);
+            List<HostDiagnosis.Finding> findings = facts.isOk()
+                    ? HostDiagnosis.findings(facts.out(), span)
+                    : List.of(new HostDiagnosis.Finding(true, "does not answer: " + facts.error()));
             findings.forEach(
                     f -> out.println(host.getKey() + ": " + (f.isDangerous() ? "DANGER: " : "warning: ") + f.text()));
             if (findings.isEmpty()) {
                 out.println(host.getKey() + ": fine");
             }
-            isFine &= findings.stream().noneMatch(Doctor.Finding::isDangerous);
+            isFine &= findings.stream().noneMatch(HostDiagnosis.Finding::isDangerous);
         }
         return isFine ? 0 : 1;
     }
 
-    /** Prints the options in the monitors' configuration that have no effect. Upstream programs may need them. */
+    /**
+     * Prints the options in the monitors' configuration database that have no effect. Upstream programs may need them.
+     */
     void centralOptions() {
-        for (JsonNode entry : site.cluster().run("config dump")) {
+        for (JsonNode entry : deployment.cluster().run("config dump")) {
             String name = entry.path("name").asText();
             String refusal = OptionCheck.refusal(name, entry.path("value").asText());
             if (refusal != null || OptionCheck.isIdle(name)) {
@@ -88,12 +92,14 @@ record Overview(Site site, PrintStream out) {
     /** Connects to all daemons and prints those that can't be reached from here. Returns 0 if all can. */
     int ports() {
         Set<String> closed = new LinkedHashSet<>();
-        site.cluster()
+        deployment
+                .cluster()
                 .run("mon dump")
                 .path("mons")
                 .forEach(m -> probe("mon." + m.path("name").asText(), m, closed));
-        site.osdEntries()
-                .filter(Site::isUp)
+        deployment
+                .osdEntries()
+                .filter(Deployment::isUp)
                 .forEach(o -> probe("osd." + o.path("osd").asText(), o, closed));
         closed.forEach(line -> out.println("DANGER: " + line));
         return closed.isEmpty() ? 0 : 1;

@@ -8,16 +8,16 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class UpgradeTest {
-    private static final Release OLD = new Release(Path.of("/root/old.deb"), "1", List.of(2, 3));
-    private static final Release NEW = new Release(Path.of("/root/new.deb"), "2", List.of(3, 4));
+class RollingUpgradeTest {
+    private static final DebianPackage OLD = new DebianPackage(Path.of("/root/old.deb"), "1", List.of(2, 3));
+    private static final DebianPackage NEW = new DebianPackage(Path.of("/root/new.deb"), "2", List.of(3, 4));
     private static final List<String> ALL =
             List.of("install on 10.0.0.1", "install on 10.0.0.2", "install on 10.0.0.3");
 
-    private final FakeSite fake = new FakeSite();
+    private final FakeDeployment fake = new FakeDeployment();
 
-    private void upgrade(Release release) {
-        new Upgrade(fake.site, Duration.ofSeconds(3), false).run(release);
+    private void upgrade(DebianPackage release) {
+        new RollingUpgrade(fake.deployment, Duration.ofSeconds(3), false).run(release);
     }
 
     private List<String> steps() {
@@ -38,7 +38,7 @@ class UpgradeTest {
                         "osd set-group",
                         "install on 10.0.0.3",
                         "osd unset-group");
-        assertThat(fake.site.unfinished()).isEmpty();
+        assertThat(fake.deployment.unfinished()).isEmpty();
     }
 
     @Test
@@ -70,7 +70,7 @@ class UpgradeTest {
     @Test
     void theNextHostWaitsUntilTheFileSystemHasRecovered() {
         String recovering = "{\"fsmap\": {\"by_rank\": [{\"name\": \"h2\", \"status\": \"up:replay\"}]}, ";
-        fake.afterInstallation = () -> fake.answers.put("status", recovering + FakeSite.HEALTHY.substring(1));
+        fake.afterInstallation = () -> fake.answers.put("status", recovering + FakeDeployment.HEALTHY.substring(1));
         assertThatThrownBy(() -> upgrade(NEW)).hasMessageContaining("mds.h2 is up:replay");
         assertThat(steps()).containsExactly("install on 10.0.0.1");
     }
@@ -86,20 +86,20 @@ class UpgradeTest {
     @Test
     void aHostWhoseDaemonsFailWithTheNewPackageGetsTheOldOneBack() {
         fake.installations.put("10.0.0.1", "2 installed");
-        fake.afterInstallation = () -> fake.answers.put("status", FakeSite.DEGRADED);
+        fake.afterInstallation = () -> fake.answers.put("status", FakeDeployment.DEGRADED);
         assertThatThrownBy(() -> upgrade(NEW)).hasMessageContaining("after h2 was upgraded");
         assertThat(fake.changes).containsExactly("osd set-group", "install on 10.0.0.2", "osd unset-group");
 
         fake.changes.clear();
         fake.installations.put("10.0.0.2", "2 installed");
-        fake.afterInstallation = () -> fake.answers.put("status", FakeSite.HEALTHY);
+        fake.afterInstallation = () -> fake.answers.put("status", FakeDeployment.HEALTHY);
         upgrade(OLD);
         assertThat(steps()).containsExactly("install on 10.0.0.2", "install on 10.0.0.1");
     }
 
     @Test
     void aClusterThatLacksCopiesIsLeftAlone() {
-        fake.answers.put("status", FakeSite.DEGRADED);
+        fake.answers.put("status", FakeDeployment.DEGRADED);
         fake.answers.put("osd dump", "{\"osds\": [{\"up\": 0, \"in\": 1}], \"flags_set\": [\"norecover\"]}");
         assertThatThrownBy(() -> upgrade(NEW))
                 .hasMessageContaining("1 OSDs are down")
@@ -117,7 +117,7 @@ class UpgradeTest {
 
     @Test
     void scrubsAndADeadDiskWhoseDataIsElsewhereAreNoObstacle() {
-        fake.answers.put("status", FakeSite.HEALTHY.replace("active+clean", "active+clean+scrubbing+deep"));
+        fake.answers.put("status", FakeDeployment.HEALTHY.replace("active+clean", "active+clean+scrubbing+deep"));
         fake.answers.put("osd dump", "{\"osds\": [{\"up\": 0, \"in\": 0}], \"flags_set\": [\"norebalance\"]}");
         upgrade(NEW);
         assertThat(steps()).isEqualTo(ALL);
@@ -129,7 +129,7 @@ class UpgradeTest {
     {"crush_node_flags": {"h2": ["noout"], "h3": ["noout"]}, "osds": [{"osd": 2, "up": 1, "in": 1}]}""");
         fake.installations.put("10.0.0.1", "2 installed");
         fake.installations.put("10.0.0.3", "2 installed");
-        fake.site.begin("h3", "noout");
+        fake.deployment.begin("h3", "noout");
         upgrade(NEW);
         assertThat(fake.changes).containsExactly("osd set-group", "osd unset-group", "install on 10.0.0.2");
     }
@@ -138,7 +138,7 @@ class UpgradeTest {
     void aPackageWithWhichNoOsdRunsIsNotAcceptedOnceTheirDataIsElsewhere() {
         fake.answers.put("osd dump", "{\"osds\": [{\"osd\": 2, \"up\": 0, \"in\": 0}]}");
         fake.installations.put("10.0.0.3", "2 installed\n2 3");
-        fake.site.begin("h3", "");
+        fake.deployment.begin("h3", "");
         assertThatThrownBy(() -> upgrade(NEW)).hasMessageContaining("all its OSDs are down");
         assertThat(steps()).isEmpty();
     }
@@ -159,7 +159,7 @@ class UpgradeTest {
                 .hasMessageContaining("unsafe to stop")
                 .hasMessageContaining("--interrupt-clients");
         assertThat(fake.changes).isEmpty();
-        new Upgrade(fake.site, Duration.ofSeconds(3), true).run(NEW);
+        new RollingUpgrade(fake.deployment, Duration.ofSeconds(3), true).run(NEW);
         assertThat(steps()).isEqualTo(ALL);
     }
 }

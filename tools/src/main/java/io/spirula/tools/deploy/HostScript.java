@@ -1,0 +1,49 @@
+package io.spirula.tools.deploy;
+
+import io.spirula.tools.cli.Resources;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The shell scripts that {@code spirula} runs as root on a host. Each is a resource of this package, such as
+ * {@code start-osd.sh} for {@link #START_OSD}, whose first comment lists its arguments. Each script is idempotent, also
+ * after an interruption: a file {@code done} in a daemon's directory marks a complete store, as with ceph-deploy.
+ *
+ * <p>All scripts are read when the first one is used, because an upgrade replaces this program's jar while it runs.
+ */
+enum HostScript {
+    COLLECT_FACTS,
+    CREATE_FIRST_MONITOR,
+    DESCRIBE_INSTALLATION,
+    DESCRIBE_PACKAGE,
+    INSTALL_PACKAGE,
+    PREPARE_OSD,
+    PROBE_HOST,
+    REMOVE_DAEMON,
+    START_MDS,
+    START_MONITOR,
+    START_OSD,
+    STOP_OSD,
+    WRITE_ADMIN_KEYRING,
+    WRITE_CONF;
+
+    private final String text;
+
+    HostScript() {
+        text = Resources.text(HostScript.class, name().toLowerCase(Locale.ROOT).replace('_', '-') + ".sh")
+                .replace(". ./functions.sh\n", Resources.text(HostScript.class, "functions.sh"));
+    }
+
+    /**
+     * Returns the script's text for {@link Host#run}, after a line that sets its positional parameters. The arguments
+     * may have any character but NUL, and do not appear in the host's process list.
+     */
+    String with(String... arguments) {
+        return Stream.of(arguments).map(HostScript::quoted).collect(Collectors.joining(" ", "set -- ", "\n")) + text;
+    }
+
+    private static String quoted(String argument) {
+        return "'" + argument.replace("'", "'\\''") + "'";
+    }
+}

@@ -1,0 +1,172 @@
+package io.spirula.tools.deploy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Installs a package on all hosts, one after the other. A host is in one failure domain, so never more than one is
+ * affected. Before the next host is upgraded, all PGs must be active and clean again.
+ *
+ * @param timeout how long to wait for a healthy cluster before and after each host
+ * @param interruptsClients whether daemons are stopped even if clients have to wait for them
+ */
+record RollingUpgrade(Deployment deployment, Duration timeout, boolean interruptsClients) {
+    private static final String PACKAGE_COPY = "/var/cache/spirula-upgrade.deb"; // Only root may write this directory.
+
+    /** How long the ok-to-stop checks are retried on a healthy cluster, whose answer is unlikely to change. */
+    private static final Duration OK_TO_STOP_TIMEOUT = Duration.ofSeconds(20);
+
+    private static final String NOOUT = "noout";
+
+    void run(DebianPackage release) {
+        Set<String> unfinished = deployment.unfinished().keySet();
+        Map<String, InstalledPackage> hosts = new LinkedHashMap<>();
+        deployment.inventory().keySet().stream()
+                .sorted(Comparator.comparing(name -> !unfinished.contains(name)))
+                .forEach(name -> hosts.put(name, installation(name, release)));
+        hosts.forEach((name, installed) -> {
+            if (!installed.isComplete() || !installed.version().equals(release.version())) {
+                install(name, release);
+            } else if (unfinished.contains(name)) {
+                change(name, () -> requireRunningOsd(name));
+            }
+        });
+        deployment.out().println("all hosts have version " + release.version());
+    }
+
+    /**
+     * Fails if a host runs none of its OSDs. The cluster may look healthy by now, because it has marked them out and
+     * recovered.
+     */
+    private void requireRunningOsd(String name) {
+        List<String> osds = deployment.osdsOf(name);
+        deployment.await("an OSD of " + name + " runs", timeout, () -> {
+            boolean isAnyUp = deployment
+                    .osdEntries()
+                    .anyMatch(osd -> Deployment.isUp(osd)
+                            && osds.contains(osd.path("osd").asText()));
+            return osds.isEmpty() || isAnyUp
+                    ? null
+                    : "all its OSDs are down: repair them, or install the previous package";
+        });
+    }
+
+    /**
+     * Returns the package that is installed on a host.
+     *
+     * @throws DeployException if the host is unreachable, or the new package cannot open one of its stores
+     */
+    private InstalledPackage installation(String name, DebianPackage release) {
+        Host.Result result = deployment.host(name).run(HostScript.DESCRIBE_INSTALLATION.with());
+        if (!result.isOk()) {
+            throw new DeployException(name + " does not answer or has no working package, so nothing was changed now: "
+                    + result.error() + "\nRepair the host, or remove it with 'spirula remove-host " + name
+                    + "'. Then run the upgrade again.");
+        }
+        InstalledPackage installed = InstalledPackage.of(result.out(), deployment.osdsOf(name));
+        installed.formats().forEach((osd, format) -> {
+            if (!release.formats().isEmpty() && !release.formats().contains(format)) {
+                throw new DeployException("version " + release.version() + " can't open the store of osd." + osd
+                        + " on " + name + ", which has format " + format + ", so nothing was changed: see"
+                        + " 'Going back' in docs/operate/operations.md");
+            }
+        });
+        return installed;
+    }
+
+    private void install(String name, DebianPackage release) {
+        Host host = deployment.host(name);
+        // The slow copy comes before the health check, which must be recent when the daemons stop.
+        Host.Result copied = host.copy(release.file(), PACKAGE_COPY);
+        if (!copied.isOk()) {
+            throw new DeployException("can't copy the package to " + name + ": " + copied.error());
+        }
+        awaitOkToStop(name);
+        change(
+                name,
+                () -> deployment.run(
+                        host, name, "install " + release.version(), HostScript.INSTALL_PACKAGE.with(PACKAGE_COPY)));
+    }
+
+    /** Waits until the cluster is healthy and all daemons of a host are ok-to-stop. */
+    private void awaitOkToStop(String name) {
+        // Daemons that an earlier run has left broken may need this package to start again.
+        boolean isUnfinished = deployment.unfinished().containsKey(name);
+        if (!isUnfinished) {
+            awaitHealth("before " + name + " is upgraded");
+        }
+        if (interruptsClients) {
+            return;
+        }
+        List<String> osds = deployment.osdsOf(name);
+        try {
+            deployment.retry("clients can do without " + name, isUnfinished ? timeout : OK_TO_STOP_TIMEOUT, () -> {
+                if (!osds.isEmpty()) {
+                    deployment.cluster().run("osd ok-to-stop", Map.of("ids", osds));
+                }
+                if (deployment.hasMds(name)) {
+                    deployment.cluster().run("mds ok-to-stop", Map.of("ids", List.of(Deployment.mdsName(name))));
+                }
+                if (deployment.monitors().contains(name)
+                        && deployment.monitors().size() > 1) {
+                    deployment.cluster().run("mon ok-to-stop", Map.of("ids", List.of(name)));
+                }
+            });
+        } catch (DeployException e) {
+            throw new DeployException(
+                    e.getMessage() + "\nIf clients may wait while its daemons restart, add --interrupt-clients.");
+        }
+    }
+
+    /**
+     * Runs work that restarts a host's daemons, and waits for them. Meanwhile the flag noout keeps the monitors from
+     * marking the host's OSDs out. A flag that the operator has set stays.
+     */
+    private void change(String name, Runnable work) {
+        boolean isOwnFlag = !deployment.osdsOf(name).isEmpty()
+                && (NOOUT.equals(deployment.unfinished().get(name)) || !hasFlag(name));
+        Map<String, Object> flag = Map.of("flags", NOOUT, "who", List.of(name));
+        deployment.begin(name, isOwnFlag ? NOOUT : "");
+        if (isOwnFlag) {
+            deployment.cluster().run("osd set-group", flag);
+        }
+        try {
+            work.run();
+            awaitHealth("after " + name + " was upgraded");
+        } catch (DeployException e) {
+            if (isOwnFlag) {
+                clearAfterFailure(name, flag);
+            }
+            throw e;
+        }
+        if (isOwnFlag) {
+            deployment.cluster().run("osd unset-group", flag);
+        }
+        deployment.finish(name);
+    }
+
+    /** Clears the flag noout, so that the cluster recovers the data of a host whose OSDs may stay down. */
+    private void clearAfterFailure(String name, Map<String, Object> flag) {
+        try {
+            deployment.cluster().run("osd unset-group", flag);
+            deployment.begin(name, "");
+        } catch (DeployException e) {
+            deployment.out().println(name + " keeps the flag noout until the next upgrade: " + e.getMessage());
+        }
+    }
+
+    private boolean hasFlag(String name) {
+        JsonNode flags = deployment.cluster().run("osd dump").path("crush_node_flags");
+        return Deployment.texts(flags.path(name)).contains(NOOUT);
+    }
+
+    private void awaitHealth(String when) {
+        deployment.await(
+                "the cluster is healthy " + when, timeout, () -> RedundancyCheck.problem(deployment.cluster()));
+    }
+}

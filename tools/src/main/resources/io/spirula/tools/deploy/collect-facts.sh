@@ -1,0 +1,32 @@
+# shellcheck shell=sh
+# Prints the facts that 'spirula doctor' judges, one in each line: a name and its values, separated by spaces.
+echo "time $(date +%s.%N)"
+echo "user $(getent passwd ceph > /dev/null && echo yes || echo no)"
+awk '/^MemTotal:/ { print "memory", $2 }' /proc/meminfo
+# shellcheck disable=SC2012 # The names of daemons have no line breaks.
+echo "daemons $(ls -d /var/lib/ceph/mon/ceph-* /var/lib/ceph/osd/ceph-* /var/lib/ceph/mds/ceph-* \
+  /var/lib/ceph/radosgw/ceph-* 2> /dev/null | wc -l)"
+if command -v timedatectl > /dev/null; then
+  echo "synchronized $(timedatectl show --property NTPSynchronized --value 2> /dev/null)"
+fi
+for directory in / /var/log/ceph /var/lib/ceph /var/lib/ceph/mon/ceph-* /var/lib/ceph/osd/ceph-* \
+  /var/lib/ceph/osd/ceph-*/block.db; do
+  [ -d "$directory" ] || { [ -L "$directory" ] && echo "missing $directory"; continue; }
+  df --output=pcent,ipcent "$directory" 2> /dev/null |
+    awk -v directory="$directory" 'NR == 2 { print "disk", directory, $1 + 0, $2 + 0 }'
+  findmnt --noheadings --output OPTIONS --target "$directory" | grep -qE '(^|,)ro(,|$)' && echo "readonly $directory"
+done
+for link in /var/lib/ceph/osd/ceph-*/block; do
+  if [ -L "$link" ] && ! [ -e "$link" ]; then echo "detached $link"; fi
+done
+awk '$2 ~ "^/var/lib/ceph/" { print $2 }' /etc/fstab 2> /dev/null | while read -r directory; do
+  findmnt "$directory" > /dev/null || echo "unmounted $directory"
+done
+systemctl list-units --failed --plain --no-legend 'ceph-*' 2> /dev/null | awk '{ print "failed", $1 }'
+# 0CE4 is port 3300, and 0A is the state LISTEN.
+if grep -qsE '^ *[0-9]+: [0-9A-F]+:0CE4 [0-9A-F:]+ 0A ' /proc/net/tcp /proc/net/tcp6 &&
+  ! pgrep -f 'ceph-mo[n]' > /dev/null; then
+  echo "taken 3300"
+fi
+[ -r /etc/ceph/ceph.conf ] && awk '{ print "conf", $0 }' /etc/ceph/ceph.conf
+true

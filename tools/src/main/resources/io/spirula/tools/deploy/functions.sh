@@ -1,0 +1,75 @@
+# shellcheck shell=sh
+# Functions that several scripts of this directory share. HostScript replaces the line that sources this file with its
+# text, because a host receives each script on the standard input.
+
+fail() {
+  echo "$*" >&2
+  exit 1
+}
+
+as_ceph() { setpriv --reuid ceph --regid ceph --init-groups "$@"; }
+
+# write_keyring FILE TEXT: creates a file that only the user ceph can read. The key is in no process's arguments,
+# because printf is built into the shell.
+write_keyring() {
+  # shellcheck disable=SC2016 # The inner shell expands $0.
+  printf '%s\n' "$2" | as_ceph sh -c 'umask 077; rm -f "$0"; cat > "$0"' "$1"
+}
+
+# write_admin_keyring TEXT: stores the key of client.admin. Leaves the umask at 077.
+write_admin_keyring() {
+  umask 077
+  printf '%s\n' "$1" > /etc/ceph/ceph.client.admin.keyring
+}
+
+# write_conf TEXT: writes a ceph.conf with the cluster's fsid and monitors. If the host has one of this cluster already,
+# replaces only its 'mon host', so that the operator's own lines stay.
+write_conf() {
+  mkdir -p /etc/ceph
+  file=$(readlink -m /etc/ceph/ceph.conf) # A symbolic link is kept, and its target is replaced.
+  printf '%s\n' "$1" > "$file.new"
+  if [ -e "$file" ]; then
+    if ! grep -qF "$(sed -n 's/^[[:space:]]*fsid *= *//p' "$file.new")" "$file"; then
+      rm "$file.new"
+      fail "$file belongs to another cluster: move it away first"
+    fi
+    hosts=$(sed -n 's/^[[:space:]]*mon_host *= *//p' "$file.new")
+    sed "s|^\([[:space:]]*mon[_ ]host *= *\).*|\1$hosts|" "$file" > "$file.new"
+  fi
+  mv "$file.new" "$file"
+}
+
+# refuse_foreign_monitor DIRECTORY: fails if another program created the monitor there. The file initial.keyring marks
+# an incomplete store of ours, which may be deleted.
+refuse_foreign_monitor() {
+  if [ -e "$1/store.db" ] && ! [ -e "$1/done" ] && ! [ -e "$1/initial.keyring" ]; then
+    fail "$1 has a monitor that 'spirula' did not create. If this cluster needs it: touch $1/done;" \
+      "if nobody does, delete the directory"
+  fi
+}
+
+# start_monitor DIRECTORY NAME ADDRESS KEYRING: creates a monitor's store, unless it is complete, and starts it.
+start_monitor() {
+  if ! [ -e "$1/done" ]; then
+    rm -rf "$1/store.db" "$1"
+    install -d -o ceph -g ceph -m 750 "$1"
+    write_keyring "$1/initial.keyring" "$4"
+    as_ceph ceph-mon -i "$2" --mkfs --public-addr "$3" --keyring "$1/initial.keyring" --log-file /dev/null
+    as_ceph touch "$1/done"
+  fi
+  rm -f "$1/initial.keyring"
+  systemctl enable --now "ceph-mon@$2"
+}
+
+fs_uuid() { blkid -p -s UUID -o value "$1"; }
+
+# add_to_fstab UUID MOUNT-POINT
+add_to_fstab() {
+  [ -z "$(tail -c 1 /etc/fstab 2> /dev/null)" ] || echo >> /etc/fstab # The last line has no line break.
+  echo "UUID=$1 $2 ext4 noatime,nofail 0 2" >> /etc/fstab
+}
+
+# db_root DEVICE|DIRECTORY: prints the directory that holds the OSDs' databases, which is the mount point of a device.
+db_root() {
+  if [ -b "$1" ]; then echo "/var/lib/ceph/db/$(fs_uuid "$1")"; else readlink -m "$1"; fi
+}

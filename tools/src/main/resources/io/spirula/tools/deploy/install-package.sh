@@ -1,0 +1,11 @@
+# shellcheck shell=sh
+# Installs a Debian package that was copied to the host, and deletes the copy. The maintainer scripts stop and start the
+# host's daemons. Waits for up to ten minutes while another program, such as unattended-upgrades, holds dpkg's lock.
+# Argument: the package's path.
+export DEBIAN_FRONTEND=noninteractive LC_ALL=C
+for _ in $(seq 120); do
+  output=$(dpkg --force-confold --install "$1" 2>&1) && { rm "$1"; exit 0; }
+  case $output in *'locked by another process'*) sleep 5 ;; *) break ;; esac
+done
+echo "$output" >&2
+exit 1

@@ -1,0 +1,207 @@
+package io.spirula.tools.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Runs scripts in this machine's shell, as far as they need no root. */
+class HostScriptTest {
+    private static final OsdLayout SOME = new OsdLayout("/srv/some", false, null);
+
+    private final Host local = SshHost.local();
+
+    @TempDir
+    Path directory;
+
+    private static String prepare(String path) {
+        return SOME.prepareScript().replace(SOME.data(), path);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theShellCanParse(HostScript script) throws IOException {
+        Path file = Files.writeString(directory.resolve("script"), script.with());
+        assertThat(local.run("sh -n " + file)).isEqualTo(new Host.Result(0, "", ""));
+    }
+
+    @Test
+    void argumentsReachTheScriptUnchanged() {
+        String text = "it's $HOME `id` \\n \"%s\" *\nEND_OF_KEYRING\n}";
+        assertThat(runBelowTheDirectory(HostScript.WRITE_ADMIN_KEYRING.with(text))
+                        .code())
+                .isZero();
+        assertThat(directory.resolve("etc/ceph.client.admin.keyring")).content().isEqualTo(text + "\n");
+    }
+
+    @Test
+    void theFirstMonitorGetsAConfigurationAndBothKeysOnce() throws IOException {
+        String script = HostCommands.firstMonitor("h1", "10.0.0.1", new SecureRandom(), Instant.EPOCH);
+        Path data = directory.resolve("lib/mon/ceph-h1");
+        assertThat(runBelowTheDirectory(script).out().lines())
+                .containsSubsequence(
+                        "ceph-mon -i h1 --mkfs --public-addr 10.0.0.1 --keyring " + data
+                                + "/initial.keyring --log-file /dev/null",
+                        "[client.admin]",
+                        "[mon.]",
+                        "systemctl enable --now ceph-mon@h1");
+        Path keyring = directory.resolve("etc/ceph.client.admin.keyring");
+        String key = Files.readString(keyring);
+        assertThat(key).startsWith("[client.admin]").doesNotContain("[mon.]");
+        assertThat(Files.getPosixFilePermissions(keyring)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(directory.resolve("etc/ceph.conf")).content().endsWith("mon_host = 10.0.0.1\n");
+        assertThat(directory.resolve("etc").toFile().list()).hasSize(2);
+        assertThat(data.toFile().list()).containsExactly("done");
+
+        String again = HostCommands.firstMonitor("h1", "10.0.0.1", new SecureRandom(), Instant.EPOCH);
+        assertThat(runBelowTheDirectory(again)).isEqualTo(new Host.Result(0, "systemctl enable --now ceph-mon@h1", ""));
+        assertThat(keyring).hasContent(key);
+    }
+
+    @Test
+    void theConfigurationOfAnotherClusterIsKept() {
+        runBelowTheDirectory(HostScript.WRITE_CONF.with("fsid = 17\nmon_host = a"));
+        Host.Result result = runBelowTheDirectory(HostScript.WRITE_CONF.with("fsid = 18\nmon_host = b"));
+        assertThat(result.code()).isEqualTo(1);
+        assertThat(result.error()).contains("belongs to another cluster");
+        assertThat(directory.resolve("etc/ceph.conf")).hasContent("fsid = 17\nmon_host = a");
+    }
+
+    @Test
+    void aMetadataServerGetsItsKeyWhichItsRemovalDeletes() {
+        assertThat(runBelowTheDirectory(HostScript.START_MDS.with("h1", "[mds.h1]"))
+                        .out())
+                .endsWith("enable --now ceph-mds@h1");
+        assertThat(directory.resolve("lib/mds/ceph-h1/keyring")).hasContent("[mds.h1]");
+        assertThat(runBelowTheDirectory(HostScript.REMOVE_DAEMON.with("mds", "h1"))
+                        .out())
+                .isEqualTo("systemctl disable --now ceph-mds@h1");
+        assertThat(directory.resolve("lib/mds")).isEmptyDirectory();
+    }
+
+    @Test
+    void anInstallationIsRetriedOnlyWhileDpkgIsLocked() throws IOException {
+        Path file = Files.createFile(directory.resolve("a package.deb"));
+        String install = HostScript.INSTALL_PACKAGE.with(file.toString());
+        assertThat(local.run("dpkg() { echo corrupt; false; }\n" + install))
+                .isEqualTo(new Host.Result(1, "", "corrupt"));
+        String lockedOnce = """
+            sleep() { waited=yes; }
+            dpkg() { echo 'locked by another process'; [ -n "$waited" ] && [ -e "$3" ]; }
+            """;
+        assertThat(local.run(lockedOnce + install).code()).isZero();
+        assertThat(file).doesNotExist();
+    }
+
+    /** Runs a script with its paths below the test's directory. Stand-ins replace the programs that need root. */
+    private Host.Result runBelowTheDirectory(String script) {
+        String standIns = """
+            mkdir -p /etc/ceph
+            systemctl() { echo systemctl "$@"; }
+            install() { shift 7; mkdir -p "$1"; }
+            setpriv() { shift 5; if [ "$1" = ceph-mon ]; then echo "$@"; cat "$8"; else "$@"; fi; }
+            """;
+        return local.run((standIns + script)
+                .replace("/etc/ceph", directory + "/etc")
+                .replace("/var/lib/ceph", directory + "/lib"));
+    }
+
+    @Test
+    void commandsDoNotReadTheScript() {
+        assertThat(local.run("cat\necho end").out()).isEqualTo("end");
+    }
+
+    @Test
+    void aMonitorThatAnotherProgramCreatedIsNotDeleted() throws IOException {
+        Path store = Files.createDirectories(directory.resolve("ceph-h1/store.db"));
+        String script = HostScript.START_MONITOR
+                .with("h1", "10.0.0.1", "[mon.]")
+                .replace("/var/lib/ceph/mon", directory.toString());
+        Host.Result result = local.run(script);
+        assertThat(result.code()).isEqualTo(1);
+        assertThat(result.error()).contains("did not create");
+        assertThat(store).exists();
+    }
+
+    @Test
+    void aDirectoryKeepsTheUuidOfItsFirstPreparation() {
+        String path = directory.resolve("osd").toString();
+        Host.Result first = local.run(prepare(path));
+        assertThat(first.out()).hasSize(36);
+        assertThat(local.run(prepare(path))).isEqualTo(first);
+    }
+
+    @Test
+    void aDirectoryWithDataIsRefused() throws IOException {
+        Files.writeString(directory.resolve("photo.jpg"), "x");
+        Host.Result result = local.run(prepare(directory.toString()));
+        assertThat(result.code()).isEqualTo(1);
+        assertThat(result.error()).contains("is not empty");
+        assertThat(directory.resolve("osd_uuid")).doesNotExist();
+    }
+
+    @Test
+    void factsOfThisMachineAreUnderstood() {
+        double start = System.currentTimeMillis() / 1000.0;
+        Host.Result facts = local.run(HostScript.COLLECT_FACTS.with());
+        assertThat(facts.code()).isZero();
+        assertThat(facts.out()).contains("memory ", "disk / ");
+        assertThat(HostDiagnosis.findings(facts.out(), new HostDiagnosis.TimeInterval(start, start + 60)))
+                .noneMatch(f -> f.text().contains("clock differs"));
+    }
+
+    @Test
+    void aDirectoryWithACompleteStoreIsReportedAsUsed() throws IOException {
+        String uuid = local.run(prepare(directory.toString())).out();
+        Files.createFile(directory.resolve("done"));
+        assertThat(local.run(prepare(directory.toString())).out()).isEqualTo(uuid + "\nused");
+    }
+
+    @Test
+    void aDiskThatTheOperatorMountedStaysMountedWhenItsOsdIsAddedAgain() throws IOException {
+        Path disk = Files.createDirectory(directory.resolve("disk"));
+        Files.createFile(disk.resolve("done"));
+        Path link = Files.createSymbolicLink(directory.resolve("ceph-1"), disk);
+        String mounted = "findmnt() { true; }; umount() { echo unmounted; }; systemctl() { true; }\n";
+        String script = SOME.startScript("1", "uuid", "[osd.1]")
+                .replace(SOME.data(), disk.toString())
+                .replace("/etc/systemd", directory.toString())
+                .replace("/var/lib/ceph/osd", directory.toString())
+                .replace("/etc/fstab", directory + "/fstab");
+        assertThat(local.run(mounted + script)).isEqualTo(new Host.Result(0, "", ""));
+        assertThat(link.resolve("done")).exists();
+    }
+
+    @Test
+    void aConfigurationThatIsALinkStaysOne() throws IOException {
+        Path shared = Files.writeString(directory.resolve("shared"), "[global]\n\t fsid = 17\n\t mon host = a\n");
+        Path link = Files.createSymbolicLink(directory.resolve("ceph.conf"), shared);
+        local.run(HostScript.WRITE_CONF
+                .with("[global]\nfsid = 17\nmon_host = a b")
+                .replace("/etc/ceph", directory.toString()));
+        assertThat(link).isSymbolicLink().content().contains("mon host = a b");
+    }
+
+    @Test
+    void theFormatsOfStoresAreRead() throws IOException {
+        Path store = Files.createDirectories(directory.resolve("ceph-12/store"));
+        Files.writeString(store.resolve("format"), "spirula-object-store 3\n");
+        Host.Result result = local.run(HostScript.DESCRIBE_INSTALLATION
+                .with()
+                .replace("/var/lib/ceph/osd", directory.toString())
+                .replaceFirst("dpkg-query.*", "echo 1.0 half-installed"));
+        InstalledPackage found = InstalledPackage.of(result.out(), List.of("12"));
+        assertThat(found.isComplete()).isFalse();
+        assertThat(found.formats()).isEqualTo(Map.of("12", 3));
+    }
+}
