@@ -3,9 +3,9 @@ package io.spirula.tools.objectstore;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.json.Jackson;
+import io.spirula.common.json.JsonFormatter;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.ShardPgId;
 import io.spirula.osd.store.CollectionId;
@@ -62,14 +62,25 @@ record StoredObjectName(@Nullable CollectionId collection, ObjectId object) {
     @Override
     public String toString() {
         ShardPgId pg = collection == null ? null : collection.pg();
-        String shard = pg == null || pg.shard() == ShardPgId.NO_SHARD ? "" : "\"shard_id\":" + pg.shard() + ",";
-        String id = "{\"oid\":" + quoted(object.name()) + ",\"key\":" + quoted(object.key()) + ",\"snapid\":"
-                + object.snap() + ",\"hash\":" + (object.hash() & 0xffffffffL) + ",\"max\":0,\"pool\":" + object.pool()
-                + ",\"namespace\":" + quoted(object.namespace()) + "," + shard + "\"max\":0}";
-        return collection == null ? id : "[\"" + text(collection) + "\"," + id + "]";
-    }
-
-    private static String quoted(Bytes text) {
-        return JsonNodeFactory.instance.textNode(text.utf8()).toString();
+        JsonFormatter json = JsonFormatter.compact();
+        if (collection != null) {
+            json.openArray("pair").put("pgid", text(collection));
+        }
+        json.openObject("object")
+                .put("oid", object.name().utf8())
+                .put("key", object.key().utf8())
+                .put("snapid", object.snap())
+                .put("hash", Integer.toUnsignedLong(object.hash()))
+                .put("max", 0)
+                .put("pool", object.pool())
+                .put("namespace", object.namespace().utf8());
+        if (pg != null && pg.shard() != ShardPgId.NO_SHARD) {
+            json.put("shard_id", pg.shard());
+        }
+        json.put("max", 0).close(); // Upstream Ceph prints this key twice.
+        if (collection != null) {
+            json.close();
+        }
+        return json.toString();
     }
 }

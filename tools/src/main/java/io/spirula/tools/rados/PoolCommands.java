@@ -4,6 +4,7 @@ import static io.spirula.tools.rados.Session.attempt;
 import static io.spirula.tools.rados.Session.fetch;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.json.JsonFormatter;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.ListedObject;
 import io.spirula.librados.RadosInternals;
@@ -82,22 +83,21 @@ final class PoolCommands {
         }
     }
 
-    private static void lsJson(Iterator<ListedObject> objects, boolean pretty, PrintStream out) {
-        String indent = pretty ? "\n        " : "";
-        String colon = pretty ? ": " : ":";
+    /** Prints a JSON array one element at a time, because a pool's listing may not fit into memory. */
+    static void lsJson(Iterator<ListedObject> objects, boolean pretty, PrintStream out) {
         out.print('[');
         String separator = "";
         while (objects.hasNext()) {
             ListedObject o = objects.next();
-            out.print(separator + (pretty ? "\n    {" : "{"));
-            out.print(
-                    indent + "\"namespace\"" + colon + Texts.json(o.namespace().utf8()));
-            out.print("," + indent + "\"name\"" + colon + Texts.json(o.name().utf8()));
+            JsonFormatter json = pretty ? JsonFormatter.pretty() : JsonFormatter.compact();
+            json.openObject("object")
+                    .put("namespace", o.namespace().utf8())
+                    .put("name", o.name().utf8());
             if (!o.locatorKey().isEmpty()) {
-                out.print("," + indent + "\"locator\"" + colon
-                        + Texts.json(o.locatorKey().utf8()));
+                json.put("locator", o.locatorKey().utf8());
             }
-            out.print(pretty ? "\n    }" : "}");
+            json.close();
+            out.print(separator + (pretty ? "\n" + json.toString().indent(4).stripTrailing() : json.toString()));
             separator = ",";
         }
         out.print(pretty ? "\n]\n" : "]");

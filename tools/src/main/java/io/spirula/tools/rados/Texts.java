@@ -60,21 +60,4 @@ final class Texts {
                 ? ""
                 : out.append(String.format("%08x\n", bytes.size())).toString();
     }
-
-    /** Formats a text as a JSON string. */
-    static String json(String text) {
-        StringBuilder out = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"' -> out.append("\\\"");
-                case '\\' -> out.append("\\\\");
-                case '\n' -> out.append("\\n");
-                case '\t' -> out.append("\\t");
-                case '\r' -> out.append("\\r");
-                default -> out.append(c < 32 ? String.format("\\u%04x", (int) c) : Character.toString(c));
-            }
-        }
-        return out.append('"').toString();
-    }
 }

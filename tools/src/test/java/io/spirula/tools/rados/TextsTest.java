@@ -61,9 +61,4 @@ class TextsTest {
         assertThat(Texts.error(2)).isEqualTo("(2) No such file or directory");
         assertThat(Texts.error(4711)).isEqualTo("(4711) Unknown error 4711");
     }
-
-    @Test
-    void textsInJsonAreEscaped() {
-        assertThat(Texts.json("a\"b\\c\n\1")).isEqualTo("\"a\\\"b\\\\c\\n\\u0001\"");
-    }
 }
