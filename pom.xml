@@ -37,6 +37,7 @@
     <module>rgw</module>
     <module>testing</module>
     <module>tools</module>
+    <module>tools/packaging</module>
     <module>testing/containers</module>
     <module>it/simulator</module>
     <module>it/system</module>

@@ -8,14 +8,10 @@
   </parent>
   <artifactId>spirula-tools</artifactId>
   <name>Spirula tools</name>
-  <description>The command line, the launchers and the distribution.</description>
+  <description>The command-line programs and the daemons' launchers.</description>
 
   <properties>
     <module.name>io.spirula.tools</module.name>
-    <!-- Training the AOT caches starts a cluster and takes minutes, so only the profiles below ask for it. -->
-    <spirula.aot>false</spirula.aot>
-    <!-- -Dspirula.packages=true also makes the tarball and the Debian package, with a Java runtime inside. -->
-    <spirula.packages>false</spirula.packages>
   </properties>
 
   <dependencies>
@@ -44,61 +40,4 @@
       <resource><directory>src/main/resources</directory><includes><include>**/version.txt</include></includes><filtering>true</filtering></resource>
     </resources>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- The daemons run on Linux only. Other systems get the jars. -->
-      <id>distribution</id>
-      <activation><os><name>linux</name></os></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>distribution</id>
-                <phase>package</phase>
-                <goals><goal>exec</goal></goals>
-                <configuration>
-                  <executable>java</executable>
-                  <classpathScope>runtime</classpathScope>
-                  <arguments>
-                    <argument>-Dspirula.aot=${spirula.aot}</argument>
-                    <argument>-Dspirula.packages=${spirula.packages}</argument>
-                    <argument>-Dspirula.version=${project.version}</argument>
-                    <argument>-cp</argument>
-                    <argument>${project.build.outputDirectory}</argument>
-                    <argument>io.spirula.tools.dist.Distribution</argument>
-                    <argument>${project.basedir}/target/spirula</argument>
-                    <argument>${project.basedir}/src/main/dist</argument>
-                    <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
-                    <classpath/>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- The distribution for benchmarks: mvn -Paot -DskipTests package -->
-      <id>aot</id>
-      <properties><spirula.aot>true</spirula.aot></properties>
-    </profile>
-    <profile>
-      <id>packages</id>
-      <activation><property><name>spirula.packages</name><value>true</value></property></activation>
-      <properties><spirula.aot>true</spirula.aot></properties>
-    </profile>
-    <profile>
-      <!-- The system tests run the distribution and install the packages. -->
-      <id>system</id>
-      <properties>
-        <spirula.aot>true</spirula.aot>
-        <spirula.packages>true</spirula.packages>
-      </properties>
-    </profile>
-  </profiles>
 </project>

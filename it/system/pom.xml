@@ -31,6 +31,8 @@
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-rgw</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
+    <!-- Maven must build the distribution before the tests that run it. -->
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-packaging</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing-containers</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-simulator</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spirula</groupId><artifactId>spirula-rgw</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Runs long commands with a progress report, and reduces their failures to one line. ./quickstart, ./run-tests and
-# ./mvnw source this file after they have set root to the checkout.
+# ./mvnw source this file after they have set the variable root to the checkout.
 
 state=${root:?}/.toolchain
 job=

@@ -3,8 +3,8 @@
 
 # shellcheck source=tools/src/build/steps.sh
 . "${root:?}/tools/src/build/steps.sh"
-# shellcheck source=tools/src/main/dist/jdk.sh
-. "$root/tools/src/main/dist/jdk.sh"
+# shellcheck source=tools/packaging/src/main/dist/jdk.sh
+. "$root/tools/packaging/src/main/dist/jdk.sh"
 
 # Sets url, bits and sum to the JDK's archive and its SHA checksum.
 # Source of the checksums: the repository adoptium/containers at f39414c9, 25/jdk/ubuntu/noble/Dockerfile.

@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A shell's request to complete a word. The scripts in {@code src/main/dist/completion} call a program with the single
- * argument {@code --complete=WORDS}, with a line for each word up to the cursor. Because it is a single argument, a
- * program of upstream Ceph with the same name cannot mistake it for a command to run.
+ * A shell's request to complete a word. The scripts in {@code tools/packaging/src/main/dist/completion} call a program
+ * with the single argument {@code --complete=WORDS}, with a line for each word up to the cursor. Because it is a single
+ * argument, a program of upstream Ceph with the same name cannot mistake it for a command to run.
  *
  * @param before the words before the cursor's word; {@code --option=value} counts as two
  * @param prefix the beginning of the word to complete

@@ -22,7 +22,7 @@ final class HostLab implements AutoCloseable {
     private static final String PROGRAM = Path.of("hosts/lab").toAbsolutePath().toString();
 
     private static final String PLAYBOOK =
-            Path.of("../../tools/ansible/site.yml").toAbsolutePath().toString();
+            Path.of("../../tools/packaging/ansible/site.yml").toAbsolutePath().toString();
 
     private final Shell shell = new Shell(Map.of());
     private final String folder = Path.of("target/hosts").toAbsolutePath().toString();

@@ -50,9 +50,9 @@ class QuickstartTest {
     @BeforeEach
     void copyTheSources() throws IOException {
         checkout = Files.createDirectory(temp.toRealPath().resolve("a b"));
-        String files =
-                "quickstart README.md .mvn pom.xml */pom.xml */src/main common/*/pom.xml common/*/src/main tools/src/build";
-        shell.run("sh", "-c", "cd .. && tar -c " + files + " | tar -C \"$0\" -x", checkout.toString())
+        String files = "quickstart README.md .mvn pom.xml */pom.xml */*/pom.xml */src/main common/*/src/main"
+                + " tools/packaging/src/main tools/src/build";
+        shell.run("sh", "-c", "cd ../.. && tar -c " + files + " | tar -C \"$0\" -x", checkout.toString())
                 .ok();
     }
 

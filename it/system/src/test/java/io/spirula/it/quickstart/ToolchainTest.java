@@ -44,7 +44,7 @@ class ToolchainTest {
     void serve() throws Exception {
         checkout = Files.createDirectory(temp.toRealPath().resolve("a checkout"));
         String copy =
-                "tar -C \"$0\" -c mvnw quickstart run-tests tools/src/build tools/src/main/dist | tar -C \"$1\" -x";
+                "tar -C \"$0\" -c mvnw quickstart run-tests tools/src/build tools/packaging/src/main/dist | tar -C \"$1\" -x";
         shell.run("sh", "-c", copy, ROOT.toString(), checkout.toString()).ok();
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         server = SimpleFileServer.createFileServer(address, temp, SimpleFileServer.OutputLevel.NONE);

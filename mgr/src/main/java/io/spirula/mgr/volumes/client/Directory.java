@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param layout the layout of new files: the directory's own, or that of its nearest ancestor that has one
  */
-record Directory(MdsClient client, String path, InodeStat stat, FileLayout layout) {
-    static final RequestArgs EVERYTHING = new RequestArgs.Getattr(CapBits.ANY_SHARED | CapBits.FILE_EXTEND);
+public record Directory(MdsClient client, String path, InodeStat stat, FileLayout layout) {
+    public static final RequestArgs EVERYTHING = new RequestArgs.Getattr(CapBits.ANY_SHARED | CapBits.FILE_EXTEND);
 
     private static final int NAMES_MAX = 100_000;
 
-    static Directory root(MdsClient client) {
+    public static Directory root(MdsClient client) {
         InodeStat stat = stat(client, FilePath.ROOT_INO);
         return new Directory(client, "", stat, stat.layout());
     }
@@ -118,7 +118,7 @@ record Directory(MdsClient client, String path, InodeStat stat, FileLayout layou
     }
 
     /** Returns a subdirectory, and creates it if it does not exist. */
-    Directory make(String name, int mode) {
+    public Directory make(String name, int mode) {
         Directory made = find(name);
         if (made == null) {
             change(MdsOp.MKDIR, new RequestArgs.Make(Ownership.DIRECTORY | mode, 0), entry(name), FilePath.NONE);
@@ -133,7 +133,7 @@ record Directory(MdsClient client, String path, InodeStat stat, FileLayout layou
     }
 
     /** Returns the first {@code most} entries by name. */
-    SortedMap<Bytes, InodeStat> entries(int most) {
+    public SortedMap<Bytes, InodeStat> entries(int most) {
         return byName(entries().limit(most));
     }
 
@@ -179,14 +179,14 @@ record Directory(MdsClient client, String path, InodeStat stat, FileLayout layou
     }
 
     /** Removes entries that are not directories. */
-    void unlink(Collection<Bytes> names) {
+    public void unlink(Collection<Bytes> names) {
         client.send(names.stream()
                         .map(name -> client.request(MdsOp.UNLINK, RequestArgs.NONE, new FilePath(stat.ino(), name)))
                         .toList())
                 .forEach(MdsClient::checked);
     }
 
-    void removeDirectory(Bytes name) {
+    public void removeDirectory(Bytes name) {
         change(MdsOp.RMDIR, RequestArgs.NONE, new FilePath(stat.ino(), name), FilePath.NONE);
     }
 

@@ -216,7 +216,7 @@ public final class MdsClient implements AutoCloseable {
                 ++lastTid, op, Caller.ROOT, args, path, path2, reactor.clock().now(), data);
     }
 
-    ClientRequest request(MdsOp op, RequestArgs args, FilePath path) {
+    public ClientRequest request(MdsOp op, RequestArgs args, FilePath path) {
         return request(op, args, path, FilePath.NONE, Bytes.EMPTY);
     }
 
@@ -225,7 +225,7 @@ public final class MdsClient implements AutoCloseable {
     }
 
     /** Sends a request, and returns its reply if it has succeeded. */
-    ClientReply call(ClientRequest request) {
+    public ClientReply call(ClientRequest request) {
         ClientReply reply = send(List.of(request)).getFirst();
         if (reply.result() == -Errno.ESTALE) {
             // Without a capability on it, the inode may have left the daemon's cache.
@@ -239,7 +239,7 @@ public final class MdsClient implements AutoCloseable {
     }
 
     /** Sends a request for each item, all together, and returns the replies if all have succeeded. */
-    <T> List<ClientReply> callAll(List<T> items, Function<T, ClientRequest> request) {
+    public <T> List<ClientReply> callAll(List<T> items, Function<T, ClientRequest> request) {
         List<ClientRequest> requests = items.stream().map(request).toList();
         List<ClientReply> replies = new ArrayList<>();
         for (ClientReply reply : send(requests)) {

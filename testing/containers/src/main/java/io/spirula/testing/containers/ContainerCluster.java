@@ -35,9 +35,9 @@ import java.util.TreeMap;
  * }
  * }</pre>
  *
- * <p>The image is made from the distribution by {@code it/system/container/image}, or from {@code tools/Dockerfile}.
- * Clients in this process and stock programs on this host reach the containers by their addresses, which requires a
- * Docker engine on this host and Linux. {@link #exec} works with any Docker engine.
+ * <p>The image is made from the distribution by {@code it/system/container/image}, or from
+ * {@code tools/packaging/Dockerfile}. Clients in this process and stock programs on this host reach the containers by
+ * their addresses, which requires a Docker engine on this host and Linux. {@link #exec} works with any Docker engine.
  */
 public final class ContainerCluster implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(5);

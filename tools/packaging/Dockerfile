@@ -1,0 +1,11 @@
+# Spirula's image, based on a JDK image from a registry. it/system/container/image builds one without a registry.
+#   mvn -Paot -DskipTests package && docker build -t spirula -f tools/packaging/Dockerfile tools/target/spirula
+# docs/operate/containers.md shows how to run it.
+FROM eclipse-temurin:25
+# Tests use ip to cut a container off the network.
+RUN apt-get update && apt-get install -y --no-install-recommends iproute2 && rm -rf /var/lib/apt/lists/*
+RUN mkdir /var/run/ceph
+COPY . /opt/spirula
+ENV PATH=/opt/spirula/bin:$PATH SPIRULA_JAVA_HOME=/opt/java/openjdk
+VOLUME /var/lib/ceph
+ENTRYPOINT ["/opt/spirula/lib/container.sh"]

@@ -1,0 +1,82 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.spirula</groupId>
+    <artifactId>spirula</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>spirula-packaging</artifactId>
+  <name>Spirula packaging</name>
+  <description>Builds the distribution, its AOT caches and its packages in tools/target. This module is not shipped.</description>
+
+  <properties>
+    <module.name>io.spirula.tools.packaging</module.name>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- Training the AOT caches starts a cluster and takes minutes, so only the profiles below ask for it. -->
+    <spirula.aot>false</spirula.aot>
+    <!-- -Dspirula.packages=true also makes the tarball and the Debian package, with a Java runtime inside. -->
+    <spirula.packages>false</spirula.packages>
+  </properties>
+
+  <dependencies>
+    <!-- The distribution gets every runtime dependency of this module. -->
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-tools</artifactId></dependency>
+  </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- The daemons run on Linux only. Other systems get the jars. -->
+      <id>distribution</id>
+      <activation><os><name>linux</name></os></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>distribution</id>
+                <phase>package</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>java</executable>
+                  <classpathScope>runtime</classpathScope>
+                  <arguments>
+                    <argument>-Dspirula.aot=${spirula.aot}</argument>
+                    <argument>-Dspirula.packages=${spirula.packages}</argument>
+                    <argument>-Dspirula.version=${project.version}</argument>
+                    <argument>-cp</argument>
+                    <classpath/>
+                    <argument>io.spirula.tools.packaging.Distribution</argument>
+                    <argument>${project.basedir}/../target/spirula</argument>
+                    <argument>${project.basedir}/src/main/dist</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The distribution for benchmarks: mvn -Paot -DskipTests package -->
+      <id>aot</id>
+      <properties><spirula.aot>true</spirula.aot></properties>
+    </profile>
+    <profile>
+      <id>packages</id>
+      <activation><property><name>spirula.packages</name><value>true</value></property></activation>
+      <properties><spirula.aot>true</spirula.aot></properties>
+    </profile>
+    <profile>
+      <!-- The system tests run the distribution and install the packages. -->
+      <id>system</id>
+      <properties>
+        <spirula.aot>true</spirula.aot>
+        <spirula.packages>true</spirula.packages>
+      </properties>
+    </profile>
+  </profiles>
+</project>

@@ -1,0 +1,42 @@
+#!/bin/sh
+# The entry point of Spirula's container image. `mon NAME` and `osd ID` create the daemon's store on the first start, and
+# then exec the daemon. Any other arguments run a command of bin/.
+# A daemon reads /etc/ceph/ceph.conf and keeps its data in /var/lib/ceph.
+set -eu
+home=$(dirname "$(dirname "$(readlink -f "$0")")")
+case ${1:-} in
+  mon | osd)
+    kind=$1
+    id=${2:?"$1 needs its name: $1 ID"}
+    shift 2
+    data=/var/lib/ceph/$kind/ceph-$id
+    mkdir -p "$data"
+    new=yes
+    for file in "$data"/*; do
+      case $file in
+        "$data/*" | */lost+found) ;;
+        *) new= ;;
+      esac
+    done
+    if [ -n "$new" ] || [ -e "$data/.making" ]; then # This marker means that an earlier --mkfs was interrupted.
+      : > "$data/.making"
+      rm -rf "${data:?}"/*
+      "$home/bin/ceph-$kind" -i "$id" --mkfs "$@"
+      rm "$data/.making"
+    fi
+    exec "$home/bin/ceph-$kind" -i "$id" -f "$@"
+    ;;
+  '')
+    echo "spirula: mon NAME, osd ID, or a command: $(cd "$home/bin" && echo *)" >&2
+    exit 2
+    ;;
+  *)
+    command=$1
+    shift
+    [ -x "$home/bin/$command" ] || {
+      echo "spirula: no command '$command'; there are: $(cd "$home/bin" && echo *)" >&2
+      exit 127
+    }
+    exec "$home/bin/$command" "$@"
+    ;;
+esac

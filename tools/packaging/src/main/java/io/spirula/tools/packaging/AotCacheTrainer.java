@@ -1,0 +1,198 @@
+package io.spirula.tools.packaging;
+
+import io.spirula.tools.vstart.Folders;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Creates the JVM's AOT caches, which make commands start faster. Starts a small cluster, uses it with every command,
+ * and records the classes that are loaded and compiled. A failure is only logged, because the commands also work
+ * without caches.
+ */
+final class AotCacheTrainer {
+    private static final long STEP_SECONDS = 120;
+
+    private static final String ENDPOINT = "S3 endpoint";
+
+    /** The number of objects that train a gateway on a cluster: enough to make its common code paths hot. */
+    private static final int CLUSTER_OBJECTS = 3000;
+    /** The number of objects that train a standalone gateway, for which a fast start matters most. */
+    private static final int STANDALONE_OBJECTS = 400;
+
+    private final Path home;
+    private final Path caches;
+
+    AotCacheTrainer(Path home) {
+        this.home = home;
+        this.caches = home.resolve("lib/aot");
+    }
+
+    void make() throws IOException, InterruptedException {
+        Files.createDirectories(caches);
+        Path work = Files.createTempDirectory("spirula-training");
+        String cluster = work.resolve("cluster").toString();
+        try {
+            // The monitor records from its first start until the cluster stops.
+            run(List.of("vstart", "start", "--dir", cluster, "--osds", "3", "--mds", "1"), work, "vstart ceph-mon");
+            List<String> failed = record(steps(cluster, work), work);
+            if (!serveS3(List.of("-c", cluster + "/ceph.conf", "-n", "client.admin"), CLUSTER_OBJECTS, work)) {
+                failed.add("radosgw");
+            }
+            failed.addAll(record(
+                    List.of(
+                            List.of("vstart", "stop", "--dir", cluster, "mds.a"),
+                            List.of("vstart", "stop", "--dir", cluster, "osd.1", "osd.2"),
+                            List.of("vstart", "stop", "--dir", cluster)),
+                    work));
+            if (!serveS3(List.of("--standalone", work.resolve("s3").toString()), STANDALONE_OBJECTS, work)) {
+                failed.add("radosgw --standalone");
+            }
+            Folders.delete(work.resolve("s3"));
+            if (!failed.isEmpty()) {
+                System.out.println("AOT caches: these training runs failed, their commands start slower: " + failed
+                        + "; see " + work.resolve("training.log"));
+            }
+        } finally {
+            run(List.of("vstart", "destroy", "--dir", cluster), work, "");
+        }
+        // A daemon that was stopped before its cache was complete leaves its AOT configuration file.
+        try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(caches, "*.config")) {
+            for (Path leftover : leftovers) {
+                Files.delete(leftover);
+            }
+        }
+        for (String file : List.of("training.log", "map.txt", "map.bin", "osdmap")) {
+            Files.deleteIfExists(work.resolve(file));
+        }
+        Files.deleteIfExists(work);
+    }
+
+    private List<List<String>> steps(String cluster, Path work) throws IOException {
+        Path map = Files.writeString(work.resolve("map.txt"), "# begin crush map\n# end crush map\n");
+        String conf = cluster + "/ceph.conf";
+        return List.of(
+                List.of("crushtool", "-c", map.toString(), "-o", work + "/map.bin", "--dump"),
+                List.of("osdmaptool", "--createsimple", "3", work + "/osdmap", "--dump", "json"),
+                client("ceph", conf, "osd pool create training 16"),
+                List.of("rados", "-c", conf, "-p", "training", "put", "map", map.toString()),
+                client("rados", conf, "-p training bench 1 write -b 4096 --no-cleanup"),
+                // Only one of the OSDs records, because all would write the same file; it is a primary and a
+                // replica. It is restarted after it has missed writes, because clients wait for this recovery.
+                List.of("vstart", "stop", "--dir", cluster, "osd.0"),
+                client("rados", conf, "-p training bench 4 write -b 4096 --no-cleanup"),
+                List.of("vstart", "restart", "--dir", cluster, "osd.0"),
+                // PGs are split under load, because a split blocks clients, too.
+                client("ceph", conf, "osd pool set training pg_num 32"),
+                client("rados", conf, "-p training bench 6 write -b 4096 --no-cleanup"),
+                client("rados", conf, "-p training bench 2 rand"),
+                client("ceph", conf, "osd erasure-code-profile set coded k=2 m=1 crush-failure-domain=osd"),
+                client("ceph", conf, "osd pool create coded 16 16 erasure coded"),
+                client("ceph", conf, "osd pool set coded allow_ec_overwrites true"),
+                workload(RadosTrainingLoad.class, conf, "training", "coded"),
+                List.of("vstart", "restart", "--dir", cluster, "mds.a"),
+                client("ceph", conf, "fs volume create files"),
+                workload(CephFsTrainingLoad.class, conf),
+                client("ceph", conf, "-s"),
+                client("radosgw-admin", conf, "user create --uid=training --display-name=Training"));
+    }
+
+    private static List<String> client(String program, String conf, String words) {
+        return Stream.concat(Stream.of(program, "-c", conf), Stream.of(words.split(" ")))
+                .toList();
+    }
+
+    /**
+     * Returns the command that runs a workload on this JVM's class path. A workload is only a client and records no
+     * cache. The programs in {@code bin/} record the caches, with the same class path as in production.
+     */
+    private static List<String> workload(Class<?> main, String... arguments) {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        List<String> command =
+                new ArrayList<>(List.of(java, "-cp", System.getProperty("java.class.path"), main.getName()));
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    /**
+     * Runs the steps, and returns those that have failed. Writing a cache takes seconds and replaces the earlier one,
+     * so only the last run of each program records, and so do the daemons that are restarted.
+     */
+    private List<String> record(List<List<String>> steps, Path work) throws IOException, InterruptedException {
+        List<String> failed = new ArrayList<>();
+        List<String> programs = steps.stream().map(List::getFirst).toList();
+        for (int i = 0; i < steps.size(); i++) {
+            List<String> step = steps.get(i);
+            String program = step.getFirst();
+            boolean isLast = i == programs.lastIndexOf(program) && !program.equals("vstart");
+            String recording = step.contains("restart") ? "ceph-osd ceph-mds" : isLast ? program : "";
+            if (!run(step, work, recording)) {
+                failed.add(String.join(" ", step));
+            }
+        }
+        return failed;
+    }
+
+    /**
+     * Starts an S3 gateway on a store, runs the S3 workload with that many objects, and stops it. Returns whether all
+     * of this succeeded.
+     */
+    private boolean serveS3(List<String> store, int objects, Path work) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("radosgw", "--rgw-frontends", "endpoint=127.0.0.1:0"));
+        command.addAll(List.of("--access-key", S3TrainingLoad.ACCESS_KEY, "--secret-key", S3TrainingLoad.SECRET_KEY));
+        command.addAll(store);
+        Process process = prepare(command, "radosgw radosgw-standalone").start();
+        try (BufferedReader output = process.inputReader()) {
+            String line = output.readLine();
+            while (line != null && !line.startsWith(ENDPOINT)) {
+                line = output.readLine();
+            }
+            String endpoint =
+                    line == null ? null : line.substring(ENDPOINT.length()).strip();
+            boolean isLoaded = endpoint != null
+                    && run(workload(S3TrainingLoad.class, endpoint, Integer.toString(objects)), work, "");
+            process.toHandle().destroy(); // Process.destroy would also close the output.
+            output.transferTo(Writer.nullWriter());
+            return process.waitFor(STEP_SECONDS, TimeUnit.SECONDS) && isLoaded;
+        } catch (IOException e) {
+            System.out.println("AOT caches: the S3 gateway has failed: " + e);
+            return false;
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    /**
+     * Returns the process for a step, which is a command of {@code bin/} or an absolute path, with its arguments.
+     *
+     * @param recording the names of the AOT caches that the step and its children write, separated by spaces
+     */
+    private ProcessBuilder prepare(List<String> step, String recording) {
+        List<String> command = new ArrayList<>(step);
+        command.set(0, home.resolve("bin").resolve(step.get(0)).toString());
+        ProcessBuilder builder = new ProcessBuilder(command);
+        if (!recording.isEmpty()) {
+            builder.environment().put("SPIRULA_AOT_CACHES", recording);
+            builder.environment().put("SPIRULA_AOT_OUTPUT", caches.toString());
+        }
+        return builder.redirectErrorStream(true);
+    }
+
+    private boolean run(List<String> step, Path work, String recording) throws IOException, InterruptedException {
+        var log = ProcessBuilder.Redirect.appendTo(work.resolve("training.log").toFile());
+        Process process = prepare(step, recording).redirectOutput(log).start();
+        process.getOutputStream().close();
+        if (!process.waitFor(STEP_SECONDS, TimeUnit.SECONDS)) {
+            process.destroyForcibly();
+            return false;
+        }
+        return process.exitValue() == 0;
+    }
+}

@@ -1,0 +1,207 @@
+package io.spirula.tools.packaging;
+
+import io.spirula.tools.vstart.Folders;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.jar.JarFile;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assembles the distribution at build time: {@code bin/} with a script for each command, {@code lib/} with the jars in
+ * a fixed order and this platform's native libraries. {@code -Dspirula.aot=true} adds the AOT caches in
+ * {@code lib/aot/}. With {@code -Dspirula.packages=true}, it also has a Java runtime of its own in {@code lib/runtime},
+ * and is packed as a tarball, as a Debian package and as a container image.
+ *
+ * <p>Arguments: the directory to create, and the directory with the shell scripts. The distribution gets the entries of
+ * this JVM's class path, except the first one, which has this module's classes.
+ */
+public final class Distribution {
+    /**
+     * A command in {@code bin/}, with its main class.
+     *
+     * @param kind selects the JVM options in launch.sh: {@code short}, {@code client} or {@code daemon}
+     */
+    record Command(String name, String mainClass, String kind) {}
+
+    static final List<Command> COMMANDS = List.of(
+            new Command("ceph", "io.spirula.tools.ceph.CephCommand", "short"),
+            new Command("rados", "io.spirula.tools.rados.RadosCommand", "client"),
+            new Command("crushtool", "io.spirula.tools.crush.CrushTool", "short"),
+            new Command("monmaptool", "io.spirula.tools.monmaptool.MonMapTool", "short"),
+            new Command("osdmaptool", "io.spirula.tools.osdmaptool.OsdMapTool", "short"),
+            new Command("ceph-erasure-code-tool", "io.spirula.tools.erasure.ErasureCodeTool", "client"),
+            new Command("ceph-mon", "io.spirula.tools.launch.MonCommand", "daemon"),
+            new Command("ceph-monstore-tool", "io.spirula.tools.monstore.MonstoreTool", "client"),
+            new Command("ceph-objectstore-tool", "io.spirula.tools.objectstore.ObjectstoreTool", "client"),
+            new Command("ceph-osd", "io.spirula.tools.launch.OsdCommand", "daemon"),
+            new Command("ceph-mds", "io.spirula.tools.launch.MdsCommand", "daemon"),
+            new Command("radosgw", "io.spirula.tools.launch.RgwCommand", "daemon"),
+            new Command("radosgw-admin", "io.spirula.tools.rgwadmin.RadosgwAdmin", "short"),
+            new Command("spirula", "io.spirula.tools.deploy.Spirula", "short"),
+            new Command("vstart", "io.spirula.tools.vstart.Vstart", "short"));
+
+    private static final boolean IS_ARM = System.getProperty("os.arch").equals("aarch64");
+    private static final String NETTY_ARCHITECTURE = IS_ARM ? "aarch_64" : "x86_64";
+
+    private final Path home;
+    private final Path lib;
+
+    private Distribution(Path home) {
+        this.home = home;
+        this.lib = home.resolve("lib");
+    }
+
+    public static void main(String[] args) throws Exception {
+        Distribution distribution =
+                new Distribution(Path.of(args[0]).toAbsolutePath().normalize());
+        Files.deleteIfExists(distribution.lib.resolve("jdk"));
+        Folders.delete(distribution.home);
+        List<String> classPath = List.of(System.getProperty("java.class.path").split(File.pathSeparator));
+        distribution.jars(classPath.subList(1, classPath.size()));
+        distribution.scripts(Path.of(args[1]));
+        // ./quickstart takes this file as the sign that the distribution can run.
+        Files.writeString(distribution.lib.resolve("jdk"), System.getProperty("java.home") + "\n");
+        boolean packages = Boolean.getBoolean("spirula.packages");
+        if (packages) {
+            JavaRuntime.make(distribution.lib);
+        }
+        if (Boolean.getBoolean("spirula.aot")) {
+            new AotCacheTrainer(distribution.home).make();
+        }
+        if (packages) {
+            PackageBuilder packaging = new PackageBuilder(
+                    distribution.home, Path.of(args[1]).resolve("debian"), System.getProperty("spirula.version"));
+            packaging.tarball();
+            packaging.debian();
+            packaging.image(Path.of(args[1]).resolve("image.sh"));
+        }
+    }
+
+    private void jars(List<String> classPath) throws IOException {
+        Files.createDirectories(lib.resolve("native"));
+        List<String> names = new ArrayList<>();
+        for (String entry : classPath) {
+            Path jar = Path.of(entry);
+            String name = jar.getFileName().toString();
+            if (!name.endsWith(".jar")) {
+                throw new IOException(
+                        entry + " is not a jar: build the distribution with 'mvn -DskipTests package' from the root");
+            }
+            String linux = "linux/" + (IS_ARM ? "aarch64/" : "amd64/");
+            if (name.startsWith("rocksdbjni-")) {
+                withoutNatives(jar, IS_ARM ? "librocksdbjni-linux-aarch64.so" : "librocksdbjni-linux64.so");
+            } else if (name.startsWith("zstd-jni-")) {
+                withoutNatives(jar, linux + "lib" + name.replace(".jar", ".so"));
+            } else if (name.startsWith("lz4-java-")) {
+                withoutNatives(jar, null); // The object store uses only its pure Java compressor.
+            } else if (name.matches("bc\\w+-jdk18on-.*")) {
+                withoutSignature(jar);
+            } else if (name.startsWith("netty-") && name.contains("-linux-") && !name.contains(NETTY_ARCHITECTURE)) {
+                continue;
+            } else if (name.startsWith("netty-tcnative-boringssl-")) {
+                withoutNatives(jar, "META-INF/native/libnetty_tcnative_linux_" + NETTY_ARCHITECTURE + ".so");
+            } else {
+                Files.copy(jar, lib.resolve(name), StandardCopyOption.COPY_ATTRIBUTES);
+            }
+            names.add(name);
+        }
+        Files.writeString(lib.resolve("classpath"), String.join(":", names) + "\n");
+    }
+
+    /**
+     * Copies a jar without its native libraries. Copies the entry {@code wanted}, if any, to {@code lib/native}, where
+     * the jar's loader looks before it unpacks anything into a temporary directory.
+     */
+    private void withoutNatives(Path jar, @Nullable String wanted) throws IOException {
+        Path target = lib.resolve(jar.getFileName());
+        boolean isFound = wanted == null;
+        try (ZipFile in = new ZipFile(jar.toFile());
+                OutputStream file = Files.newOutputStream(target);
+                ZipOutputStream out = new ZipOutputStream(file)) {
+            for (ZipEntry entry : in.stream().toList()) {
+                String name = entry.getName();
+                if (name.equals(wanted)) {
+                    Files.copy(
+                            in.getInputStream(entry),
+                            lib.resolve("native").resolve(Path.of(name).getFileName()));
+                    isFound = true;
+                } else if (!name.matches(".*\\.(so|jnilib|dylib|dll)")) {
+                    ZipEntry copy = new ZipEntry(name);
+                    copy.setTime(entry.getTime());
+                    out.putNextEntry(copy);
+                    in.getInputStream(entry).transferTo(out);
+                    out.closeEntry();
+                }
+            }
+        }
+        if (!isFound) {
+            throw new IOException(jar + " has no " + wanted + " for this platform");
+        }
+    }
+
+    /**
+     * Copies a signed jar without its signature. The JVM would verify it at each start, and cache none of its classes.
+     */
+    private void withoutSignature(Path jar) throws IOException {
+        try (FileSystem copy = FileSystems.newFileSystem(Files.copy(jar, lib.resolve(jar.getFileName())))) {
+            try (DirectoryStream<Path> signatures =
+                    Files.newDirectoryStream(copy.getPath("META-INF"), "*.{SF,RSA,DSA,EC}")) {
+                for (Path signature : signatures) {
+                    Files.delete(signature);
+                }
+            }
+            Path manifest = copy.getPath(JarFile.MANIFEST_NAME);
+            FileTime time = Files.getLastModifiedTime(manifest);
+            String mainSection = Files.readString(manifest).split("\r?\n\r?\n", 2)[0]; // The others have digests.
+            Files.setLastModifiedTime(Files.writeString(manifest, mainSection + "\r\n"), time);
+        }
+    }
+
+    /** Returns the processor's architecture as Linux names it. */
+    static String architecture() {
+        return IS_ARM ? "aarch64" : "x86_64";
+    }
+
+    /** Writes a completion script for each command, to a path that ends with the command's name. */
+    private void completion(Path template, String pathPrefix) throws IOException {
+        String script = Files.readString(template);
+        for (Command command : COMMANDS) {
+            Path target = home.resolve(pathPrefix + command.name());
+            Files.createDirectories(target.resolveSibling("."));
+            Files.writeString(target, script.replace("@PROGRAM@", command.name()));
+        }
+    }
+
+    private void scripts(Path sources) throws IOException {
+        for (String script : List.of("launch.sh", "jdk.sh", "container.sh")) {
+            Files.copy(sources.resolve(script), lib.resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        completion(sources.resolve("completion/complete.bash"), "share/bash-completion/completions/");
+        completion(sources.resolve("completion/complete.zsh"), "share/zsh/site-functions/_");
+        String template = Files.readString(sources.resolve("command.sh"));
+        Path bin = Files.createDirectories(home.resolve("bin"));
+        for (Command command : COMMANDS) {
+            Path script = bin.resolve(command.name());
+            Files.writeString(
+                    script,
+                    template.replace("@MAIN_CLASS@", command.mainClass())
+                            .replace("@PROGRAM@", command.name())
+                            .replace("@KIND@", command.kind()));
+            Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+    }
+}

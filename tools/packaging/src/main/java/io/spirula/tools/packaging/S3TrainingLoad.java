@@ -1,0 +1,139 @@
+package io.spirula.tools.packaging;
+
+import static io.spirula.tools.s3.S3Client.PAYLOAD;
+import static io.spirula.tools.s3.S3Client.UNSIGNED;
+
+import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.checksum.ChecksumAlgorithm;
+import io.spirula.rgw.message.UriEncoding;
+import io.spirula.tools.s3.S3Client;
+import java.net.URI;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+
+/**
+ * The workload that trains the S3 gateway's AOT caches: small and large objects and bucket listings, in the forms in
+ * which common clients send them.
+ */
+record S3TrainingLoad(S3Client client) {
+    static final String ACCESS_KEY = "TRAININGACCESSKEY000";
+    static final String SECRET_KEY = "trainingsecretkey00000000000000000000000";
+
+    private static final String BUCKET = "/training";
+    private static final int CLIENTS = 4;
+
+    /** @param args the gateway's address, and the number of objects, at least 400 */
+    public static void main(String[] args) {
+        new S3TrainingLoad(new S3Client(URI.create(args[0]), ACCESS_KEY, SECRET_KEY)).run(Integer.parseInt(args[1]));
+    }
+
+    /** Sends about five requests for each object. The first failure ends the run with an exception. */
+    private void run(int objects) {
+        Bytes small = Bytes.zeros(4096);
+        Bytes large = Bytes.zeros(9 << 20);
+        send("PUT", BUCKET, Map.of(), Map.of(PAYLOAD, UNSIGNED), Bytes.EMPTY);
+        repeat(objects * 3 / 2, i -> put(i, key(i % objects), small));
+        repeat(objects * 3, i -> sendWithoutBody(i, i % 7 == 0 ? "HEAD" : "GET", key(i % objects), Map.of()));
+        repeat(objects / 100, i -> put(i, BUCKET + "/large-" + i % CLIENTS, large));
+        repeat(objects / 25, i -> sendWithoutBody(i, "GET", BUCKET + "/large-" + i % CLIENTS, Map.of()));
+        for (int i = 0; i < objects / 30; i++) {
+            put(i, key(i), small);
+            list(i);
+            if (i % 3 == 0) {
+                list(i);
+            }
+        }
+        repeat(objects / 10, i -> sendWithoutBody(i, "DELETE", key(i), Map.of()));
+    }
+
+    private static String key(int number) {
+        return BUCKET + "/folder-" + number % 10 + "/object-" + number;
+    }
+
+    private static void repeat(int count, IntConsumer request) {
+        try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
+            IntStream.range(0, count)
+                    .mapToObj(i -> CompletableFuture.runAsync(() -> request.accept(i), clients))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+    }
+
+    private void list(int form) {
+        Map<String, String> query = new TreeMap<>(Map.of("prefix", "folder-", "max-keys", "500"));
+        if (form % 2 == 0) {
+            query.put("encoding-type", "url");
+        }
+        if (form % 7 == 0) {
+            query.put("delimiter", "/");
+        }
+        if (form % 5 != 0) {
+            query.put("list-type", "2");
+        }
+        for (String page = sendWithoutBody(form / 2, "GET", BUCKET, query);
+                page.contains("<IsTruncated>true");
+                page = sendWithoutBody(form / 2, "GET", BUCKET, query)) {
+            if (query.containsKey("list-type")) {
+                query.put("continuation-token", last(page, "NextContinuationToken"));
+            } else {
+                query.put("marker", UriEncoding.decode(last(page, "Key"), false));
+            }
+        }
+    }
+
+    /** Returns the text of the last XML element with a name. */
+    private static String last(String document, String name) {
+        int start = document.lastIndexOf("<" + name + ">") + name.length() + 2;
+        return document.substring(start, document.indexOf('<', start));
+    }
+
+    /** Sends a PutObject request. {@code form} chooses among four ways to sign and checksum its payload. */
+    private void put(int form, String path, Bytes data) {
+        Map<String, String> headers = new TreeMap<>();
+        Bytes body = data;
+        if (form % 4 == 1) {
+            headers.put(PAYLOAD, ChecksumAlgorithm.SHA256.of(data).hex());
+        } else if (form % 4 == 2) {
+            headers.put(PAYLOAD, UNSIGNED);
+            headers.put("content-md5", base64(ChecksumAlgorithm.MD5.of(data)));
+            headers.put("content-type", "text/plain");
+        } else if (form % 4 == 3) {
+            String trailer = ChecksumAlgorithm.CRC32.header();
+            headers.put(PAYLOAD, "STREAMING-UNSIGNED-PAYLOAD-TRAILER");
+            headers.put("content-encoding", "aws-chunked");
+            headers.put("x-amz-decoded-content-length", Integer.toString(data.size()));
+            headers.put("x-amz-trailer", trailer);
+            body = Bytes.concat(List.of(
+                    Bytes.of(Integer.toHexString(data.size()) + "\r\n"),
+                    data,
+                    Bytes.of("\r\n0\r\n" + trailer + ":" + base64(ChecksumAlgorithm.CRC32.of(data)) + "\r\n\r\n")));
+        }
+        send("PUT", path, Map.of(), headers, body);
+    }
+
+    private static String base64(Bytes value) {
+        return Base64.getEncoder().encodeToString(value.toArray());
+    }
+
+    /** Sends a request without a body. {@code form} chooses whether it has a payload hash header. */
+    private String sendWithoutBody(int form, String method, String path, Map<String, String> query) {
+        Map<String, String> headers = form % 2 == 0
+                ? Map.of()
+                : Map.of(PAYLOAD, ChecksumAlgorithm.SHA256.of(Bytes.EMPTY).hex());
+        return send(method, path, query, headers, Bytes.EMPTY);
+    }
+
+    /** Sends a request. Returns the response body of a bucket request, and an empty string for an object request. */
+    private String send(
+            String method, String path, Map<String, String> query, Map<String, String> headers, Bytes body) {
+        Bytes answer = client.send(method, path, query, headers, body);
+        return path.equals(BUCKET) ? answer.utf8() : "";
+    }
+}

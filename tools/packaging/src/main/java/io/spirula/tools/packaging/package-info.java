@@ -1,0 +1,5 @@
+/**
+ * Assembles the distribution at build time: scripts, jars, native libraries, AOT caches and packages. None of these
+ * classes is shipped.
+ */
+package io.spirula.tools.packaging;

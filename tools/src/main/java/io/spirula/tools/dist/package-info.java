@@ -1,2 +1,0 @@
-/** Assembles the distribution at build time: scripts, jars, native libraries and startup caches. */
-package io.spirula.tools.dist;
