@@ -21,4 +21,4 @@ ceph-authtool keyring -n client.app --cap mds 'allow rw'
 after=$(grep -c caps keyring)
 echo "ceph-authtool $version: caps for $before kinds of daemons before '--cap mds ...', for $after after it:"
 grep caps keyring
-[ "$before" = 2 ] && [ "$after" = 1 ] && grep -q 'caps mds' keyring || { echo "this has changed" >&2; exit 1; }
+{ [ "$before" = 2 ] && [ "$after" = 1 ] && grep -q 'caps mds' keyring; } || { echo "this has changed" >&2; exit 1; }

@@ -51,7 +51,7 @@ mkdir mon osd
 ceph-mon --mkfs -i a --monmap monmap --setuser root --setgroup root
 ceph-mon -f -i a --setuser root --setgroup root > mon.out 2>&1 &
 pids+=($!)
-timeout 60 ceph osd new "$(cat /proc/sys/kernel/random/uuid | tee uuid)" > /dev/null
+timeout 60 ceph osd new "$(tee uuid < /proc/sys/kernel/random/uuid)" > /dev/null
 ceph-osd --mkfs -i 0 --osd-uuid "$(cat uuid)" --setuser root --setgroup root > osd.out 2>&1
 ceph-osd -f -i 0 --setuser root --setgroup root >> osd.out 2>&1 &
 pids+=($!)
@@ -75,4 +75,4 @@ with rados.Rados(conffile="ceph.conf") as cluster, cluster.open_ioctx("counters"
 P
 total=$(timeout 60 /usr/bin/python3 count.py)
 echo "Ceph $version: 20000000000 and a hundred times 1 are $total"
-[ -n "$total" ] && [ "$total" != 20000000100 ] || { echo "this has changed" >&2; exit 1; }
+{ [ -n "$total" ] && [ "$total" != 20000000100 ]; } || { echo "this has changed" >&2; exit 1; }

@@ -74,4 +74,4 @@ crushtool -i map --add-item 2 1.0 osd.2 --loc host c --loc root default -o bigge
 profile=$(crushtool -i bigger --dump | sed -n 's/.*"profile": "\(.*\)",/\1/p')
 alg=$(crushtool -d bigger | sed -n '/^host c/,/^}/s/.*alg //p')
 echo "crushtool $version: a map without tunables has the profile '$profile', and a new host in it is a bucket of type '$alg'"
-[ "$profile" = argonaut ] && [ "$alg" = straw ] || { echo "this has changed" >&2; exit 1; }
+{ [ "$profile" = argonaut ] && [ "$alg" = straw ]; } || { echo "this has changed" >&2; exit 1; }

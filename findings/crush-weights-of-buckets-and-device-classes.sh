@@ -75,4 +75,4 @@ share() {
 }
 echo "crushtool $version; host a has 9 times the weight of host b in the root, and both have one OSD of weight 1"
 echo "of 10000 inputs, host a gets $(share 0) by 'take default' and $(share 1) by 'take default class ssd'"
-[ "$(share 0)" = 8999 ] && [ "$(share 1)" = 4954 ] || { echo "this has changed" >&2; exit 1; }
+{ [ "$(share 0)" = 8999 ] && [ "$(share 1)" = 4954 ]; } || { echo "this has changed" >&2; exit 1; }

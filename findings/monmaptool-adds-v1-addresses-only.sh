@@ -20,5 +20,5 @@ monmaptool --create --enable-all-features --add a 10.0.0.1 both > /dev/null
 echo "monmaptool $version:"
 monmaptool --print map | grep ' mon\.'
 monmaptool --print both | grep ' mon\.' | sed 's/$/ (with --enable-all-features)/'
-monmaptool --print map | grep -q '0: v1:10.0.0.1:6789/0 mon.a' && monmaptool --print map | grep -q '1: v2:10.0.0.2:3300/0 mon.b' \
-    && monmaptool --print both | grep -qF '0: [v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0] mon.a' || { echo "this has changed" >&2; exit 1; }
+{ monmaptool --print map | grep -q '0: v1:10.0.0.1:6789/0 mon.a' && monmaptool --print map | grep -q '1: v2:10.0.0.2:3300/0 mon.b' \
+    && monmaptool --print both | grep -qF '0: [v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0] mon.a'; } || { echo "this has changed" >&2; exit 1; }

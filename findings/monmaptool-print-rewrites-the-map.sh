@@ -20,5 +20,5 @@ printf '[global]\nfsid = bbbbbbbb-0000-4000-8000-000000000002\n' > ceph.conf
 before=$(cksum < map)
 echo "monmaptool $version, --print with a ceph.conf of another cluster:"
 monmaptool -c ceph.conf --print map | tee said
-grep -q 'fsid bbbbbbbb-0000-4000-8000-000000000002' said && [ "$(cksum < map)" != "$before" ] \
+{ grep -q 'fsid bbbbbbbb-0000-4000-8000-000000000002' said && [ "$(cksum < map)" != "$before" ]; } \
     || { echo "this has changed" >&2; exit 1; }

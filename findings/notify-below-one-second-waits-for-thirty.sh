@@ -52,7 +52,7 @@ mkdir mon osd
 ceph-mon --mkfs -i a --monmap monmap --setuser root --setgroup root
 ceph-mon -f -i a --setuser root --setgroup root > mon.out 2>&1 &
 pids+=($!)
-timeout 60 ceph osd new "$(cat /proc/sys/kernel/random/uuid | tee uuid)" > /dev/null
+timeout 60 ceph osd new "$(tee uuid < /proc/sys/kernel/random/uuid)" > /dev/null
 ceph-osd --mkfs -i 0 --osd-uuid "$(cat uuid)" --setuser root --setgroup root > osd.out 2>&1
 ceph-osd -f -i 0 --setuser root --setgroup root >> osd.out 2>&1 &
 pids+=($!)

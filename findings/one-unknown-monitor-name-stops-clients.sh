@@ -23,5 +23,5 @@ connect() { # a client that looks for its monitors is still at it after three se
 echo "rados $version, with 'mon host = 127.0.0.1:1': $(connect good.conf | tail -1) (124: it was still looking)"
 echo "with 'mon host = 127.0.0.1:1,gone.invalid':"
 connect bad.conf | tee said
-grep -q 'unable to parse addrs' said && ! grep -q 'ended with 124' said && connect good.conf | grep -q 'ended with 124' \
+{ grep -q 'unable to parse addrs' said && ! grep -q 'ended with 124' said && connect good.conf | grep -q 'ended with 124'; } \
     || { echo "this has changed" >&2; exit 1; }

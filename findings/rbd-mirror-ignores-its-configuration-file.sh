@@ -81,5 +81,5 @@ for _ in $(seq 90); do
     sleep 1
 done
 echo "Ceph $version: with -c the other site has the images '$by_option', with CEPH_CONF it has '$by_variable'"
-[ -z "$by_option" ] && [ "$by_variable" = disk ] && grep -q "error connecting to local cluster" option.out \
+{ [ -z "$by_option" ] && [ "$by_variable" = disk ] && grep -q "error connecting to local cluster" option.out; } \
     || { echo "this has changed" >&2; exit 1; }

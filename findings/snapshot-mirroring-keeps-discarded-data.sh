@@ -94,4 +94,4 @@ old=$(west rbd info images/disk | awk '$1 == "id:" { print $2 }')
 west rbd mirror image resync images/disk > /dev/null
 again=$(copied "$old")
 echo "Ceph $version: of $before bytes, the primary has $primary after the discard, the copy $copy, and $again after a resync"
-[ "$primary" = 1048576 ] && [ "$copy" = 4194304 ] && [ "$again" = "$primary" ] || { echo "this has changed" >&2; exit 1; }
+{ [ "$primary" = 1048576 ] && [ "$copy" = 4194304 ] && [ "$again" = "$primary" ]; } || { echo "this has changed" >&2; exit 1; }

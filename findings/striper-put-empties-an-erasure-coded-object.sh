@@ -77,5 +77,5 @@ striped append appended new
 answer=$(head -n 1 error)
 grown=$(striped get appended - | tr '\0' 0)
 echo "after '$answer' the other object holds '$grown', with 0 for a zero byte"
-[ "$(plain get plain -)" = new ] && [ "$before" = old ] && [ "$size" = 0 ] && [ "$grown" = old000 ] \
+{ [ "$(plain get plain -)" = new ] && [ "$before" = old ] && [ "$size" = 0 ] && [ "$grown" = old000 ]; } \
     || { echo "this has changed" >&2; exit 1; }
