@@ -1,6 +1,7 @@
 package io.spirula.simulator.run;
 
 import io.spirula.simulator.SeedRuns;
+import io.spirula.simulator.SimulateMonitors;
 import io.spirula.simulator.fs.FileSystemRun;
 import io.spirula.simulator.store.SimulateStore;
 import io.spirula.simulator.zones.SimulateZones;
@@ -25,6 +26,7 @@ public final class Simulate {
                 switch (words.isEmpty() ? "" : words.getFirst()) {
                     case "fs" -> FileSystemRun.run(words.subList(1, words.size()));
                     case "large" -> LargeRun.run(words.subList(1, words.size()));
+                    case "monitors" -> SimulateMonitors.run(words.subList(1, words.size()));
                     case "store" -> SimulateStore.run(words.subList(1, words.size()));
                     default -> run(words);
                 });
