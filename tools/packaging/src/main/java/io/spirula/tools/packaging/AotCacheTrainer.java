@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 final class AotCacheTrainer {
     private static final long STEP_SECONDS = 120;
 
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
     private static final String ENDPOINT = "S3 endpoint";
 
     /** The number of objects that train a gateway on a cluster: enough to make its common code paths hot. */
@@ -39,10 +40,11 @@ final class AotCacheTrainer {
         Files.createDirectories(caches);
         Path work = Files.createTempDirectory("spirula-training");
         String cluster = work.resolve("cluster").toString();
+        List<String> failed = new ArrayList<>();
         try {
             // The monitor records from its first start until the cluster stops.
             run(List.of("vstart", "start", "--dir", cluster, "--osds", "3", "--mds", "1"), work, "vstart ceph-mon");
-            List<String> failed = record(steps(cluster, work), work);
+            failed.addAll(record(steps(cluster, work), work));
             if (!serveS3(List.of("-c", cluster + "/ceph.conf", "-n", "client.admin"), CLUSTER_OBJECTS, work)) {
                 failed.add("radosgw");
             }
@@ -56,10 +58,6 @@ final class AotCacheTrainer {
                 failed.add("radosgw --standalone");
             }
             Folders.delete(work.resolve("s3"));
-            if (!failed.isEmpty()) {
-                System.out.println("AOT caches: these training runs failed, their commands start slower: " + failed
-                        + "; see " + work.resolve("training.log"));
-            }
         } finally {
             run(List.of("vstart", "destroy", "--dir", cluster), work, "");
         }
@@ -69,10 +67,12 @@ final class AotCacheTrainer {
                 Files.delete(leftover);
             }
         }
-        for (String file : List.of("training.log", "map.txt", "map.bin", "osdmap")) {
-            Files.deleteIfExists(work.resolve(file));
+        if (failed.isEmpty()) {
+            Folders.delete(work);
+        } else {
+            System.out.println("AOT caches: these training runs failed, their commands start slower: "
+                    + failed.toString().replace(CLASS_PATH, "...") + "; see " + work.resolve("training.log"));
         }
-        Files.deleteIfExists(work);
     }
 
     private List<List<String>> steps(String cluster, Path work) throws IOException {
@@ -115,8 +115,7 @@ final class AotCacheTrainer {
      */
     private static List<String> workload(Class<?> main, String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command =
-                new ArrayList<>(List.of(java, "-cp", System.getProperty("java.class.path"), main.getName()));
+        List<String> command = new ArrayList<>(List.of(java, "-cp", CLASS_PATH, main.getName()));
         command.addAll(List.of(arguments));
         return command;
     }
