@@ -138,7 +138,9 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
         return new SafeToDestroyReport(sorted.safe, sorted.active, sorted.missing, sorted.stored, mappedPgs);
     }
 
-    /** Throws a CommandException unless the OSDs are safe to destroy. {@code advice} is appended to the error message. */
+    /**
+     * Throws a CommandException unless the OSDs are safe to destroy. {@code advice} is appended to the error message.
+     */
     private void requireSafe(SafeToDestroyReport sorted, String advice) {
         long unknown = pgMap.count(state -> state == 0);
         refuseIf(unknown > 0, Errno.EAGAIN, unknown + " pgs have unknown state; cannot draw any conclusions" + advice);

@@ -7,12 +7,12 @@ import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
+import io.spirula.common.admin.http.MetricsScrape;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.LiveSettings;
 import io.spirula.common.control.ManagerModules;
 import io.spirula.common.control.SingleTaskTimer;
-import io.spirula.common.daemon.MetricsEndpoint;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.metrics.PerfCounterSample;
 import io.spirula.common.metrics.text.Labels;
@@ -122,7 +122,7 @@ public final class PrometheusModule implements ManagerModule {
         configured = LiveSettings.of(config, ListenAddress::of);
         this.reactor = reactor;
         timer = new SingleTaskTimer(reactor);
-        shared = new MetricsResponseCache(reactor.clock(), MetricsEndpoint.SCRAPE_TIMEOUT);
+        shared = new MetricsResponseCache(reactor.clock(), MetricsScrape.TIMEOUT);
         reader = new ClusterSnapshotReader(cluster, pgMap, daemonHealth, mdsCounters, history);
     }
 
@@ -185,8 +185,8 @@ public final class PrometheusModule implements ManagerModule {
         return switch (request.path()) {
             case "/metrics" ->
                 request.method().matches("GET|HEAD")
-                        ? shared.get(() -> MetricsEndpoint.answer(request, this::page))
-                        : MetricsEndpoint.answer(request, null);
+                        ? shared.get(() -> MetricsScrape.answer(request, this::page))
+                        : MetricsScrape.answer(request, null);
             case "/sd/prometheus/sd-config" -> targets();
             case "/" -> HttpServerResponse.of(200, "text/html; charset=utf-8", INDEX);
             default -> HttpServerResponse.of(404, "text/plain", "see /metrics\n");
@@ -194,7 +194,7 @@ public final class PrometheusModule implements ManagerModule {
     }
 
     private PrometheusTextWriter page() throws TimeoutException {
-        return write(BlockingReactorCall.await(reactor, this::read, MetricsEndpoint.SCRAPE_TIMEOUT));
+        return write(BlockingReactorCall.await(reactor, this::read, MetricsScrape.TIMEOUT));
     }
 
     /** Takes a snapshot of all data for one Prometheus scrape and passes it to {@code done}. Called on the reactor. */
@@ -217,7 +217,7 @@ public final class PrometheusModule implements ManagerModule {
 
     private HttpServerResponse targets() {
         try {
-            ClusterSnapshot state = BlockingReactorCall.get(reactor, reader::read, MetricsEndpoint.SCRAPE_TIMEOUT);
+            ClusterSnapshot state = BlockingReactorCall.get(reactor, reader::read, MetricsScrape.TIMEOUT);
             return HttpServerResponse.of(200, "application/json", ScrapeTargets.json(state, port));
         } catch (TimeoutException e) {
             return HttpServerResponse.of(503, "text/plain", "the monitor is too busy\n");

@@ -91,8 +91,8 @@ public final class RbdModuleConnection {
     }
 
     /**
-     * Runs {@code change} and commits the changes that it stages to the monitor. The future fails with a CommandException if the
-     * monitor rejects them.
+     * Runs {@code change} and commits the changes that it stages to the monitor. The future fails with a
+     * CommandException if the monitor rejects them.
      */
     CompletableFuture<Outcome> commit(Runnable change) {
         change.run();

@@ -32,8 +32,8 @@ record QuiesceCommand(CommandCall call, Predicate<Map<String, String>> allowed) 
     private static final Duration AWAIT_TIMEOUT = TIMEOUT.plusHours(1);
 
     /**
-     * Sends the quiesce command to MDS rank 0. An error is thrown as a {@code CommandException}, fails the future, or is its
-     * result.
+     * Sends the quiesce command to MDS rank 0. An error is thrown as a {@code CommandException}, fails the future, or
+     * is its result.
      */
     CompletableFuture<Outcome> run(SubvolumeBackend client, SubvolumeBackend.Volume volume, MdsMap fs) {
         MdsInfo leader = fs.holder(0);

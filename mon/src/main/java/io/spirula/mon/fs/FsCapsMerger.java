@@ -76,8 +76,8 @@ record FsCapsMerger(Map<String, String> caps) {
     }
 
     /**
-     * Returns the mon, osd and mds caps with grants for the directories added. Throws a CommandException if an existing cap is
-     * invalid.
+     * Returns the mon, osd and mds caps with grants for the directories added. Throws a CommandException if an existing
+     * cap is invalid.
      */
     Map<String, String> with(String fileSystem, List<PathGrant> directories) {
         String only = meansAll(fileSystem) ? "" : fileSystem;

@@ -33,7 +33,10 @@ public record FsLookup(MdsmapService mdsmap) {
         return visible(call, mdsmap.pending());
     }
 
-    /** Returns the id of the file system in the argument fs_name. Throws a CommandException unless the sender may change it. */
+    /**
+     * Returns the id of the file system in the argument fs_name. Throws a CommandException unless the sender may change
+     * it.
+     */
     int toChange(CommandCall call) {
         String name = call.string("fs_name");
         int id = pending(call).idOf(name);
@@ -43,15 +46,16 @@ public record FsLookup(MdsmapService mdsmap) {
     }
 
     /**
-     * Throws a CommandException unless the sender may change the named file system. The empty name stands for standby daemons
-     * and global settings.
+     * Throws a CommandException unless the sender may change the named file system. The empty name stands for standby
+     * daemons and global settings.
      */
     void checkChange(CommandCall call, String name) {
         refuseIf(!call.sender().caps().changesFileSystem(name), Errno.EPERM, "Permission denied: '" + name + "'");
     }
 
     /**
-     * Throws a CommandException if a failover of the MDS would take long, unless the command has {@code --yes-i-really-mean-it}.
+     * Throws a CommandException if a failover of the MDS would take long, unless the command has
+     * {@code --yes-i-really-mean-it}.
      */
     void checkFailure(CommandCall call, MdsInfo daemon) {
         refuseIf(

@@ -261,7 +261,9 @@ public final class PoolRequestHandler {
         return null;
     }
 
-    /** Removes the record of a snapshot's owner. Throws CommandException if the client may not remove the snapshot now. */
+    /**
+     * Removes the record of a snapshot's owner. Throws CommandException if the client may not remove the snapshot now.
+     */
     private void admitRemoval(MonSession session, PoolOp m) {
         boolean isLimited = queued(m.pool()).ranges().size() >= REMOVED_RANGES_MAX
                 && !session.caps().allows("osd", "w");

@@ -10,6 +10,7 @@ import io.spirula.common.admin.AdminCommands;
 import io.spirula.common.admin.AdminSocketService;
 import io.spirula.common.admin.CephRelease;
 import io.spirula.common.admin.DaemonLog;
+import io.spirula.common.admin.http.MetricsScrape;
 import io.spirula.common.command.CommandTable;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
@@ -192,7 +193,7 @@ public final class RgwMain {
                 MetricsEndpoint metrics = new MetricsEndpoint(config.withDefaults(NO_METRICS), "0.0.0.0");
                 AdminSocketService _ = administer(reactor, gateway, standalone)) {
             requireZone(gateway.site().membership());
-            MetricsEndpoint.Source own = metrics(
+            MetricsScrape.Source own = metrics(
                     MetricsEndpoint.counters(reactor, gateway.counters(), Labels.of("instance_id", instance())));
             metrics.setSource(() -> SyncMetrics.add(own.read(), gateway.site(), instance()));
             if (rados != null) {
@@ -261,7 +262,7 @@ public final class RgwMain {
     }
 
     /** Adds this gateway's metadata to its counters. Source: pybind/mgr/prometheus/module.py, RGW_METADATA. */
-    private MetricsEndpoint.Source metrics(MetricsEndpoint.Source counters) {
+    private MetricsScrape.Source metrics(MetricsScrape.Source counters) {
         Labels metadata = Labels.of(
                 "ceph_daemon",
                 "rgw." + config.name().id().replaceFirst("^rgw\\.", ""),

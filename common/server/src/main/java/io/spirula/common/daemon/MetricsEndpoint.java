@@ -7,6 +7,7 @@ import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.admin.http.HttpServer;
 import io.spirula.common.admin.http.HttpServerRequest;
 import io.spirula.common.admin.http.HttpServerResponse;
+import io.spirula.common.admin.http.MetricsScrape;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.env.Reactor;
@@ -19,8 +20,6 @@ import io.spirula.common.types.EntityAddr;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,19 +29,11 @@ import org.slf4j.LoggerFactory;
  * its address when it joins the cluster.
  */
 public final class MetricsEndpoint implements AutoCloseable {
-    /** The time that a scrape waits for the daemon's reactor. Prometheus's own timeout is 10 s. */
-    public static final Duration SCRAPE_TIMEOUT = Duration.ofSeconds(5);
-
     private static final Logger LOG = LoggerFactory.getLogger(MetricsEndpoint.class);
-
-    /** Collects a daemon's metrics for one scrape. Called on the thread of the HTTP request. */
-    public interface Source {
-        PrometheusTextWriter read() throws TimeoutException;
-    }
 
     private final String host;
     private final @Nullable HttpServer server;
-    private volatile @Nullable Source source;
+    private volatile MetricsScrape.@Nullable Source source;
 
     /**
      * Starts the metrics endpoint on {@code exporter_addr} and {@code exporter_http_port}.
@@ -102,42 +93,23 @@ public final class MetricsEndpoint implements AutoCloseable {
     }
 
     /** Returns a source that reads a daemon's performance counters in one short task of its reactor. */
-    public static Source counters(Reactor reactor, PerfRegistry counters, Labels labels) {
+    public static MetricsScrape.Source counters(Reactor reactor, PerfRegistry counters, Labels labels) {
         return () -> new PrometheusTextWriter()
                 .counters(
-                        BlockingReactorCall.get(reactor, () -> counters.read(PerfCounters.SHOWN), SCRAPE_TIMEOUT),
+                        BlockingReactorCall.get(
+                                reactor, () -> counters.read(PerfCounters.SHOWN), MetricsScrape.TIMEOUT),
                         labels);
     }
 
     /** Sets the source of the metrics. Until then, scrapes get status 503. */
-    public void setSource(Source metrics) {
+    public void setSource(MetricsScrape.Source metrics) {
         source = metrics;
     }
 
     private HttpServerResponse answer(HttpServerRequest request) {
         return request.path().equals("/metrics")
-                ? answer(request, source)
+                ? MetricsScrape.answer(request, source)
                 : HttpServerResponse.of(404, "text/plain", "there is only /metrics here\n");
-    }
-
-    /**
-     * Answers an HTTP request for metrics. Returns status 503 if {@code source} is null, which means that the daemon is
-     * still starting.
-     */
-    public static HttpServerResponse answer(HttpServerRequest request, @Nullable Source source) {
-        if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
-            return HttpServerResponse.of(405, "text/plain", "metrics can only be read\n")
-                    .with("Allow", "GET, HEAD");
-        }
-        if (source == null) {
-            return HttpServerResponse.of(503, "text/plain", "the daemon is starting\n");
-        }
-        try {
-            return HttpServerResponse.of(
-                    200, PrometheusTextWriter.CONTENT_TYPE, source.read().toString());
-        } catch (TimeoutException e) {
-            return HttpServerResponse.of(503, "text/plain", "the daemon is too busy\n");
-        }
     }
 
     @Override

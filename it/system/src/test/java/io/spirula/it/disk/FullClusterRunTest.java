@@ -33,7 +33,7 @@ class FullClusterRunTest {
 
         Shell.Result run = shell.run(
                 List.of(
-                        "./full-cluster",
+                        "../longrun/full-cluster",
                         "--rounds",
                         "1",
                         "--only",

@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param layout the layout of new files: the directory's own, or that of its nearest ancestor that has one
  */
-record CephFsDirectory(MdsClient client, String path, InodeStat stat, FileLayout layout) {
-    static final RequestArgs EVERYTHING = new RequestArgs.Getattr(CapBits.ANY_SHARED | CapBits.FILE_EXTEND);
+public record CephFsDirectory(MdsClient client, String path, InodeStat stat, FileLayout layout) {
+    public static final RequestArgs EVERYTHING = new RequestArgs.Getattr(CapBits.ANY_SHARED | CapBits.FILE_EXTEND);
 
     private static final int NAMES_MAX = 100_000;
 
-    static CephFsDirectory root(MdsClient client) {
+    public static CephFsDirectory root(MdsClient client) {
         InodeStat stat = stat(client, FilePath.ROOT_INO);
         return new CephFsDirectory(client, "", stat, stat.layout());
     }
@@ -122,7 +122,7 @@ record CephFsDirectory(MdsClient client, String path, InodeStat stat, FileLayout
     }
 
     /** Returns a subdirectory, and creates it if it does not exist. */
-    CephFsDirectory make(String name, int mode) {
+    public CephFsDirectory make(String name, int mode) {
         CephFsDirectory made = find(name);
         if (made == null) {
             change(
@@ -141,7 +141,7 @@ record CephFsDirectory(MdsClient client, String path, InodeStat stat, FileLayout
     }
 
     /** Returns the first {@code most} entries by name. */
-    SortedMap<Bytes, InodeStat> entries(int most) {
+    public SortedMap<Bytes, InodeStat> entries(int most) {
         return byName(entries().limit(most));
     }
 
@@ -193,14 +193,14 @@ record CephFsDirectory(MdsClient client, String path, InodeStat stat, FileLayout
     }
 
     /** Removes entries that are not directories. */
-    void unlink(Collection<Bytes> names) {
+    public void unlink(Collection<Bytes> names) {
         client.send(names.stream()
                         .map(name -> client.request(MdsOp.UNLINK, RequestArgs.NONE, new FilePath(stat.ino(), name)))
                         .toList())
                 .forEach(MdsClient::checked);
     }
 
-    void removeDirectory(Bytes name) {
+    public void removeDirectory(Bytes name) {
         change(MdsOp.RMDIR, RequestArgs.NONE, new FilePath(stat.ino(), name), FilePath.NONE);
     }
 

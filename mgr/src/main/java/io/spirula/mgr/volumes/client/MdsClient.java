@@ -224,7 +224,7 @@ public final class MdsClient implements AutoCloseable {
                 data);
     }
 
-    ClientRequest request(MdsOp op, RequestArgs args, FilePath path) {
+    public ClientRequest request(MdsOp op, RequestArgs args, FilePath path) {
         return request(op, args, path, FilePath.NONE, Bytes.EMPTY);
     }
 
@@ -237,7 +237,7 @@ public final class MdsClient implements AutoCloseable {
      *
      * @throws CommandException if the request fails
      */
-    ClientReply call(ClientRequest request) {
+    public ClientReply call(ClientRequest request) {
         ClientReply reply = send(List.of(request)).getFirst();
         if (reply.result() == -Errno.ESTALE) {
             // Without a capability on it, the inode may have left the daemon's cache.
@@ -255,7 +255,7 @@ public final class MdsClient implements AutoCloseable {
      *
      * @throws CommandException if a request fails
      */
-    <T> List<ClientReply> callAll(List<T> items, Function<T, ClientRequest> request) {
+    public <T> List<ClientReply> callAll(List<T> items, Function<T, ClientRequest> request) {
         List<ClientRequest> requests = items.stream().map(request).toList();
         List<ClientReply> replies = new ArrayList<>();
         for (ClientReply reply : send(requests)) {

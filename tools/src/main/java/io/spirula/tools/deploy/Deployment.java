@@ -1,0 +1,190 @@
+package io.spirula.tools.deploy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster that {@code spirula} manages, with its hosts. The names and addresses of the hosts are in the cluster's
+ * {@code config-key} store.
+ *
+ * @param hosts returns the host at an address
+ * @param pause waits for one second
+ */
+record Deployment(CommandClient cluster, Function<String, Host> hosts, PrintStream out, Runnable pause) {
+    private static final String KEY = "spirula/host/";
+    private static final String UNFINISHED = "spirula/upgrading/";
+    private static final long REPORT_SECONDS = 15;
+
+    /** Returns the addresses of all hosts by name. */
+    TreeMap<String, String> inventory() {
+        return values(KEY);
+    }
+
+    /** Returns the hosts whose upgrade has started and not yet succeeded, each with the note of {@link #begin}. */
+    Map<String, String> unfinished() {
+        return values(UNFINISHED);
+    }
+
+    private TreeMap<String, String> values(String prefix) {
+        TreeMap<String, String> values = new TreeMap<>();
+        cluster.run("config-key dump", Map.of("key", prefix))
+                .forEachEntry((key, value) -> values.put(key.substring(prefix.length()), value.asText()));
+        return values;
+    }
+
+    void begin(String name, String note) {
+        cluster.run("config-key set", Map.of("key", UNFINISHED + name, "val", note));
+    }
+
+    void finish(String name) {
+        cluster.run("config-key rm", Map.of("key", UNFINISHED + name));
+    }
+
+    void register(String name, String address) {
+        cluster.run("config-key set", Map.of("key", KEY + name, "val", address));
+    }
+
+    void forget(String name) {
+        finish(name);
+        cluster.run("config-key rm", Map.of("key", KEY + name));
+    }
+
+    /** Returns a host of the inventory. */
+    Host host(String name) {
+        String address = inventory().get(name);
+        if (address == null) {
+            throw new DeployException("the cluster has no host " + name + "; it has "
+                    + String.join(", ", inventory().keySet()) + ". 'spirula add-host ADDRESS' adds one.");
+        }
+        return hosts.apply(address);
+    }
+
+    /**
+     * Runs a script on a host and returns its output.
+     *
+     * @param title what the step does, for the operator
+     * @param script the shell script, which must be idempotent
+     * @throws DeployException if the script fails or the host is unreachable
+     */
+    String run(Host host, String name, String title, String script) {
+        out.println(name + ": " + title);
+        Host.Result result = host.run(script);
+        if (result.isUnreachable()) {
+            throw new DeployException(
+                    name + " does not answer ssh: " + result.error() + "\nRun the same command again when it does.");
+        }
+        if (!result.isOk()) {
+            throw new DeployException(
+                    name + ": failed to " + title + ": " + (result.error().isEmpty() ? result.out() : result.error()));
+        }
+        return result.out();
+    }
+
+    /** Writes the monitors' current addresses to the ceph.conf of all hosts that answer. */
+    void refreshConfigurations() {
+        String conf = minimalConf();
+        inventory().forEach((name, address) -> {
+            Host.Result result = hosts.apply(address).run(HostScript.WRITE_CONF.with(conf));
+            if (!result.isOk()) {
+                out.println(name + ": the new monitor addresses are not in its /etc/ceph/ceph.conf: " + result.error());
+            }
+        });
+    }
+
+    /** Returns the ceph.conf that every host gets. All other options are in the monitors' configuration database. */
+    String minimalConf() {
+        return cluster.run("config generate-minimal-conf").asText().strip();
+    }
+
+    /**
+     * Polls {@code problem} once a second until it returns null.
+     *
+     * @param what the awaited state, for the message
+     * @throws DeployException with the last problem, after {@code timeout}
+     */
+    void await(String what, Duration timeout, Supplier<@Nullable String> problem) {
+        String last = "";
+        @Nullable String now = "";
+        for (long second = 0; second <= timeout.toSeconds(); second++) {
+            try {
+                now = problem.get();
+            } catch (DeployException e) {
+                now = e.getMessage();
+            }
+            if (now == null) {
+                return;
+            }
+            if (!now.equals(last) && second % REPORT_SECONDS == 0) {
+                out.println("waiting until " + what + ": " + now);
+                last = now;
+            }
+            pause.run();
+        }
+        throw new DeployException("gave up after " + timeout.toSeconds() + " s of waiting until " + what + ": " + now);
+    }
+
+    /** Retries an action once a second until it throws no DeployException, with a timeout as in {@link #await}. */
+    void retry(String what, Duration timeout, Runnable attempt) {
+        await(what, timeout, () -> {
+            attempt.run();
+            return null;
+        });
+    }
+
+    /** Returns the entries of all OSDs in the OSD map. */
+    Stream<JsonNode> osdEntries() {
+        return cluster.run("osd dump").path("osds").valueStream();
+    }
+
+    /** Returns the elements of a JSON array as strings. */
+    static List<String> texts(JsonNode array) {
+        return array.valueStream().map(JsonNode::asText).toList();
+    }
+
+    static boolean isUp(JsonNode osdEntry) {
+        return osdEntry.path("up").asInt() == 1;
+    }
+
+    /** Returns the ids of a host's OSDs, from the CRUSH map. */
+    List<String> osdsOf(String host) {
+        return osds().getOrDefault(host, List.of());
+    }
+
+    /** Returns the ids of all OSDs by the names of their hosts, from the CRUSH map. */
+    Map<String, List<String>> osds() {
+        Map<String, List<String>> children = new LinkedHashMap<>();
+        for (JsonNode node : cluster.run("osd tree").path("nodes")) {
+            if (node.path("type").asText().equals("host")) {
+                List<String> ids = texts(node.path("children"));
+                children.put(node.path("name").asText(), ids.stream().sorted().toList());
+            }
+        }
+        return children;
+    }
+
+    /**
+     * Returns the name of a host's metadata server. It must not begin with a digit, because numbers stand for ranks.
+     */
+    static String mdsName(String host) {
+        return Character.isDigit(host.charAt(0)) ? "host-" + host : host;
+    }
+
+    /** Returns whether a host has been given a metadata server. */
+    boolean hasMds(String host) {
+        return cluster.run("auth ls").findValuesAsText("entity").contains("mds." + mdsName(host));
+    }
+
+    /** Returns the names of the monitors in the monitor map. */
+    List<String> monitors() {
+        return cluster.run("mon dump").path("mons").findValuesAsText("name");
+    }
+}

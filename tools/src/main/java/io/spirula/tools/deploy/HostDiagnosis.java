@@ -1,0 +1,131 @@
+package io.spirula.tools.deploy;
+
+import io.spirula.common.config.CephConf;
+import io.spirula.common.config.ConfigException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Finds what is missing or dangerous on a host, from the output of {@link HostScript#COLLECT_FACTS}. */
+final class HostDiagnosis {
+    private static final long MIB_KIB = 1024;
+    /** The memory of a daemon with the smallest heap that docs/operate/operations.md recommends. */
+    private static final long DAEMON_KIB = 1024 * MIB_KIB;
+
+    private static final int FULL_PERCENT = 95;
+    private static final int NEARLY_FULL_PERCENT = 85;
+    private static final double SKEW_SECONDS = 0.1;
+
+    private final List<Finding> findings = new ArrayList<>();
+
+    private HostDiagnosis() {}
+
+    /**
+     * A problem that {@code spirula doctor} reports about a host.
+     *
+     * @param isDangerous whether daemons fail or data is at risk, now or soon
+     */
+    record Finding(boolean isDangerous, String text) {}
+
+    /** The time during which a remote host was examined, by the local clock, in seconds since 1970. */
+    record TimeInterval(double start, double end) {
+        /**
+         * Returns the least number of seconds by which the remote clock is ahead (negative: behind), or 0 if the clocks
+         * may agree.
+         */
+        double ahead(double clock) {
+            return clock < start ? clock - start : Math.max(0, clock - end);
+        }
+    }
+
+    /**
+     * Returns the problems that a host's facts show.
+     *
+     * @param facts the output of {@link HostScript#COLLECT_FACTS}
+     * @param span the time during which the script ran
+     */
+    static List<Finding> findings(String facts, TimeInterval span) {
+        return new HostDiagnosis().examine(facts, span);
+    }
+
+    private List<Finding> examine(String facts, TimeInterval span) {
+        long memory = 0;
+        long daemons = 0;
+        StringBuilder conf = new StringBuilder();
+        for (String line : facts.lines().toList()) {
+            String[] words = line.strip().split(" ");
+            String value = words.length > 1 ? words[1] : "";
+            switch (words[0]) {
+                case "time" -> clock(span.ahead(Double.parseDouble(value)));
+                case "user" -> {
+                    if (value.equals("no")) {
+                        danger("there is no user ceph: install the package spirula");
+                    }
+                }
+                case "synchronized" -> {
+                    if (value.equals("no")) {
+                        warn("no time service sets the clock, and monitors need equal clocks:"
+                                + " apt install systemd-timesyncd");
+                    }
+                }
+                case "memory" -> memory = Long.parseLong(value);
+                case "daemons" -> daemons = Long.parseLong(value);
+                case "disk" -> disk(value, Integer.parseInt(words[2]), Integer.parseInt(words[3]));
+                case "readonly" ->
+                    danger(value + " can't be written to: the disk may have failed, see 'dmesg' and"
+                            + " 'spirula replace-osd'");
+                case "unmounted" -> danger("the disk of " + value + " is not mounted: 'mount " + value + "' says why");
+                case "detached" ->
+                    danger("the disk behind " + value + " is gone: see 'dmesg' and 'spirula replace-osd'");
+                case "missing" -> danger("the directory behind " + value + " is gone: is its disk mounted?");
+                case "failed" ->
+                    danger(value + " has failed: 'journalctl -u " + value + "' says why; 'systemctl reset-failed "
+                            + value + "' lets it start again");
+                case "taken" ->
+                    warn("another program listens at port " + value + ", which a monitor needs: 'ss -tlnp' shows it");
+                case "conf" -> conf.append(line.substring("conf".length())).append('\n');
+                default -> {}
+            }
+        }
+        configuration(conf.toString());
+        if (daemons * DAEMON_KIB > memory) {
+            danger(daemons + " daemons need " + daemons + " GiB of memory at least, and the host has "
+                    + memory / MIB_KIB + " MiB: add memory or move OSDs to other hosts");
+        }
+        return findings;
+    }
+
+    private void configuration(String text) {
+        try {
+            CephConf file = CephConf.parse(text, "/etc/ceph/ceph.conf");
+            file.refusals().forEach(this::danger);
+            file.mistakes().forEach(this::warn);
+        } catch (ConfigException e) {
+            danger("no daemon can start: " + e.getMessage());
+        }
+    }
+
+    private void clock(double ahead) {
+        if (Math.abs(ahead) > SKEW_SECONDS) {
+            danger("the clock differs by " + Math.round(Math.abs(ahead) * 10) / 10.0
+                    + " s from the clock of the host where this command runs: monitors need equal clocks");
+        }
+    }
+
+    private void disk(String directory, int usedPercent, int inodesPercent) {
+        int most = Math.max(usedPercent, inodesPercent);
+        if (most >= NEARLY_FULL_PERCENT) {
+            String what = usedPercent >= inodesPercent ? "space" : "inodes";
+            findings.add(new Finding(
+                    most >= FULL_PERCENT,
+                    "the file system of " + directory + " has used " + most + " % of its " + what));
+        }
+    }
+
+    private void danger(String text) {
+        findings.add(new Finding(true, text));
+    }
+
+    private void warn(String text) {
+        findings.add(new Finding(false, text));
+    }
+}

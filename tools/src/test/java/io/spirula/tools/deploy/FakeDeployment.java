@@ -1,0 +1,112 @@
+package io.spirula.tools.deploy;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Three hosts, h1 to h3 at 10.0.0.1 to 10.0.0.3, each with a monitor and an OSD. Records the changes. Answers that a
+ * test does not set are empty.
+ */
+final class FakeDeployment {
+    static final String HEALTHY = """
+        {"monmap": {"num_mons": 3}, "quorum": [0, 1, 2],
+         "pgmap": {"pgs_by_state": [{"state_name": "active+clean", "count": 8}]}}""";
+
+    static final String DEGRADED = HEALTHY.replace("active+clean", "active+undersized+degraded");
+
+    final Map<String, String> answers = new HashMap<>();
+    /** The output of {@link HostScript#DESCRIBE_INSTALLATION}, by address. */
+    final Map<String, String> installations = new HashMap<>();
+
+    final Map<String, String> keys = new HashMap<>();
+    /** The output of all other scripts. */
+    String output = "";
+
+    Runnable afterInstallation = () -> {};
+    final Set<String> lost = new HashSet<>();
+    final List<String> changes = new ArrayList<>();
+    final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    final Deployment deployment;
+
+    FakeDeployment() {
+        for (int host = 1; host <= 3; host++) {
+            keys.put("spirula/host/h" + host, "10.0.0." + host);
+        }
+        answers.put("osd tree", """
+            {"nodes": [{"id": -1, "name": "default", "type": "root", "children": [-2, -3, -4]},
+              {"id": -2, "name": "h1", "type": "host", "children": [0]},
+              {"id": -3, "name": "h2", "type": "host", "children": [1]},
+              {"id": -4, "name": "h3", "type": "host", "children": [2]}]}""");
+        answers.put("mon dump", "{\"mons\": [{\"name\": \"h1\"}, {\"name\": \"h2\"}, {\"name\": \"h3\"}]}");
+        answers.put("status", HEALTHY);
+        deployment = new Deployment(
+                this::answer, FakeHost::new, new PrintStream(printed, true, StandardCharsets.UTF_8), () -> {});
+    }
+
+    private JsonNode answer(String prefix, Map<String, Object> arguments) {
+        if (prefix.startsWith("config-key")) {
+            return keyCommand(prefix, arguments);
+        }
+        if (prefix.contains("set") || prefix.contains("rm") || prefix.contains("destroy") || prefix.contains("new")) {
+            changes.add(prefix);
+        }
+        try {
+            String json = answers.get(prefix);
+            return json == null ? MissingNode.getInstance() : new ObjectMapper().readTree(json);
+        } catch (JsonProcessingException e) {
+            throw new DeployException("failed: " + answers.get(prefix)); // An answer that is not JSON is an error.
+        }
+    }
+
+    private JsonNode keyCommand(String prefix, Map<String, Object> arguments) {
+        String key = String.valueOf(arguments.get("key"));
+        if (prefix.endsWith("set")) {
+            keys.put(key, String.valueOf(arguments.get("val")));
+        } else if (prefix.endsWith("rm")) {
+            keys.remove(key);
+        }
+        Map<String, String> found = new HashMap<>(keys);
+        found.keySet().removeIf(one -> !one.startsWith(key));
+        return new ObjectMapper().valueToTree(found);
+    }
+
+    private final class FakeHost implements Host {
+        private final String address;
+
+        FakeHost(String address) {
+            this.address = address;
+        }
+
+        @Override
+        public Result run(String script) {
+            if (lost.contains(address)) {
+                return new Result(Result.UNREACHABLE, "", "connection timed out");
+            }
+            if (script.equals(HostScript.DESCRIBE_INSTALLATION.with())) {
+                return new Result(0, installations.getOrDefault(address, "1 installed"), "");
+            }
+            if (script.contains("dpkg --force-confold --install")) {
+                changes.add("install on " + address);
+                afterInstallation.run();
+            }
+            return new Result(0, output, "");
+        }
+
+        @Override
+        public Result copy(Path file, String target) {
+            return run("");
+        }
+    }
+}
