@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -170,7 +171,7 @@ class DocumentsTest {
                 String name = directory.relativize(entry).toString();
                 if (Files.isRegularFile(entry)) {
                     found.add(entry);
-                } else if (Files.isDirectory(entry)
+                } else if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)
                         && !name.matches("\\..*|target|__pycache__")
                         && !entry.equals(CHECKOUT.resolve("cluster"))) {
                     found.addAll(filesBelow(entry));
