@@ -31,7 +31,8 @@ enum HostScript {
     private final String text;
 
     HostScript() {
-        text = ClasspathResources.text(HostScript.class, name().toLowerCase(Locale.ROOT).replace('_', '-') + ".sh")
+        text = ClasspathResources.text(
+                        HostScript.class, name().toLowerCase(Locale.ROOT).replace('_', '-') + ".sh")
                 .replace(". ./functions.sh\n", ClasspathResources.text(HostScript.class, "functions.sh"));
     }
 
