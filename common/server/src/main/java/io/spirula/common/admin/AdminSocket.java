@@ -3,6 +3,7 @@ package io.spirula.common.admin;
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.command.CommandException;
 import io.spirula.common.command.CommandTable;
+import io.spirula.common.command.Json;
 import io.spirula.common.command.Outcome;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.EscapedUtf8;
@@ -137,7 +138,9 @@ public final class AdminSocket implements AutoCloseable {
 
     private Bytes answer(String text) {
         // A command may also be plain words instead of JSON.
-        String json = text.stripLeading().startsWith("{") ? text : "{\"prefix\":\"" + text.strip() + "\"}";
+        String json = text.stripLeading().startsWith("{")
+                ? text
+                : Json.render(Json.object().put("prefix", text.strip()), "json").utf8();
         CompletableFuture<Outcome> result = new CompletableFuture<>();
         reactor.execute(() -> {
             try {

@@ -1,5 +1,6 @@
 package io.spirula.rgw.store.rados;
 
+import io.spirula.common.command.Json;
 import io.spirula.common.maps.OsdMap;
 import io.spirula.common.maps.pool.PgPool;
 import io.spirula.librados.AsyncRados;
@@ -48,19 +49,25 @@ public final class GatewayPools {
         if (known != null && !known.applications().isEmpty()) {
             return CompletableFuture.completedFuture(false);
         }
-        String enable = "{\"prefix\":\"osd pool application enable\",\"pool\":\"" + name + "\",\"app\":\"rgw\"}";
+        Json enable = Json.object()
+                .put("prefix", "osd pool application enable")
+                .put("pool", name)
+                .put("app", "rgw");
         if (known != null) {
             return run(rados, name, enable);
         }
         // Without the confirmation, Ceph since quincy refuses a name that starts with a dot, but answers with code 0.
         // The second command fails if the first one had no effect.
-        String create = "{\"prefix\":\"osd pool create\",\"pool\":\"" + name + "\",\"pg_num\":" + pool.getValue()
-                + (name.startsWith(".") ? ",\"yes_i_really_mean_it\":true}" : "}");
+        Json create =
+                Json.object().put("prefix", "osd pool create").put("pool", name).put("pg_num", pool.getValue());
+        if (name.startsWith(".")) {
+            create.put("yes_i_really_mean_it", true);
+        }
         return run(rados, name, create).thenCompose(created -> run(rados, name, enable));
     }
 
-    private static CompletableFuture<Boolean> run(AsyncRados rados, String pool, String command) {
-        return rados.monCommand(command).thenApply(result -> {
+    private static CompletableFuture<Boolean> run(AsyncRados rados, String pool, Json command) {
+        return rados.monCommand(Json.render(command, "json").utf8()).thenApply(result -> {
             if (result.code() < 0) {
                 throw new StoreException("the gateway's pool '" + pool + "' could not be created: " + result.status());
             }
