@@ -8,6 +8,9 @@ import java.util.TreeMap;
 final class ClayPlugin {
     private static final int MAX_CHUNKS = 254;
 
+    /** The limit of a code's smallest stripe, to which every object is padded: Ceph's default osd_max_object_size. */
+    private static final int MAX_STRIPE_BYTES = 128 << 20;
+
     private static final Map<String, List<String>> TECHNIQUES = Map.of(
             "jerasure", List.of("reed_sol_van", "reed_sol_r6_op", "cauchy_orig", "cauchy_good", "liber8tion"),
             "isa", List.of("reed_sol_van", "cauchy"),
@@ -36,7 +39,15 @@ final class ClayPlugin {
         if (grid.nodes() > MAX_CHUNKS) {
             throw new InvalidProfileException(ProfileParser.EINVAL, "k+m=" + (k + m) + " is too large");
         }
-        return new ClayCode(grid, create(inner, grid.nodes() - m, m), create(inner, 2, 2));
+        ErasureCode planeCode = create(inner, grid.nodes() - m, m);
+        ErasureCode pairCode = create(inner, 2, 2);
+        if (Math.pow(grid.width(), grid.rows()) * k * pairCode.chunkSize(1) > MAX_STRIPE_BYTES) {
+            throw new InvalidProfileException(
+                    ProfileParser.EINVAL,
+                    "k=%d m=%d d=%d needs %d^%d sub-chunks, which make a stripe larger than %d MiB"
+                            .formatted(k, m, d, grid.width(), grid.rows(), MAX_STRIPE_BYTES >> 20));
+        }
+        return new ClayCode(grid, planeCode, pairCode);
     }
 
     private static ErasureCode create(Map<String, String> profile, int k, int m) {

@@ -182,4 +182,12 @@ class ErasureCodeTest {
     private static Set<Integer> all(ErasureCode code) {
         return IntStream.range(0, code.chunks()).boxed().collect(Collectors.toSet());
     }
+
+    @ParameterizedTest
+    @CsvSource({"60, 2, 61", "38, 2, 39", "200, 50, 249"})
+    void aClayProfileWithTooManySubChunksIsRefused(String k, String m, String d) {
+        assertThatThrownBy(() -> ErasureCode.of(Map.of("plugin", "clay", "k", k, "m", m, "d", d)))
+                .isInstanceOf(InvalidProfileException.class)
+                .hasMessageContaining("sub-chunks");
+    }
 }
