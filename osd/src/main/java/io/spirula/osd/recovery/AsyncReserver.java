@@ -1,5 +1,6 @@
 package io.spirula.osd.recovery;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +33,10 @@ public final class AsyncReserver<T extends Comparable<T>> {
     private final Map<T, Entry<T>> queued = new LinkedHashMap<>();
 
     private final TreeMap<T, Entry<T>> held = new TreeMap<>();
+
+    /** The preempted reservations whose holders are not notified yet. */
+    private final List<Entry<T>> unannounced = new ArrayList<>();
+
     private int maxAllowed;
     private int minPriority;
 
@@ -87,6 +92,7 @@ public final class AsyncReserver<T extends Comparable<T>> {
     public void cancel(T item) {
         queued.remove(item);
         held.remove(item);
+        unannounced.removeIf(r -> r.item.equals(item));
         settle();
     }
 
@@ -129,8 +135,14 @@ public final class AsyncReserver<T extends Comparable<T>> {
 
     private void preempt(Entry<T> r) {
         held.remove(r.item);
-        if (r.preempted != null) {
-            later.execute(r.preempted);
+        Runnable preempted = r.preempted;
+        if (preempted != null) {
+            unannounced.add(r);
+            later.execute(() -> {
+                if (unannounced.remove(r)) {
+                    preempted.run();
+                }
+            });
         }
     }
 

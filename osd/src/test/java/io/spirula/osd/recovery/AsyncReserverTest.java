@@ -87,6 +87,16 @@ class AsyncReserverTest {
     }
 
     @Test
+    void aPreemptionThatIsCancelledBeforeItsHolderIsNotifiedIsNotAnnounced() {
+        play("a100");
+        request("b", 180, true);
+        reserver.cancel("a");
+        request("a", 100, true);
+        settle();
+        assertThat(told).containsExactly("+a", "+b");
+    }
+
+    @Test
     void aSecondRequestOfTheSameItemFails() {
         request("a", 180, true);
         assertThatThrownBy(() -> request("a", 180, true)).isInstanceOf(IllegalStateException.class);
