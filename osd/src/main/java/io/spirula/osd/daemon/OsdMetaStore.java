@@ -171,10 +171,7 @@ public final class OsdMetaStore {
 
     /** Adds the next OSD map to {@code transaction}, with the incremental map that led to it if there was one. */
     void add(OsdMap map, Bytes full, @Nullable Bytes incremental, Transaction transaction) {
-        decoded.put(map.epoch(), map);
-        while (decoded.size() > CACHED_MAPS) {
-            decoded.remove(decoded.keySet().iterator().next());
-        }
+        cache(map.epoch(), map);
         transaction.add(put(FULL, key(map.epoch()), full));
         if (incremental != null) {
             Bytes compact = incremental.compact();
@@ -262,8 +259,15 @@ public final class OsdMetaStore {
             return null;
         }
         OsdMap map = OsdMap.CODEC.fromBytes(full);
-        decoded.put(epoch, map);
+        cache(epoch, map);
         return map;
+    }
+
+    private void cache(int epoch, OsdMap map) {
+        decoded.put(epoch, map);
+        if (decoded.size() > CACHED_MAPS) {
+            decoded.remove(decoded.keySet().iterator().next());
+        }
     }
 
     public @Nullable Bytes full(int epoch) {

@@ -98,6 +98,17 @@ class OsdMapFeedTest {
     }
 
     @Test
+    void oldMapsThatAreReadFromTheStoreDoNotAllStayInMemory() {
+        follow(first, 200, 1);
+        OsdMap decoded = feed.map(1);
+        assertThat(feed.map(1)).isSameAs(decoded);
+        for (int epoch = 2; epoch < 100; epoch++) {
+            assertThat(feed.map(epoch)).isNotNull();
+        }
+        assertThat(feed.map(1)).isNotNull().isNotSameAs(decoded);
+    }
+
+    @Test
     void mapsThatTheMonitorsStillHaveAreKeptWhateverAnotherHasAndOthersAreForgotten() {
         OsdMap last = follow(first, 600, 1);
         assertThat(feed.map(1)).isNotNull();
