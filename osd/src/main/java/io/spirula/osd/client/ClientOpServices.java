@@ -32,8 +32,12 @@ public interface ClientOpServices extends OsdServices {
     /** Returns an id for a new backoff. */
     long nextBackoffId();
 
-    /** Closes a client's connection, so that the client sends its unanswered requests again. */
-    void disconnect(Connection client);
+    /**
+     * Makes a sender repeat its unanswered messages, which this OSD may then drop. A client's connection is closed, so
+     * that the client sends its requests again. Another OSD loses its session, so that none of its later messages
+     * arrives before a new interval begins. A monitor is asked again for the PGs to create.
+     */
+    void disconnect(Connection sender);
 
     /** Updates the OSD's performance counters for a client request that has been answered. */
     void answered(ClientOp op, OsdOpReply reply);

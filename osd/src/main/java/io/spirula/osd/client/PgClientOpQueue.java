@@ -1,6 +1,7 @@
 package io.spirula.osd.client;
 
 import io.spirula.common.msgr.Connection;
+import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.osd.backend.PgWriteReplicator;
 import io.spirula.osd.peering.PeeringState;
@@ -64,6 +65,19 @@ public final class PgClientOpQueue {
         }
     }
 
+    /**
+     * Refuses a request for which a queue has no room. A client is disconnected, so that it sends all its requests
+     * again in order. Another OSD's read fails instead, because its session also carries replicated writes.
+     */
+    public static void refuse(ClientOpServices osd, ClientOp op) {
+        if (op.connection().peerType() == EntityType.OSD) {
+            bounce(osd, op);
+        } else {
+            osd.disconnect(op.connection());
+            op.done();
+        }
+    }
+
     /** Handles a request that belongs to this PG in the current map. */
     public void handle(ClientOp op) {
         if (op.connection().isClosed() || backoffs.covers(op)) {
@@ -71,8 +85,7 @@ public final class PgClientOpQueue {
             return;
         }
         if (held() >= MAX_HELD) {
-            op.connection().close();
-            op.done();
+            refuse(osd, op);
             return;
         }
         op.reached(ClientOp.Stage.REACHED_PG, "reached_pg");

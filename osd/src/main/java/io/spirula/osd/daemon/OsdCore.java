@@ -43,6 +43,9 @@ final class OsdCore {
      */
     final long requestBytesMax;
 
+    /** The memory in bytes for other daemons' messages that wait for a map. The largest write of a client fits. */
+    final long waitingBytesMax;
+
     final LiveSettings<OsdRuntimeSettings> tuning;
     final Reactor reactor;
     final RandomGenerator random;
@@ -66,6 +69,7 @@ final class OsdCore {
     OsdCore(OsdDaemon.Env env, MonClientListener session, OsdMapFeed.MapListener follower) {
         settings = env.settings();
         requestBytesMax = env.clientOptions().frameBytesMax() * 2 / 5;
+        waitingBytesMax = env.clientOptions().frameBytesMax();
         whoami = settings.whoami();
         tuning = LiveSettings.of(settings.config(), c -> OsdRuntimeSettings.of(c, settings.isRotating()));
         reactor = env.reactor();

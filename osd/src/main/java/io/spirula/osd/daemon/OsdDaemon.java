@@ -106,8 +106,7 @@ public final class OsdDaemon {
 
         OsdInspectionCommands inspection = new OsdInspectionCommands(core, host, heartbeats, beacons);
         commands = new OsdCommands(core, host, boot, scrubScheduler, inspection, counters);
-        LostSessionHandler sessions = new LostSessionHandler(core, boot);
-        new OsdDispatcher(core, host, scrubScheduler, heartbeats, commands, boot, shutdown, sessions)
+        new OsdDispatcher(core, host, scrubScheduler, heartbeats, commands, boot, shutdown, host.sessions)
                 .attach(core.network);
     }
 

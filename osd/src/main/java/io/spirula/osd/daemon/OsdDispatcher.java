@@ -121,7 +121,7 @@ record OsdDispatcher(
                 takeMaps(m);
             }
             case OsdPgCreate2 m -> {
-                host.pgs.create(m);
+                host.pgs.create(connection, m);
                 core.monitors.got("osd_pg_creates", m.epoch());
             }
             case MgrMapMessage m -> {
@@ -204,7 +204,7 @@ record OsdDispatcher(
             if (!boot.isStopping()) {
                 host.pgs.handle(connection, read);
             }
-        } else if (!host.pgs.dispatch((int) connection.peerId().number(), message)) {
+        } else if (!host.pgs.dispatch((int) connection.peerId().number(), connection, message)) {
             LOG.debug("ignoring {} from {}", message.type(), connection.peerId());
         }
     }

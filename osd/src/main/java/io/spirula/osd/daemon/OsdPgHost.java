@@ -58,6 +58,7 @@ final class OsdPgHost implements PgHost {
     final OsdMetrics metrics;
     final OpHistory history;
     final StoreCapacity capacity;
+    final LostSessionHandler sessions;
 
     private final OsdCore core;
     private final OsdBootSequence boot;
@@ -86,6 +87,7 @@ final class OsdPgHost implements PgHost {
         this.core = core;
         this.boot = boot;
         this.hooks = hooks;
+        sessions = new LostSessionHandler(core, boot);
         Config config = core.settings.config();
         StoreInFlightBytes load = new StoreInFlightBytes();
         store = new MeteredStore(core.store, load, core.reactor.clock()::nanoTime);
@@ -222,11 +224,22 @@ final class OsdPgHost implements PgHost {
     }
 
     @Override
-    public void disconnect(Connection client) {
-        if (!client.isClosed()) {
-            client.close();
-            core.reactor.execute(() -> pgs.closed(client));
+    public void disconnect(Connection sender) {
+        if (sender.peerType() == EntityType.MON) {
+            // Later, because the dispatcher advances the subscription past the message that it is handling.
+            core.reactor.execute(() -> core.monitors.subscribe("osd_pg_creates", 0));
+        } else if (!sender.isClosed()) {
+            sender.close();
+            if (sender.peerType() == EntityType.OSD) {
+                sessions.closedByError(sender.peerAddrs());
+            }
+            core.reactor.execute(() -> pgs.closed(sender));
         }
+    }
+
+    @Override
+    public long waitingBytesMax() {
+        return core.waitingBytesMax;
     }
 
     @Override
@@ -273,7 +286,7 @@ final class OsdPgHost implements PgHost {
     public void sendToOsd(int peer, Message message) {
         if (peer == whoami()) {
             // An OSD may have several shards of an erasure-coded PG while data moves.
-            core.reactor.execute(() -> pgs.dispatch(peer, message));
+            core.reactor.execute(() -> pgs.dispatch(peer, null, message));
         } else {
             capacity.measure(); // A reply must not overtake the announcement of the space that its write has taken.
             core.peers.send(peer, message);

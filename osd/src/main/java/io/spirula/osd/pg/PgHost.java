@@ -22,6 +22,9 @@ public interface PgHost extends ClientOpServices {
         return Duration.ZERO;
     }
 
+    /** Returns the memory in bytes for the messages of other daemons that wait for an OSD map. */
+    long waitingBytesMax();
+
     ObjectClassRegistry classes();
 
     RandomGenerator random();

@@ -31,7 +31,6 @@ import io.spirula.common.pg.PastIntervals;
 import io.spirula.common.pg.PgHistory;
 import io.spirula.common.pg.ScrubHistory;
 import io.spirula.common.types.EVersion;
-import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
@@ -51,13 +50,11 @@ import io.spirula.osd.queue.WorkItem;
 import io.spirula.osd.store.CollectionId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -78,24 +75,16 @@ public final class PgRegistry {
      */
     private static final long PULLED_BYTES = 1L << 20;
 
-    private static final Duration MAP_TIMEOUT = Duration.ofMinutes(5);
-
-    /**
-     * A message that waits for the OSD map of {@code epoch}.
-     *
-     * @param op the client's request; null for other messages
-     */
-    private record MapWaiter(int epoch, @Nullable ClientOp op, Runnable task) {}
-
     private final PgHost host;
     private final TreeMap<ShardPgId, PlacementGroup> pgs = new TreeMap<>();
-    private final ArrayDeque<MapWaiter> waitingForMap = new ArrayDeque<>();
+    private final MapWaitQueue waitingForMap;
     private final TreeMap<ShardPgId, List<ClientOp>> waitingForPg = new TreeMap<>();
     private final PgFactory factory;
     private final PgRemover remover;
 
     public PgRegistry(PgHost host) {
         this.host = host;
+        waitingForMap = new MapWaitQueue(host);
         factory = new PgFactory(host);
         remover = new PgRemover(host);
     }
@@ -135,9 +124,13 @@ public final class PgRegistry {
         activateMap();
     }
 
-    /** Creates new PGs at the monitors' request, if this OSD is their primary. */
-    public void create(OsdPgCreate2 message) {
-        whenMapIs(message.epoch(), () -> message.pgs().forEach((id, made) -> create(id, made.epoch(), made.stamp())));
+    /** Creates new PGs at the monitors' request, if this OSD is their primary. Waits for the request's map. */
+    public void create(Connection monitor, OsdPgCreate2 message) {
+        whenMapIs(monitor, message, message.epoch(), () -> create(message));
+    }
+
+    void create(OsdPgCreate2 message) {
+        message.pgs().forEach((id, made) -> create(id, made.epoch(), made.stamp()));
     }
 
     private void create(ShardPgId id, int epoch, Instant stamp) {
@@ -224,16 +217,7 @@ public final class PgRegistry {
 
     /** Handles the messages that waited for the current OSD map. Called after the last map of a batch. */
     public void wakeWaiting() {
-        int epoch = host.map().epoch();
-        List<MapWaiter> all = new ArrayList<>(waitingForMap);
-        waitingForMap.clear();
-        for (MapWaiter w : all) {
-            if (w.epoch <= epoch) {
-                w.task.run();
-            } else {
-                waitingForMap.add(w);
-            }
-        }
+        waitingForMap.wake();
     }
 
     private void remove(PlacementGroup pg) {
@@ -247,19 +231,9 @@ public final class PgRegistry {
         return host.scrubs().shardsRepaired();
     }
 
-    /** Disconnects the clients whose requests wait for a map that does not come. They send those requests again. */
+    /** Disconnects the senders whose messages wait for a map that does not come. */
     public void expireWaiting() {
-        long now = host.clock().nanoTime();
-        Set<Connection> overdue = new LinkedHashSet<>();
-        for (MapWaiter w : waitingForMap) {
-            if (w.op != null
-                    && w.op.connection().peerType() != EntityType.OSD
-                    && now - w.op.timeline().startNanos() > MAP_TIMEOUT.toNanos()) {
-                overdue.add(w.op.connection());
-            }
-        }
-        overdue.forEach(Connection::close);
-        overdue.forEach(this::closed);
+        waitingForMap.expire();
     }
 
     /** Returns the clients' requests that are older than {@code complaint}. */
@@ -276,20 +250,17 @@ public final class PgRegistry {
                 visitor.accept(queued.op());
             }
         });
-        waitingForMap.forEach(w -> {
-            if (w.op != null) {
-                visitor.accept(w.op);
-            }
-        });
+        waitingForMap.visit(visitor);
         waitingForPg.values().forEach(ops -> ops.forEach(visitor));
         pgs.values().forEach(pg -> pg.ops().visit(visitor));
     }
 
-    private void whenMapIs(int epoch, Runnable task) {
+    /** Runs the task of a message once this OSD has the map of {@code epoch}, as it has for its own messages. */
+    private void whenMapIs(@Nullable Connection sender, Message message, int epoch, Runnable task) {
         if (epoch <= host.map().epoch()) {
             task.run();
-        } else if (waitingForMap.size() < MAX_WAITING) {
-            waitingForMap.add(new MapWaiter(epoch, null, task));
+        } else {
+            waitingForMap.add(Objects.requireNonNull(sender), message, epoch, null, task);
         }
     }
 
@@ -311,12 +282,7 @@ public final class PgRegistry {
     void handle(ClientOp op) {
         OsdOp message = op.message();
         if (message.epoch() > host.map().epoch()) {
-            if (waitingForMap.size() >= MAX_WAITING) {
-                op.connection().close();
-                op.done();
-                return;
-            }
-            waitingForMap.add(new MapWaiter(message.epoch(), op, () -> handle(op)));
+            waitingForMap.add(op.connection(), message, message.epoch(), op, () -> handle(op));
             return;
         }
         ShardPgId id = message.pg();
@@ -334,7 +300,7 @@ public final class PgRegistry {
             if (waiting.size() < MAX_WAITING) {
                 waiting.add(op);
             } else {
-                op.done();
+                PgClientOpQueue.refuse(host, op);
             }
             return;
         }
@@ -382,7 +348,7 @@ public final class PgRegistry {
      * executed are completed.
      */
     public void closed(Connection connection) {
-        waitingForMap.removeIf(w -> w.op != null && w.op.isGone(connection));
+        waitingForMap.closed(connection);
         waitingForPg.values().forEach(waiting -> waiting.removeIf(op -> op.isGone(connection)));
         pgs.values().forEach(pg -> pg.ops().closed(connection));
     }
@@ -404,35 +370,47 @@ public final class PgRegistry {
                 && host.map().primaryShard(pg).equals(id);
     }
 
-    /** Passes another OSD's message to the PG that it is for. Returns false if it is not a PG message. */
-    public boolean dispatch(int from, Message message) {
+    /**
+     * Passes an OSD's message to the PG that it is for. Returns false if it is not a PG message.
+     *
+     * @param session the connection on which the message arrived; null for this OSD's messages to itself
+     */
+    public boolean dispatch(int from, @Nullable Connection session, Message message) {
         switch (message) {
             case OsdRepOp m -> {
                 host.recovery().throttle().clientServed();
-                whenMapIs(m.epoch(), () -> with(m.pg(), pg -> replicate(pg, m)));
+                whenMapIs(session, m, m.epoch(), () -> with(m.pg(), pg -> replicate(pg, session, m)));
             }
             case OsdPgTrim m ->
-                whenMapIs(m.epoch(), () -> with(m.pg(), pg -> pg.writes().settled(m)));
+                whenMapIs(
+                        session,
+                        m,
+                        m.epoch(),
+                        () -> with(m.pg(), pg -> pg.writes().settled(m)));
             case OsdRepOpReply m -> {
                 with(m.pg(), pg -> pg.writes().acknowledged(m));
-                m.further().forEach(next -> dispatch(from, next));
+                m.further().forEach(next -> dispatch(from, session, next));
             }
             case OsdPgPull m ->
                 whenMapIs(
+                        session,
+                        m,
                         m.epoch(),
                         () -> enqueueRecovery(
                                 from, m.priority(), PULLED_BYTES, () -> recovery(from, m.pg(), m.epoch(), m)));
             case OsdPgPush m ->
                 whenMapIs(
+                        session,
+                        m,
                         m.epoch(),
                         () -> enqueueRecovery(
                                 from, m.priority(), bytes(m), () -> recovery(from, m.pg(), m.epoch(), m)));
-            case OsdPgPushReply m -> whenMapIs(m.epoch(), () -> recovery(from, m.pg(), m.epoch(), m));
-            case OsdPgScan m -> whenMapIs(m.epoch(), () -> recovery(from, m.pg(), m.epoch(), m));
-            case OsdPgBackfillRemove m -> whenMapIs(m.epoch(), () -> recovery(from, m.pg(), m.epoch(), m));
-            case OsdPgBackfill m -> whenMapIs(m.epoch(), () -> recovery(from, m.pg(), m.epoch(), m));
+            case OsdPgPushReply m -> whenMapIs(session, m, m.epoch(), () -> recovery(from, m.pg(), m.epoch(), m));
+            case OsdPgScan m -> whenMapIs(session, m, m.epoch(), () -> recovery(from, m.pg(), m.epoch(), m));
+            case OsdPgBackfillRemove m -> whenMapIs(session, m, m.epoch(), () -> recovery(from, m.pg(), m.epoch(), m));
+            case OsdPgBackfill m -> whenMapIs(session, m, m.epoch(), () -> recovery(from, m.pg(), m.epoch(), m));
             case OsdEcSubOpRead m ->
-                whenMapIs(m.epoch(), () -> {
+                whenMapIs(session, m, m.epoch(), () -> {
                     if (pgs.containsKey(m.pg())) {
                         withShards(m.pg(), m.minEpoch(), shards -> shards.serve(m));
                     } else {
@@ -440,15 +418,15 @@ public final class PgRegistry {
                     }
                 });
             case OsdEcSubOpReadReply m -> withShards(m.pg(), m.minEpoch(), shards -> shards.answered(m));
-            case OsdScrubReserve m -> whenMapIs(m.epoch(), () -> scrub(m.pg(), m.epoch(), m));
-            case OsdRepScrub m -> whenMapIs(m.epoch(), () -> scrub(m.pg(), m.epoch(), m));
+            case OsdScrubReserve m -> whenMapIs(session, m, m.epoch(), () -> scrub(m.pg(), m.epoch(), m));
+            case OsdRepScrub m -> whenMapIs(session, m, m.epoch(), () -> scrub(m.pg(), m.epoch(), m));
             case OsdRepScrubMap m -> scrub(m.pg(), m.epoch(), m);
             default -> {
                 PeeringMessage arrived = PeeringMessage.of(from, message);
                 if (arrived == null) {
                     return false;
                 }
-                whenMapIs(arrived.epochSent(), () -> peer(arrived));
+                whenMapIs(session, message, arrived.epochSent(), () -> peer(arrived));
             }
         }
         return true;
@@ -470,8 +448,23 @@ public final class PgRegistry {
         }));
     }
 
-    private static void replicate(PlacementGroup pg, OsdRepOp write) {
-        pg.writes().inOrder(() -> pg.writes().replicate(write));
+    /**
+     * Applies a write in its turn. A malformed one ends its session, and with it the writes that wait behind it, which
+     * would leave a gap in the log.
+     */
+    private void replicate(PlacementGroup pg, @Nullable Connection session, OsdRepOp write) {
+        pg.writes().inOrder(() -> {
+            try {
+                if (session == null || !session.isClosed()) {
+                    pg.writes().replicate(write);
+                }
+            } catch (MalformedInput e) {
+                if (session != null) {
+                    host.disconnect(session);
+                }
+                throw e;
+            }
+        });
         pg.writes().inOrder(pg.scrubs()::updated);
     }
 

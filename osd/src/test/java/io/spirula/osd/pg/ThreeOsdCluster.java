@@ -402,6 +402,11 @@ final class ThreeOsdCluster {
         }
 
         @Override
+        public long waitingBytesMax() {
+            return 1 << 20;
+        }
+
+        @Override
         public OpLimits limits() {
             return OpLimits.of(config);
         }
@@ -442,7 +447,7 @@ final class ThreeOsdCluster {
             }
             var wire = message.type().encode(message);
             events.add(() -> {
-                if (!hosts.get(osd).pgs.dispatch(number, DaemonMessages.REGISTRY.decode(wire))) {
+                if (!hosts.get(osd).pgs.dispatch(number, null, DaemonMessages.REGISTRY.decode(wire))) {
                     throw new IllegalStateException("nobody takes " + message.type());
                 }
             });
@@ -527,6 +532,7 @@ final class ThreeOsdCluster {
         EntityAddr socket = EntityAddr.NONE;
         OsdCaps caps = OsdCaps.ALL;
         boolean closed;
+        EntityId id = new EntityId(EntityType.CLIENT, 4100);
 
         @Nullable
         AuthenticatedPeer peer;
@@ -557,12 +563,12 @@ final class ThreeOsdCluster {
 
         @Override
         public EntityType peerType() {
-            return EntityType.CLIENT;
+            return id.type();
         }
 
         @Override
         public EntityId peerId() {
-            return new EntityId(EntityType.CLIENT, 4100);
+            return id;
         }
 
         @Override

@@ -3,17 +3,29 @@ package io.spirula.osd.pg;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.message.Message;
 import io.spirula.common.message.op.OsdOpCode;
+import io.spirula.common.message.op.OsdOpReply;
 import io.spirula.common.message.pg.OsdPgCreate2;
+import io.spirula.common.message.pg.OsdPgTrim;
+import io.spirula.common.message.pg.OsdRepOp;
+import io.spirula.common.message.pg.OsdRepOpReply;
+import io.spirula.common.types.EVersion;
+import io.spirula.common.types.EntityId;
+import io.spirula.common.types.EntityType;
+import io.spirula.common.types.Errno;
 import io.spirula.common.types.ObjectId;
 import io.spirula.common.types.PgId;
 import io.spirula.common.types.ShardPgId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests requests that arrive before the OSD has their client's map. */
+/** Tests messages that arrive before the OSD has their sender's map, or their PG. */
 class WaitingForMapTest {
     private final ThreeOsdCluster cluster = new ThreeOsdCluster();
     private final ThreeOsdCluster.Client client = new ThreeOsdCluster.Client();
@@ -22,10 +34,7 @@ class WaitingForMapTest {
     /** A watcher that does not know of a new interval takes the reply to its ping for the end of its watch. */
     @Test
     void theClientGetsTheMapsThatTheOsdHasTakenBeyondTheOneItWaitedFor() {
-        cluster.primary(pg)
-                .pgs
-                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
-        cluster.settle();
+        createPg();
         ObjectId object = ObjectId.head(pg.pg().pool(), Bytes.EMPTY, Bytes.EMPTY, Bytes.of("object"), 0);
         cluster.ask(client, 3, pg, object, 1, 0, ThreeOsdCluster.op(OsdOpCode.STAT, Bytes.EMPTY));
         assertThat(client.answers).isEmpty();
@@ -55,5 +64,210 @@ class WaitingForMapTest {
         cluster.pass(Duration.ofMinutes(6));
         cluster.primary(pg).pgs.expireWaiting();
         assertThat(client.held).isZero();
+    }
+
+    private static ThreeOsdCluster.Client sender(EntityType type, int number) {
+        ThreeOsdCluster.Client sender = new ThreeOsdCluster.Client();
+        sender.id = new EntityId(type, number);
+        return sender;
+    }
+
+    private void ask(ThreeOsdCluster.Client from, int epoch, OsdOpCode code, Bytes data) {
+        ObjectId object = ObjectId.head(pg.pg().pool(), Bytes.EMPTY, Bytes.EMPTY, Bytes.of("object"), 0);
+        cluster.ask(from, epoch, pg, object, 1, 0, ThreeOsdCluster.op(code, data));
+    }
+
+    private void stat(ThreeOsdCluster.Client from, int epoch, int times) {
+        for (int i = 0; i < times && !from.closed; i++) {
+            ask(from, epoch, OsdOpCode.STAT, Bytes.EMPTY);
+        }
+    }
+
+    private void trim(ThreeOsdCluster.Client from, int epoch, int times) {
+        for (int i = 0; i < times && !from.closed; i++) {
+            send(from, new OsdPgTrim(epoch, pg, EVersion.ZERO));
+        }
+    }
+
+    private void send(ThreeOsdCluster.Client from, Message message) {
+        replica().dispatch((int) from.id.number(), from, message);
+    }
+
+    private int replicaNumber() {
+        return cluster.map.pgToUpActing(pg.pg()).acting().getLast();
+    }
+
+    private PgRegistry replica() {
+        return cluster.hosts.get(replicaNumber()).pgs;
+    }
+
+    private void createPg() {
+        cluster.primary(pg)
+                .pgs
+                .create(new OsdPgCreate2(2, Map.of(pg, new OsdPgCreate2.CreationStamp(2, Instant.EPOCH)), Map.of()));
+        cluster.settle();
+    }
+
+    /** Starts a write, and returns the sub-op that the last replica has not got, with the next epoch. */
+    private OsdRepOp withheldWrite(int bytes) {
+        createPg();
+        List<OsdRepOp> sent = new ArrayList<>();
+        cluster.arrives = m -> !(m instanceof OsdRepOp write && sent.add(write));
+        ask(client, 2, OsdOpCode.WRITEFULL, Bytes.wrap(new byte[bytes]));
+        cluster.settle();
+        cluster.arrives = m -> true;
+        int other = cluster.map.pgToUpActing(pg.pg()).acting().get(1);
+        cluster.hosts.get(other).pgs.dispatch(sent.getFirst().from().osd(), null, sent.getFirst());
+        cluster.settle();
+        return copy(sent.getLast(), sent.getLast().logEntries());
+    }
+
+    private static OsdRepOp copy(OsdRepOp m, Bytes logEntries) {
+        return new OsdRepOp(
+                m.tid(),
+                3,
+                m.minEpoch(),
+                m.reqId(),
+                m.pg(),
+                m.object(),
+                m.acksWanted(),
+                m.version(),
+                logEntries,
+                m.pgStats(),
+                m.trimTo(),
+                m.newTemp(),
+                m.discardTemp(),
+                m.from(),
+                m.hitSetHistory(),
+                m.minLastCompleteOndisk(),
+                m.transaction());
+    }
+
+    @Test
+    void aPeerThatFillsTheQueueLosesItsSessionAndTheWriteOfAnotherIsApplied() {
+        OsdRepOp write = withheldWrite(10);
+        ThreeOsdCluster.Client primary = sender(EntityType.OSD, write.from().osd());
+        ThreeOsdCluster.Client flooder = sender(EntityType.OSD, 9);
+        trim(flooder, 1000, 50_000);
+        send(primary, write);
+        assertThat(client.answers).isEmpty();
+
+        cluster.next(cluster.map.toBuilder());
+
+        assertThat(client.answers).hasSize(1);
+        assertThat(flooder.closed).isTrue();
+        assertThat(primary.closed).isFalse();
+    }
+
+    @Test
+    void aPeerWhoseWritesTakeTooMuchMemoryLosesItsSessionAndNoneIsAcknowledged() {
+        OsdRepOp write = withheldWrite(600 << 10);
+        ThreeOsdCluster.Client primary = sender(EntityType.OSD, write.from().osd());
+        send(primary, write);
+        assertThat(primary.closed).isFalse();
+        send(primary, write);
+        assertThat(primary.closed).isTrue();
+
+        cluster.next(cluster.map.toBuilder());
+
+        assertThat(client.answers).isEmpty();
+    }
+
+    @Test
+    void aMalformedMessageThatHasWaitedEndsOnlyTheSessionOfItsSender() {
+        OsdRepOp write = withheldWrite(10);
+        ThreeOsdCluster.Client faulty = sender(EntityType.OSD, 9);
+        ThreeOsdCluster.Client primary = sender(EntityType.OSD, write.from().osd());
+        send(faulty, copy(write, Bytes.of("?")));
+        send(primary, write);
+
+        cluster.next(cluster.map.toBuilder());
+
+        assertThat(faulty.closed).isTrue();
+        assertThat(primary.closed).isFalse();
+        assertThat(client.answers).hasSize(1);
+    }
+
+    @Test
+    void aWriteThatWaitedBehindAMalformedOneIsNotApplied() {
+        OsdRepOp write = withheldWrite(10);
+        ThreeOsdCluster.Client primary = sender(EntityType.OSD, write.from().osd());
+        send(primary, copy(write, Bytes.of("?")));
+        send(primary, write);
+
+        cluster.next(cluster.map.toBuilder());
+
+        assertThat(client.answers).isEmpty();
+    }
+
+    @Test
+    void aPeersMessageDoesNotWaitForEver() {
+        ThreeOsdCluster.Client peer = sender(EntityType.OSD, 9);
+        trim(peer, 1000, 1);
+        replica().expireWaiting();
+        assertThat(peer.closed).isFalse();
+
+        cluster.pass(Duration.ofMinutes(6));
+        replica().expireWaiting();
+        assertThat(peer.closed).isTrue();
+    }
+
+    @Test
+    void theClientThatFillsTheQueueIsDisconnectedAndNotTheNextOne() {
+        createPg();
+        ThreeOsdCluster.Client flooder = sender(EntityType.CLIENT, 4200);
+        stat(flooder, 1000, 50_000);
+        stat(client, 3, 1);
+
+        cluster.next(cluster.map.toBuilder());
+
+        assertThat(client.answers).hasSize(1);
+        assertThat(flooder.closed).isTrue();
+        assertThat(flooder.held).isZero();
+    }
+
+    @Test
+    void aClientWhoseRequestCannotWaitForItsPgIsDisconnected() {
+        stat(client, 2, 50_000);
+        assertThat(client.closed).isFalse();
+        stat(client, 2, 1);
+        assertThat(client.closed).isTrue();
+    }
+
+    @Test
+    void aWriteThatWaitedForTheDiskBehindAMalformedOneIsNotApplied() {
+        OsdRepOp write = withheldWrite(10);
+        cluster.next(cluster.map.toBuilder());
+        ThreeOsdCluster.Client primary = sender(EntityType.OSD, write.from().osd());
+        List<Message> sent = new ArrayList<>();
+        cluster.watched = sent::add;
+        ArrayDeque<Runnable> reads = new ArrayDeque<>();
+        cluster.reads = reads::add;
+        cluster.isCold = () -> true;
+        send(primary, write);
+        send(primary, copy(write, Bytes.of("?")));
+        send(primary, write);
+        assertThat(primary.closed).isFalse();
+
+        cluster.isCold = () -> false;
+        while (!reads.isEmpty()) {
+            reads.remove().run();
+            cluster.settle();
+        }
+
+        assertThat(primary.closed).isTrue();
+        assertThat(sent).filteredOn(OsdRepOpReply.class::isInstance).hasSize(1);
+    }
+
+    @Test
+    void aPeersReadThatCannotWaitForItsPgFailsAndThePeerKeepsItsSession() {
+        ThreeOsdCluster.Client peer = sender(EntityType.OSD, 9);
+        stat(client, 2, 50_000);
+        stat(peer, 2, 1);
+        assertThat(peer.closed).isFalse();
+        assertThat(peer.answers)
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        OsdOpReply.class, reply -> assertThat(reply.result()).isEqualTo(-Errno.EAGAIN));
     }
 }
