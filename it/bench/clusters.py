@@ -255,7 +255,7 @@ def parts(folder, seconds, kind, depth):
 def remove_large(folder, names):
     """Removes the large objects that these workloads wrote in a round: they take up to 15 GB of disk.
 
-    For a run that did not take place, `rados cleanup` would look through all objects, and remove every run's.
+    For a run that did not take place, Ceph's `rados cleanup` would look through all objects, and remove every run's.
     """
     for name, run in (("write 64 KiB, depth 16", "w64k"), ("write 4 MiB, depth 8", "w4m")):
         if name in names:

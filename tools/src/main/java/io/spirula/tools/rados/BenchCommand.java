@@ -127,16 +127,28 @@ final class BenchCommand {
         return RadosCalls.orNull(() -> BenchObjects.of(io.read(Bytes.of(runName), 0, 24), HostName.full()));
     }
 
+    /**
+     * Removes the objects of a run, or those with a prefix. An interrupted run has no record, so without a record of
+     * the default run the objects of all runs of this host are removed. Ceph does that for an unknown named run, too.
+     */
     static void cleanup(RadosInvocation s) {
         String prefix = s.arguments().find("prefix");
+        if (prefix != null && !prefix.startsWith(BenchObjects.PREFIX)) {
+            throw new CommandFailed("Specified --prefix invalid, it must begin with \"" + BenchObjects.PREFIX + "\"");
+        }
         String runName = s.arguments().get("run-name", BenchObjects.DEFAULT_RUN);
         BenchObjects objects = prefix == null ? find(s.io(), runName) : null;
         if (objects != null) {
             remove(s, objects, runName);
             return;
         }
+        if (prefix == null && !runName.equals(BenchObjects.DEFAULT_RUN)) {
+            // The command succeeds, because scripts for upstream Ceph repeat a cleanup.
+            s.err().println("there is no run " + runName + "; use --prefix for the objects of an interrupted run");
+            return;
+        }
         s.out().println("Warning: using slow linear search");
-        Bytes start = Bytes.of(prefix == null ? "benchmark_data" : prefix);
+        Bytes start = Bytes.of(prefix == null ? BenchObjects.prefix(HostName.full()) : prefix);
         Stream<ListedObject> found = s.io().objects().filter(o -> o.name().startsWith(start));
         s.out().println(PoolCommands.removeAll(found, s.io()));
     }

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
  */
 record BenchObjects(String prefix, long objectSize, int operations, int pid, long operationSize) {
     static final String DEFAULT_RUN = "benchmark_last_metadata";
+    /** The start of the names of all benchmarks' objects. */
+    static final String PREFIX = "benchmark_data";
 
     Bytes metadata() {
         return new Encoder(24)
@@ -37,7 +39,12 @@ record BenchObjects(String prefix, long objectSize, int operations, int pid, lon
     }
 
     static String prefix(String host, int pid) {
-        return "benchmark_data_" + host + "_" + pid;
+        return prefix(host) + pid;
+    }
+
+    /** Returns the start of the names of the objects that a host's benchmarks write. */
+    static String prefix(String host) {
+        return PREFIX + "_" + host + "_";
     }
 
     private long operationsPerObject() {

@@ -166,7 +166,12 @@ final class ObjectDataCommands {
         to = targetLocator == null ? to : to.withLocatorKey(Bytes.of(targetLocator));
         to = targetNamespace == null ? to : to.withNamespace(targetNamespace);
         Bytes target = s.words(1).size() > 1 ? Bytes.of(s.words().get(1)) : s.object();
-        if (target.equals(s.object()) && targetPool == null && targetLocator == null && targetNamespace == null) {
+        String locator = s.arguments().get("object-locator", "");
+        String locatorOfCopy = targetLocator != null ? targetLocator : targetPool == null ? locator : "";
+        if (to.poolId() == s.io().poolId()
+                && to.namespace().equals(s.io().namespace())
+                && target.equals(s.object())
+                && placedBy(locatorOfCopy, target).equals(placedBy(locator, target))) {
             throw new CommandFailed("cannot copy object into itself");
         }
         try {
@@ -176,7 +181,15 @@ final class ObjectDataCommands {
         }
     }
 
-    /** Copies an object's data, attributes and omap through the client. */
+    /** Returns the key that places an object. A locator key that equals the name is the same as none. */
+    private static Bytes placedBy(String locator, Bytes name) {
+        return locator.isEmpty() ? name : Bytes.of(locator);
+    }
+
+    /**
+     * Copies an object's data, attributes and omap through the client. The target is emptied first, so it must not be
+     * the source.
+     */
     static void copy(IoCtx from, Bytes source, IoCtx to, Bytes target) {
         ReadOperation read = new ReadOperation();
         Step<ObjectStat> stat = read.stat();

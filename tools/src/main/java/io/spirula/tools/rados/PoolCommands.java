@@ -142,6 +142,9 @@ final class PoolCommands {
     static void cppool(RadosInvocation s) {
         IoCtx from = s.rados().ioCtx(s.words(2).get(0));
         IoCtx to = s.rados().ioCtx(s.words().get(1));
+        if (to.poolId() == from.poolId()) {
+            throw new CommandFailed("cannot copy pool into itself");
+        }
         from.withAllNamespaces().objects().forEach(o -> {
             IoCtx source = from.withNamespace(o.namespace()).withLocatorKey(o.locatorKey());
             IoCtx target = to.withNamespace(o.namespace()).withLocatorKey(o.locatorKey());
