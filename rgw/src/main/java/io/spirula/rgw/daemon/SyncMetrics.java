@@ -48,7 +48,10 @@ record SyncMetrics(PrometheusTextWriter out, MultisiteAgent site, SyncStatus sta
         ofBacklogs("pending_changes", "Changes that the zone lacks", SyncBacklog::changes);
         ofBacklogs("pending_bytes", "Bytes of the changes that the zone lacks", SyncBacklog::bytes);
         ofBacklogs("full_sync_buckets", "Buckets whose full sync has not scanned all objects", SyncBacklog::uncompared);
-        ofPeers("repaired_versions", "Versions that comparisons have found missing in the zone", SyncStatus.Peer::repaired);
+        ofPeers(
+                "repaired_versions",
+                "Versions that comparisons have found missing in the zone",
+                SyncStatus.Peer::repaired);
         ofPeers("clock_ahead_seconds", "Time by which the zone's clock is ahead", peer -> peer.clockAheadMs() / 1e3);
     }
 

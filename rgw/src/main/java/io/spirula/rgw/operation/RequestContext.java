@@ -104,7 +104,10 @@ public record RequestContext(
         return stored;
     }
 
-    /** Changes the bucket, and returns a response with this status and no body. */
+    /**
+     * Changes the bucket, and returns a response with this status and no body. The edit must depend on its argument
+     * instead of {@link #bucket}, because it runs again after a concurrent change.
+     */
     public CompletableFuture<Response> updateBucket(int status, UnaryOperator<Bucket> edit) {
         return buckets().update(bucket(), edit).thenApply(x -> Response.of(status));
     }

@@ -237,6 +237,20 @@ class NotificationTest {
     }
 
     @Test
+    void theRemovalOfARuleKeepsAConcurrentChangeOfAnother() {
+        configure("alice", "");
+        s3.slow.holdsChanges = true;
+        var removal = s3.start("alice", "DELETE", "/bkt?notification=other", "");
+        s3.reactor.runUntil(Duration.ZERO, () -> s3.slow.waiting() > 0);
+        s3.slow.holdsChanges = false;
+        assertThat(s3.send("DELETE", "/bkt?notification=n").status()).isEqualTo(204);
+        s3.slow.release();
+        s3.reactor.runUntil(Duration.ZERO, removal::isDone);
+        assertThat(removal.join().status()).isEqualTo(204);
+        assertThat(s3.send("GET", "/bkt?notification=n").code()).isEqualTo("NoSuchKey");
+    }
+
+    @Test
     void eventsOfOtherBucketsAreSentIfOneBucketIsDamaged() {
         configure("alice", "");
         available = false;

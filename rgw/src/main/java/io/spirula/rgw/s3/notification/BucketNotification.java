@@ -1,6 +1,7 @@
 package io.spirula.rgw.s3.notification;
 
 import io.spirula.common.encoding.Bytes;
+import io.spirula.rgw.gateway.Bucket;
 import io.spirula.rgw.message.Response;
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.UriEncoding;
@@ -27,7 +28,7 @@ public final class BucketNotification {
     /** Returns all rules, or with {@code ?notification=ID} one of them. */
     public static CompletableFuture<Response> get(RequestContext call) {
         String id = call.query().get(NotificationRule.DOCUMENT, "");
-        List<XmlElement> rules = rules(call)
+        List<XmlElement> rules = rules(call.bucket())
                 .filter(rule -> id.isEmpty() || id.equals(rule.value("Id")))
                 .toList();
         S3Error.NO_SUCH_KEY.throwIf(!id.isEmpty() && rules.isEmpty());
@@ -35,8 +36,8 @@ public final class BucketNotification {
                 Response.of(200, "application/xml", Bytes.of(new XmlElement(ROOT, rules).toDocument())));
     }
 
-    private static Stream<XmlElement> rules(RequestContext call) {
-        XmlElement stored = DOCUMENT.of(call.bucket());
+    private static Stream<XmlElement> rules(Bucket bucket) {
+        XmlElement stored = DOCUMENT.of(bucket);
         return stored == null ? Stream.empty() : stored.children().stream();
     }
 
@@ -80,9 +81,11 @@ public final class BucketNotification {
      */
     public static CompletableFuture<Response> delete(RequestContext call) {
         String id = call.query().get(NotificationRule.DOCUMENT, "");
-        List<XmlElement> kept = id.isEmpty()
-                ? List.of()
-                : rules(call).filter(rule -> !id.equals(rule.value("Id"))).toList();
-        return DOCUMENT.store(call, new XmlElement(ROOT, kept)).thenApply(x -> Response.of(204));
+        return call.updateBucket(204, bucket -> {
+            List<XmlElement> kept = id.isEmpty()
+                    ? List.of()
+                    : rules(bucket).filter(rule -> !id.equals(rule.value("Id"))).toList();
+            return bucket.withDocument(DOCUMENT.name(), DOCUMENT.text(new XmlElement(ROOT, kept)));
+        });
     }
 }
