@@ -149,7 +149,7 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
      * Runs {@code task} after all changes that are pending now have been committed, or immediately if there are none.
      */
     public void whenCommitted(Runnable task) {
-        if (services.stream().noneMatch(PaxosService::isDirty)) {
+        if (unversionedChanges.isEmpty() && services.stream().noneMatch(PaxosService::isDirty)) {
             if (paxos.isWriteable()) {
                 task.run();
             } else {
