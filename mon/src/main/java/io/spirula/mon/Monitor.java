@@ -437,9 +437,13 @@ public final class Monitor implements Dispatcher {
             default -> peers.dispatch(connection, message);
         }
     }
-    /** Adds entries to the cluster log, on the leader. Acknowledges them after they have been committed. */
-    public void log(LogMessage m, Consumer<LogAck> acknowledge) {
-        proposals.whenWriteable(() -> {
+
+    /**
+     * Adds entries to the cluster log, on the leader. Acknowledges them after they have been committed. Returns false,
+     * and drops them, if too many requests are waiting or another monitor leads.
+     */
+    public boolean log(LogMessage m, Consumer<LogAck> acknowledge) {
+        return proposals.whenWriteable(() -> {
             LogAck ack = log.take(m);
             proposals.whenCommitted(() -> acknowledge.accept(ack));
         });
@@ -531,7 +535,9 @@ public final class Monitor implements Dispatcher {
             return;
         }
         commands.queue().chargeRecords(session.name(), m.entries().size());
-        log(LogService.attributed(m, session), session::send);
+        if (!log(LogService.attributed(m, session), session::send)) {
+            session.finished();
+        }
     }
 
     private void version(MonSession session, MonGetVersion m) {

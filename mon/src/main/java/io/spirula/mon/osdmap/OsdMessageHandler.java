@@ -75,10 +75,13 @@ public final class OsdMessageHandler {
             deny.run();
             return true;
         }
-        proposals.whenWriteable(() -> {
+        boolean queued = proposals.whenWriteable(() -> {
             handler.run();
             proposals.whenCommitted(session::finished);
         });
+        if (!queued) {
+            session.finished();
+        }
         return true;
     }
 
@@ -93,12 +96,8 @@ public final class OsdMessageHandler {
             case OsdMarkMeDead m -> () -> failures.markMeDead(osd, m);
             case OsdPgTemp m -> () -> pgTemp(session, osd, m);
             case OsdFull m -> () -> full(session, osd, m);
-            case OsdPgCreated m ->
-                () -> {
-                    osdmap.created(m.pg());
-                    osdmap.tick();
-                };
-            case OsdPgReadyToMerge m -> () -> merge(m);
+            case OsdPgCreated m -> () -> created(session, osd, m);
+            case OsdPgReadyToMerge m -> () -> merge(session, osd, m);
             default -> null;
         };
     }
@@ -114,6 +113,13 @@ public final class OsdMessageHandler {
             proposals.whenCommitted(() -> osdmap.sendNewerMaps(session, (int) m.version()));
         } else {
             osdmap.sendNewerMaps(session, (int) m.version());
+        }
+    }
+
+    private void created(MonSession session, int osd, OsdPgCreated m) {
+        if (osdmap.isUpInstance(session, osd)) {
+            osdmap.created(m.pg());
+            osdmap.tick();
         }
     }
 
@@ -173,7 +179,10 @@ public final class OsdMessageHandler {
      * Decreases a pool's pg_num by one if the primary reports that both placement groups are ready to merge. Cancels
      * the merge if they cannot get ready. Ceph: OSDMonitor::prepare_pg_ready_to_merge.
      */
-    private void merge(OsdPgReadyToMerge m) {
+    private void merge(MonSession session, int osd, OsdPgReadyToMerge m) {
+        if (!osdmap.isUpInstance(session, osd)) {
+            return; // The reported versions may be outdated, and the new primary sends its own report.
+        }
         long id = m.pg().pool();
         PgPool pool = osdmap.pendingMap().pool(id);
         if (pool == null || pool.pgNum() != m.pg().seed() + 1 || pool.pgNumPending() > m.pg().seed()) {

@@ -128,6 +128,16 @@ class MonDaemonTest {
     }
 
     @Test
+    void anOsdThatIsDownCannotEndTheCreationOfAPg() {
+        FakeConnection osd = mon.bootOsd(0);
+        mon.command("{\"prefix\":\"osd pool create\",\"pool\":\"p\",\"pg_num\":1}");
+        mon.command("{\"prefix\":\"osd down\",\"ids\":[\"0\"]}");
+        mon.monitor.dispatch(osd, new OsdPgCreated(1, new PgId(1, 0)));
+        mon.reactor.settle();
+        assertThat(Objects.requireNonNull(map().pool(1)).has(PoolFlag.CREATING)).isTrue();
+    }
+
+    @Test
     void anOsdThatEnoughOthersReportGoesDownAndLaterOut() {
         FakeConnection first = mon.bootOsd(0);
         FakeConnection second = mon.bootOsd(1);

@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.message.Command;
 import io.spirula.common.message.CommandReply;
+import io.spirula.common.message.mon.LogAck;
+import io.spirula.common.message.mon.LogMessage;
 import io.spirula.common.message.mon.MonCommand;
+import io.spirula.common.message.osd.OsdAlive;
 import io.spirula.common.types.Uuid;
+import io.spirula.mon.Monitor;
+import io.spirula.mon.store.StoreTransaction;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +41,21 @@ class MonOpsTest {
         assertThat(ask("ops")).doesNotContain("osd pool create");
         assertThat(ask("dump_historic_ops"))
                 .contains("mon_command({\\\"prefix\\\":\\\"osd pool create\\\"", "\"event\":\"done\"", "client.5000");
+    }
+
+    @Test
+    void aRequestThatFindsTheProposalQueueFullIsNotLeftInFlight() {
+        FakeConnection osd = mon.bootOsd(0);
+        LogMessage noEntries = new LogMessage(0, TestMonitor.FSID, List.of());
+        mon.daemon.paxos().propose(new StoreTransaction().put("test", "key", 1));
+        for (int i = 0; i < 100_000; i++) {
+            ((Monitor) mon.monitor).log(noEntries, ack -> {});
+        }
+        mon.monitor.dispatch(osd, new OsdAlive(1, 1));
+        mon.monitor.dispatch(mon.admin, noEntries);
+        mon.reactor.settle();
+        assertThat(mon.admin.sent(LogAck.class)).isEmpty();
+        assertThat(ask("ops")).as("only this command").contains("\"num_ops\":1");
     }
 
     @Test

@@ -177,6 +177,17 @@ class PoolResizingTest {
     }
 
     @Test
+    void anOsdThatIsDownCannotStartAMerge() {
+        set("pg_num", "3");
+        mon.pass(Duration.ofSeconds(6));
+        allAreClean(100);
+        mon.command("{\"prefix\":\"osd down\",\"ids\":[\"0\"]}");
+        mon.monitor.dispatch(osd, new OsdPgReadyToMerge(1, new PgId(1, 3), EVersion.ZERO, EVersion.ZERO, 7, 8, true));
+        mon.reactor.settle();
+        assertThat(numbers(pool())).containsExactly(4, 3, 3);
+    }
+
+    @Test
     void aMergeWaitsForPgsThatAreNotClean() {
         set("pg_num", "3");
         mon.pass(Duration.ofSeconds(6));
