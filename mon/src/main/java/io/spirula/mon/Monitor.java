@@ -44,17 +44,10 @@ import io.spirula.common.msgr.Connection;
 import io.spirula.common.msgr.Dispatcher;
 import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Errno;
-import io.spirula.mon.auth.AuthService;
-import io.spirula.mon.config.ConfigKeyService;
-import io.spirula.mon.config.ConfigService;
 import io.spirula.mon.health.HealthService;
 import io.spirula.mon.log.LogService;
 import io.spirula.mon.mdsmap.MdsBeaconHandler;
-import io.spirula.mon.mdsmap.MdsmapService;
-import io.spirula.mon.mgrmap.MgrmapService;
-import io.spirula.mon.monmap.MonmapService;
 import io.spirula.mon.osdmap.OsdMessageHandler;
-import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.paxos.PaxosDriver;
 import io.spirula.mon.pool.PoolRequestHandler;
 import io.spirula.mon.quorum.PeerMonitorConnections;
@@ -84,13 +77,7 @@ public final class Monitor implements Dispatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
 
-    private final MonmapService monmap;
-    private final OsdmapService osdmap;
-    private final MdsmapService mdsmap;
-    private final MgrmapService mgrmap;
-    private final AuthService auth;
-    private final ConfigService options;
-    private final LogService log;
+    private final PaxosServices services;
     private final HealthService health;
     private final MonSessionMap sessions;
     private final PaxosProposalQueue proposals;
@@ -113,15 +100,16 @@ public final class Monitor implements Dispatcher {
     /** A request that arrived while there was no quorum. */
     private record RequestAwaitingQuorum(MonSession session, Message message, MonOpTracker.Op op) {}
 
+    /** The handlers of the requests other than commands that need the leader. */
+    public record LeaderHandlers(OsdMessageHandler osds, PoolRequestHandler pools, MdsBeaconHandler mdsBeacons) {}
+
+    /**
+     * Creates the dispatcher of a monitor.
+     *
+     * @param own the commands that are addressed to this particular monitor
+     */
     public Monitor(
-            MonmapService monmap,
-            OsdmapService osdmap,
-            MdsmapService mdsmap,
-            MgrmapService mgrmap,
-            AuthService auth,
-            ConfigService options,
-            ConfigKeyService configKeys,
-            LogService log,
+            PaxosServices services,
             HealthService health,
             MonSessionMap sessions,
             PaxosProposalQueue proposals,
@@ -129,23 +117,13 @@ public final class Monitor implements Dispatcher {
             MonAuthServer authServer,
             CommandRunner commands,
             CommandTable own,
-            OsdMessageHandler osdReports,
-            PoolRequestHandler poolRequests,
-            MdsBeaconHandler mdsBeacons,
+            LeaderHandlers handlers,
             PeerMonitorDispatcher peers,
             MonOpTracker ops,
             Clock clock) {
         lines = new LogRateLimiter(clock);
-        subscriptions = new SubscriptionHandler(
-                monmap, osdmap, mdsmap, mgrmap, options, configKeys, log, sessions, commands, this::drop);
-        this.monmap = monmap;
-        this.osdmap = osdmap;
-        this.mdsmap = mdsmap;
-        this.mgrmap = mgrmap;
-        this.auth = auth;
-        this.options = options;
-
-        this.log = log;
+        subscriptions = new SubscriptionHandler(services, sessions, commands, this::drop);
+        this.services = services;
         this.health = health;
         this.sessions = sessions;
         this.proposals = proposals;
@@ -153,15 +131,15 @@ public final class Monitor implements Dispatcher {
         this.authServer = authServer;
         this.commands = commands;
         this.own = own;
-        this.osdReports = osdReports;
-        this.poolRequests = poolRequests;
-        this.mdsBeacons = mdsBeacons;
+        osdReports = handlers.osds();
+        poolRequests = handlers.pools();
+        mdsBeacons = handlers.mdsBeacons();
         this.peers = peers;
         this.ops = ops;
         requests = new RoutedRequests(
                 this::lead,
                 peers.peers()::send,
-                (session, first) -> osdmap.sendIncrements(session, Math.max(first, session.osdEpoch() + 1)),
+                (session, first) -> services.osdmap().sendIncrements(session, Math.max(first, session.osdEpoch() + 1)),
                 ops,
                 commands.queue(),
                 clock);
@@ -282,14 +260,14 @@ public final class Monitor implements Dispatcher {
         requests.tick();
         poolRequests.tick();
         if (peers.isInQuorum()) {
-            sessions.subscribers("osdmap", osdmap::sendMaps);
+            sessions.subscribers("osdmap", services.osdmap()::sendMaps);
         }
         commands.queue().tick();
         sessions.all().stream().filter(this::isOutdated).forEach(this::drop);
     }
 
     private boolean isOutdated(MonSession session) {
-        return session.isOutdated(auth.keyServer().findAllowed(session.name()));
+        return session.isOutdated(services.auth().keyServer().findAllowed(session.name()));
     }
 
     /** Closes all sessions after a long time without a quorum, so that clients try other monitors. */
@@ -354,11 +332,12 @@ public final class Monitor implements Dispatcher {
     private boolean serveLocally(MonSession session, Message message) {
         switch (message) {
             case MonSubscribe m -> subscriptions.subscribe(session, m);
-            case MonGetMap m -> session.send(new MonMapMessage(monmap.map().encoded()));
+            case MonGetMap m ->
+                session.send(new MonMapMessage(services.monmap().map().encoded()));
             case MonGetOsdMap m -> sendOsdMaps(session, m);
             case MonGetPurgedSnaps m -> sendPurgedSnaps(session, m);
             case Auth m -> renew(session, m);
-            case GetConfig m -> options.send(session);
+            case GetConfig m -> services.options().send(session);
             case Ping m -> pong(session);
             default -> {
                 return false;
@@ -444,7 +423,7 @@ public final class Monitor implements Dispatcher {
      */
     public boolean log(LogMessage m, Consumer<LogAck> acknowledge) {
         return proposals.whenWriteable(() -> {
-            LogAck ack = log.take(m);
+            LogAck ack = services.log().take(m);
             proposals.whenCommitted(() -> acknowledge.accept(ack));
         });
     }
@@ -484,13 +463,14 @@ public final class Monitor implements Dispatcher {
 
     private void sendPurgedSnaps(MonSession session, MonGetPurgedSnaps m) {
         if (permits(session, m, "osd", "r")) {
-            session.send(osdmap.purgedSnaps(m));
+            session.send(services.osdmap().purgedSnaps(m));
         }
     }
 
     private void sendOsdMaps(MonSession session, MonGetOsdMap m) {
         if (permits(session, m, "osd", "r")) {
-            session.send(osdmap.maps(m.fullFirst(), m.fullLast(), m.incrementalFirst(), m.incrementalLast()));
+            session.send(
+                    services.osdmap().maps(m.fullFirst(), m.fullLast(), m.incrementalFirst(), m.incrementalLast()));
         }
     }
 
@@ -507,7 +487,7 @@ public final class Monitor implements Dispatcher {
         MgrCaps mgr = session.caps().managesKeys()
                 ? MgrCaps.ALL
                 : MgrCaps.of(
-                        auth.caps(session.name(), "mgr"),
+                        services.auth().caps(session.name(), "mgr"),
                         session.connection().socketAddr().ip());
         return new CapsCommandAuthorizer(destination, session.caps(), mgr);
     }
@@ -545,10 +525,10 @@ public final class Monitor implements Dispatcher {
             return;
         }
         PaxosService service = switch (m.what()) {
-            case "osdmap" -> osdmap;
-            case "monmap" -> monmap;
-            case "mgrmap" -> mgrmap;
-            case "mdsmap", "fsmap" -> mdsmap;
+            case "osdmap" -> services.osdmap();
+            case "monmap" -> services.monmap();
+            case "mgrmap" -> services.mgrmap();
+            case "mdsmap", "fsmap" -> services.mdsmap();
             default -> null;
         };
         session.send(

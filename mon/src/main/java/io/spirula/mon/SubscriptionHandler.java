@@ -6,12 +6,8 @@ import io.spirula.common.message.mon.MonSubscribe;
 import io.spirula.common.message.mon.ServiceMapMessage;
 import io.spirula.common.types.EntityName;
 import io.spirula.mon.config.ConfigKeyService;
-import io.spirula.mon.config.ConfigService;
 import io.spirula.mon.log.LogService;
 import io.spirula.mon.mdsmap.MdsmapService;
-import io.spirula.mon.mgrmap.MgrmapService;
-import io.spirula.mon.monmap.MonmapService;
-import io.spirula.mon.osdmap.OsdmapService;
 import io.spirula.mon.session.MonSession;
 import io.spirula.mon.session.MonSessionMap;
 import java.util.Map;
@@ -25,16 +21,7 @@ import org.slf4j.LoggerFactory;
  * @param closer ends a session for a reason
  */
 record SubscriptionHandler(
-        MonmapService monmap,
-        OsdmapService osdmap,
-        MdsmapService mdsmap,
-        MgrmapService mgrmap,
-        ConfigService options,
-        ConfigKeyService configKeys,
-        LogService log,
-        MonSessionMap sessions,
-        CommandRunner commands,
-        BiConsumer<MonSession, String> closer) {
+        PaxosServices services, MonSessionMap sessions, CommandRunner commands, BiConsumer<MonSession, String> closer) {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionHandler.class);
     private static final int MAX_NAME = 256;
     private static final int LOG_SUBSCRIPTIONS_OF_A_KEY_MAX = 16;
@@ -62,7 +49,7 @@ record SubscriptionHandler(
                     closer.accept(session, "too many of its sessions watch the log");
                     return;
                 }
-                log.subscribed(session, what);
+                services.log().subscribed(session, what);
                 continue;
             }
             if (!session.subscribe(what, e.getValue().start(), e.getValue().onetime())) {
@@ -84,13 +71,13 @@ record SubscriptionHandler(
     /** Sends the current data for a new subscription, if there is any. */
     private void send(MonSession session, String what) {
         switch (what) {
-            case "monmap" -> monmap.sendMap(session);
-            case "osdmap" -> osdmap.sendMaps(session);
-            case "mgrmap" -> mgrmap.sendMap(session);
-            case "osd_pg_creates" -> osdmap.sendCreates(session);
+            case "monmap" -> services.monmap().sendMap(session);
+            case "osdmap" -> services.osdmap().sendMaps(session);
+            case "mgrmap" -> services.mgrmap().sendMap(session);
+            case "osd_pg_creates" -> services.osdmap().sendCreates(session);
             case "config" -> {
-                options.send(session);
-                session.sent("config", options.version());
+                services.options().send(session);
+                session.sent("config", services.options().version());
             }
             case "servicemap" -> {
                 session.send(new ServiceMapMessage(emptyServiceMap()));
@@ -98,9 +85,9 @@ record SubscriptionHandler(
             }
             default -> {
                 if (ConfigKeyService.isSubscription(what)) {
-                    configKeys.send(session, what);
+                    services.configKeys().send(session, what);
                 } else if (MdsmapService.isSubscription(what)) {
-                    mdsmap.send(session, what);
+                    services.mdsmap().send(session, what);
                 } else {
                     session.subscriptions().remove(what);
                     LOG.debug("{} subscribes to {}, which does not exist", session.name(), what);
@@ -112,7 +99,7 @@ record SubscriptionHandler(
     /** Returns an empty service map. Ceph: ServiceMap, version 1. */
     private Bytes emptyServiceMap() {
         Encoder out = new Encoder();
-        out.struct(1, 1, o -> o.u64(1).time(monmap.map().created()).u32(0));
+        out.struct(1, 1, o -> o.u64(1).time(services.monmap().map().created()).u32(0));
         return out.toBytes();
     }
 }

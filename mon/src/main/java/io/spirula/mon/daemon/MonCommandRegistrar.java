@@ -4,14 +4,12 @@ import io.spirula.common.config.Config;
 import io.spirula.common.control.CommandCatalog;
 import io.spirula.common.control.ReadBalance;
 import io.spirula.common.env.Clock;
+import io.spirula.mon.PaxosServices;
 import io.spirula.mon.auth.AuthCommands;
-import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.auth.KeyTypeCommands;
 import io.spirula.mon.config.ConfigCommands;
 import io.spirula.mon.config.ConfigHistoryCommands;
 import io.spirula.mon.config.ConfigKeyCommands;
-import io.spirula.mon.config.ConfigKeyService;
-import io.spirula.mon.config.ConfigService;
 import io.spirula.mon.crush.CrushBucketCommands;
 import io.spirula.mon.crush.CrushClassCommands;
 import io.spirula.mon.crush.CrushDeviceCommands;
@@ -28,10 +26,8 @@ import io.spirula.mon.fs.FsQueryCommands;
 import io.spirula.mon.fs.FsSettingCommands;
 import io.spirula.mon.fs.MdsCommands;
 import io.spirula.mon.health.HealthService;
-import io.spirula.mon.log.LogService;
 import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.mgrmap.ManagerReportCache;
-import io.spirula.mon.mgrmap.MgrmapService;
 import io.spirula.mon.monitors.MgrmapCommands;
 import io.spirula.mon.monitors.MonmapCommands;
 import io.spirula.mon.monitors.MonmapSettingCommands;
@@ -67,73 +63,99 @@ import java.util.function.Supplier;
 
 /** Registers the handlers of the monitors' commands from all packages. */
 record MonCommandRegistrar(
-        String name,
-        MonmapService monmap,
-        OsdmapService osdmap,
-        MdsmapService mdsmap,
-        MgrmapService mgrmap,
-        AuthService auth,
-        ConfigService options,
-        ConfigKeyService configKeys,
-        LogService log,
+        LocalMonitor self,
+        PaxosServices services,
         HealthService health,
         ManagerReportCache reports,
         MonSessionMap sessions,
         PaxosDriver paxos,
-        Supplier<QuorumStatus> quorum,
-        Supplier<TimeCheck.Status> clocks,
         Config config,
-        Clock clock,
-        Map<String, String> metadata) {
+        Clock clock) {
+
+    /** This monitor's identity, and its view of the quorum and of the other monitors' clocks. */
+    record LocalMonitor(
+            String name,
+            Map<String, String> metadata,
+            Supplier<QuorumStatus> quorum,
+            Supplier<TimeCheck.Status> clocks) {}
 
     void register(CommandCatalog commands) {
-        new StatusCommands(
-                        monmap, osdmap, mdsmap, mgrmap, auth, log, health, reports, sessions, paxos, quorum, clocks,
-                        clock, metadata)
-                .register(commands);
-        new AuthCommands(auth, options).register(commands);
-        new KeyTypeCommands(auth, options, monmap, quorum).register(commands);
-        new QuorumCommands(name, monmap, sessions, quorum, clocks).register(commands);
-        new MonmapCommands(monmap, quorum).register(commands);
-        new MonmapSettingCommands(monmap, osdmap).register(commands);
-        new MgrmapCommands(monmap, mgrmap, quorum, metadata).register(commands);
+        monitors(commands);
+        new AuthCommands(services.auth(), services.options()).register(commands);
+        new KeyTypeCommands(services.auth(), services.options(), services.monmap(), self.quorum()).register(commands);
         ReadBalance readBalance = new ReadBalance();
         osds(commands, readBalance);
         crush(commands);
         pools(commands, readBalance);
-        new ConfigCommands(options, monmap::map).register(commands);
-        new ConfigHistoryCommands(options).register(commands);
-        new ConfigKeyCommands(configKeys, config).register(commands);
+        new ConfigCommands(services.options(), services.monmap()::map).register(commands);
+        new ConfigHistoryCommands(services.options()).register(commands);
+        new ConfigKeyCommands(services.configKeys(), config).register(commands);
         fileSystems(commands);
-        new CacheTierCommands(osdmap).register(commands);
+        new CacheTierCommands(services.osdmap()).register(commands);
+    }
+
+    private void monitors(CommandCatalog commands) {
+        MonmapService monmap = services.monmap();
+        new StatusCommands(
+                        monmap,
+                        services.osdmap(),
+                        services.mdsmap(),
+                        services.mgrmap(),
+                        services.auth(),
+                        services.log(),
+                        health,
+                        reports,
+                        sessions,
+                        paxos,
+                        self.quorum(),
+                        self.clocks(),
+                        clock,
+                        self.metadata())
+                .register(commands);
+        new QuorumCommands(self.name(), monmap, sessions, self.quorum(), self.clocks()).register(commands);
+        new MonmapCommands(monmap, self.quorum()).register(commands);
+        new MonmapSettingCommands(monmap, services.osdmap()).register(commands);
+        new MgrmapCommands(monmap, services.mgrmap(), self.quorum(), self.metadata()).register(commands);
     }
 
     private void fileSystems(CommandCatalog commands) {
+        MdsmapService mdsmap = services.mdsmap();
         FsLookup lookup = new FsLookup(mdsmap);
-        new FsQueryCommands(osdmap, mdsmap, lookup).register(commands);
-        new FsCommands(osdmap, mdsmap, auth, options, configKeys, health, reports, lookup).register(commands);
+        new FsQueryCommands(services.osdmap(), mdsmap, lookup).register(commands);
+        new FsCommands(
+                        services.osdmap(),
+                        mdsmap,
+                        services.auth(),
+                        services.options(),
+                        services.configKeys(),
+                        health,
+                        reports,
+                        lookup)
+                .register(commands);
         new FsSettingCommands(mdsmap, lookup).register(commands);
-        commands.on("fs authorize", new FsAuthorizeCommand(mdsmap, auth, options)::handle);
-        new MdsCommands(mdsmap, log, lookup).register(commands);
+        commands.on("fs authorize", new FsAuthorizeCommand(mdsmap, services.auth(), services.options())::handle);
+        new MdsCommands(mdsmap, services.log(), lookup).register(commands);
     }
 
     private OsdLifecycleCommands life() {
-        OsdSecrets secrets = new OsdSecrets(auth, configKeys);
-        return new OsdLifecycleCommands(osdmap, secrets, new PendingCrushEditor(osdmap), config);
+        OsdSecrets secrets = new OsdSecrets(services.auth(), services.configKeys());
+        return new OsdLifecycleCommands(services.osdmap(), secrets, new PendingCrushEditor(services.osdmap()), config);
     }
 
     private void osds(CommandCatalog commands, ReadBalance readBalance) {
+        OsdmapService osdmap = services.osdmap();
         new OsdQueryCommands(osdmap, health, reports, readBalance).register(commands);
         new OsdFlagCommands(osdmap).register(commands);
         new OsdGroupFlagCommands(osdmap).register(commands);
-        new OsdStateCommands(osdmap, log).register(commands);
+        new OsdStateCommands(osdmap, services.log()).register(commands);
         life().register(commands);
         new OsdLimitCommands(osdmap, sessions).register(commands);
-        new BlocklistCommands(osdmap, auth, reports, sessions, config, clock).register(commands);
+        new BlocklistCommands(osdmap, services.auth(), reports, sessions, config, clock).register(commands);
         new PgPlacementCommands(osdmap).register(commands);
     }
 
     private void crush(CommandCatalog commands) {
+        OsdmapService osdmap = services.osdmap();
         PendingCrushEditor crush = new PendingCrushEditor(osdmap);
         new CrushQueryCommands(crush).register(commands);
         commands.on("osd setcrushmap", new CrushMapCommands(osdmap, crush)::handle);
@@ -146,7 +168,8 @@ record MonCommandRegistrar(
     }
 
     private void pools(CommandCatalog commands, ReadBalance readBalance) {
-        new PoolCommands(osdmap, mdsmap, config, readBalance).register(commands);
+        OsdmapService osdmap = services.osdmap();
+        new PoolCommands(osdmap, services.mdsmap(), config, readBalance).register(commands);
         commands.on(
                 "osd pool create",
                 new PoolCreateCommand(osdmap, new PendingCrushEditor(osdmap), config, clock)::handle);
@@ -154,7 +177,7 @@ record MonCommandRegistrar(
         commands.on("osd pool set", new PoolSetCommand(osdmap, config)::handle);
         new PoolQuotaCommands(osdmap, reports).register(commands);
         new PoolApplicationCommands(osdmap).register(commands);
-        new PoolSnapCommands(osdmap, mdsmap, new PoolSnaps(osdmap, clock)).register(commands);
+        new PoolSnapCommands(osdmap, services.mdsmap(), new PoolSnaps(osdmap, clock)).register(commands);
         new ErasureCodeCommands(osdmap, config).register(commands);
     }
 }

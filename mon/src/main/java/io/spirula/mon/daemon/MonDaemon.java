@@ -51,6 +51,7 @@ import io.spirula.common.types.EntityType;
 import io.spirula.common.types.Uuid;
 import io.spirula.mon.CommandRunner;
 import io.spirula.mon.Monitor;
+import io.spirula.mon.PaxosServices;
 import io.spirula.mon.PeerMonitorDispatcher;
 import io.spirula.mon.auth.AuthService;
 import io.spirula.mon.backup.BackupCommand;
@@ -284,15 +285,10 @@ public final class MonDaemon {
                 clock,
                 (call, reply) -> commands.run(call, CommandAuthorizer.EVERYTHING, reply),
                 commands::denied);
+        PaxosServices services = new PaxosServices(monmap, osdmap, mdsmap, mgrmap, auth, options, configKeys, log);
+        var handlers = new Monitor.LeaderHandlers(osdReports, poolRequests, beacons);
         monitor = new Monitor(
-                monmap,
-                osdmap,
-                mdsmap,
-                mgrmap,
-                auth,
-                options,
-                configKeys,
-                log,
+                services,
                 health,
                 sessions,
                 proposals,
@@ -300,9 +296,7 @@ public final class MonDaemon {
                 authServer,
                 commands,
                 adminTable,
-                osdReports,
-                poolRequests,
-                beacons,
+                handlers,
                 peers,
                 ops,
                 clock);
@@ -338,26 +332,8 @@ public final class MonDaemon {
                 admin.counters(),
                 new QuorumCommands(name, monmap, sessions, quorum, clocks)::monStatus);
         CommandCatalog catalog = new CommandCatalog(MonDaemon.class);
-        new MonCommandRegistrar(
-                        name,
-                        monmap,
-                        osdmap,
-                        mdsmap,
-                        mgrmap,
-                        auth,
-                        options,
-                        configKeys,
-                        log,
-                        health,
-                        reports,
-                        sessions,
-                        paxos,
-                        quorum,
-                        clocks,
-                        config,
-                        clock,
-                        env.metadata())
-                .register(catalog);
+        var local = new MonCommandRegistrar.LocalMonitor(name, env.metadata(), quorum, clocks);
+        new MonCommandRegistrar(local, services, health, reports, sessions, paxos, config, clock).register(catalog);
         catalog.on("mon backup", new BackupCommand(store, osdmap, clock)::handle);
         new StoreScrub(store, reactor, log::log, config.get(MON_SCRUB_MAX_KEYS).intValue()).register(catalog);
         manager.describe(table);
