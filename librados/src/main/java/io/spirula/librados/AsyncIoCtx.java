@@ -313,9 +313,9 @@ public final class AsyncIoCtx {
     }
 
     /**
-     * Takes a lock like {@link #lockExclusive}, and renews it until it is closed. The lock expires after the request's
-     * duration, or 30 s if that is zero, if the client does not renew it. If the request has no cookie, the lock gets
-     * one that no other held lock of this client has. Cancelling the future releases the lock.
+     * Takes a lock like {@link #lockExclusive}, and renews it until the returned {@link HeldLock} is closed. If
+     * renewals stop, the lock expires after the request's duration, or after 30 s if that is zero. A request without a
+     * cookie gets one that is unique within this client. Cancelling the future releases the lock.
      */
     public CompletableFuture<HeldLock> holdExclusive(Bytes object, LockRequest request) {
         return hold(object, LockType.EXCLUSIVE, request);
@@ -389,8 +389,9 @@ public final class AsyncIoCtx {
     }
 
     /**
-     * Returns the id of a new self-managed snapshot. It contains the objects as they are before the first write with a
-     * {@link SnapContext} that has the id. Fails with EINVAL if the pool uses pool snapshots.
+     * Creates a self-managed snapshot and returns its id. The snapshot preserves each object as it is before the
+     * object's first write whose {@link SnapContext} includes this id. Fails with EINVAL if the pool uses pool
+     * snapshots.
      */
     public CompletableFuture<Long> createSelfManagedSnapshot() {
         String what = "a snapshot in pool '" + pool.name + "'";
@@ -520,8 +521,8 @@ public final class AsyncIoCtx {
 
     /**
      * Reads the pool's change events (records of client writes) after a position, from all namespaces. A pool records
-     * events while its application {@code spirula} has the setting {@code events}. The page is empty if there are no
-     * new events.
+     * events only if the metadata of its application {@code spirula} has the key {@code events}. The page is empty if
+     * there are no new events.
      *
      * @param max the maximum number of events per PG
      */
@@ -534,8 +535,8 @@ public final class AsyncIoCtx {
     }
 
     /**
-     * Acknowledges all of the pool's change events up to a position, so that the pool can free their space. If a pool
-     * has several readers, call it with the position of the slowest one.
+     * Acknowledges the pool's {@linkplain #events change events} (records of client writes) up to a position, so that
+     * their space is freed. If a pool has several readers, pass the position of the slowest one.
      */
     public CompletableFuture<Void> acknowledgeEvents(EventPosition upTo) {
         PoolEventReader reads = new PoolEventReader(this, 1);
@@ -547,8 +548,8 @@ public final class AsyncIoCtx {
 
     /**
      * Lists up to {@code max} objects of this namespace from the cursor on. Objects that are created or removed
-     * meanwhile may be missing or included. OSDs cannot list a snapshot, so these are always the present objects and
-     * the deleted ones that have snapshots.
+     * meanwhile may be missing or included. OSDs cannot list a snapshot. The listing always contains the current
+     * objects, and the deleted objects that still exist in a snapshot.
      */
     public CompletableFuture<Listing> list(ObjectCursor from, int max) {
         return list(OsdOpCode.PGNLS, Bytes.EMPTY, from, max);

@@ -174,7 +174,7 @@ public final class AsyncRados {
         });
     }
 
-    /** Runs a command of one monitor itself, given by its name or rank, like {@code ceph tell mon.a}. */
+    /** Sends a command directly to one monitor, given by its name or rank, like {@code ceph tell mon.a}. */
     public CompletableFuture<CommandResult> tellMonitor(String monitor, String json, Bytes input) {
         return command(() -> {
             var map = Objects.requireNonNull(client.monClient.monMap(), "connected");

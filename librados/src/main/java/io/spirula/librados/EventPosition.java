@@ -5,22 +5,26 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A reader's position in a pool's change events: all events up to it have been read. Applications store its
- * {@linkplain #toString text form} to resume after a restart.
+ * A reader's position in a pool's {@linkplain IoCtx#events change events}, the records of client writes. All events up
+ * to the position have been read. Applications store its {@linkplain #toString text form} to resume after a restart.
  */
 public final class EventPosition {
-    /** The position before the oldest event that the pool has. */
+    /**
+     * The position from which a reader gets all {@linkplain IoCtx#events change events} (records of client writes) that
+     * a pool still has.
+     */
     public static final EventPosition START = new EventPosition(0, new TreeMap<>());
 
     private final int merge;
     private final SortedMap<String, String> newest;
 
     /**
-     * Creates a position from the last key that was read for each PG's event objects.
+     * Creates a position in a pool's change events. Each PG stores its events in the omaps of RADOS objects that share
+     * a locator key.
      *
-     * @param merge identifies the last merge of placement groups after which all event objects were listed; 0 if there
+     * @param merge the epoch of the pool's last PG merge at the time when the locator keys were collected; 0 if there
      *     was none
-     * @param newest the key of the newest event that was read, by locator key; empty if none was read
+     * @param newest the omap key of the newest event that was read, by locator key; an empty string if none was read
      */
     EventPosition(int merge, SortedMap<String, String> newest) {
         this.merge = merge;

@@ -63,7 +63,8 @@ public final class HeldLock implements AutoCloseable {
 
     /**
      * Restarts the lock's renewal and expiry timers, counting from {@code sent}, the time at which the lock request was
-     * sent. The OSD starts counting later, so the lock never expires there first.
+     * sent. The OSD counts from the request's arrival, so the lock always expires at this client before it expires at
+     * the OSD.
      */
     private void extend(long sent) {
         if (ended != null) {

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class InFlightOpThrottle {
     /**
-     * The maximum number of queued operations. It bounds callers on the reactor, which do not block while their
-     * operations wait.
+     * The maximum number of operations that wait for admission. The limit matters for callers on the reactor, which are
+     * not blocked and could otherwise queue any number of operations.
      */
     private static final int MAX_WAITING = 1 << 16;
 
@@ -44,7 +44,10 @@ final class InFlightOpThrottle {
         bytes = new Semaphore(maxBytes);
     }
 
-    /** Returns the cost of an operation. An operation above the limit counts as the whole limit and runs alone. */
+    /**
+     * Returns the bytes that an operation of {@code size} bytes counts against the limit of in-flight bytes. An
+     * operation above the limit counts as the whole limit, so it runs alone.
+     */
     int cost(long size) {
         return (int) Math.min(size, maxBytes);
     }

@@ -41,8 +41,8 @@ public final class IoCtx {
     private static final int OMAP_PAGE = 1000;
 
     /**
-     * The asynchronous context that the blocking methods wait for. Its futures complete on the reactor, because the
-     * waiting caller may occupy the only thread of the application's executor.
+     * The asynchronous context that the blocking methods call and wait for. Its futures complete on the reactor instead
+     * of the application's executor. Otherwise a call from the executor's only thread would deadlock.
      */
     final AsyncIoCtx async;
 
@@ -365,9 +365,9 @@ public final class IoCtx {
     }
 
     /**
-     * Takes a lock like {@link #lockExclusive}, and renews it until it is closed. The lock expires after the request's
-     * duration, or 30 s if that is zero, if the client does not renew it. If the request has no cookie, the lock gets
-     * one that no other held lock of this client has.
+     * Takes a lock like {@link #lockExclusive}, and renews it until the returned {@link HeldLock} is closed. If
+     * renewals stop, the lock expires after the request's duration, or after 30 s if that is zero. A request without a
+     * cookie gets one that is unique within this client.
      */
     public HeldLock holdExclusive(Bytes object, LockRequest request) {
         return await(() -> async.holdExclusive(object, request));
@@ -412,8 +412,8 @@ public final class IoCtx {
     }
 
     /**
-     * Returns the id of a new self-managed snapshot. It contains the objects as they are before the first write with a
-     * {@link SnapContext} that has the id.
+     * Creates a self-managed snapshot and returns its id. The snapshot preserves each object as it is before the
+     * object's first write whose {@link SnapContext} includes this id.
      *
      * @throws RadosException with EINVAL if the pool uses pool snapshots
      */
@@ -484,8 +484,8 @@ public final class IoCtx {
 
     /**
      * Reads the pool's change events (records of client writes) after a position, from all namespaces. A pool records
-     * events while its application {@code spirula} has the setting {@code events}. The page is empty if there are no
-     * new events.
+     * events only if the metadata of its application {@code spirula} has the key {@code events}. The page is empty if
+     * there are no new events.
      *
      * @param max the maximum number of events per PG
      */
@@ -494,8 +494,8 @@ public final class IoCtx {
     }
 
     /**
-     * Acknowledges all of the pool's change events up to a position, so that the pool can free their space. If a pool
-     * has several readers, call it with the position of the slowest one.
+     * Acknowledges the pool's {@linkplain #events change events} (records of client writes) up to a position, so that
+     * their space is freed. If a pool has several readers, pass the position of the slowest one.
      */
     public void acknowledgeEvents(EventPosition upTo) {
         await(() -> async.acknowledgeEvents(upTo));

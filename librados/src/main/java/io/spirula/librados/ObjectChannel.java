@@ -86,7 +86,7 @@ public final class ObjectChannel implements SeekableByteChannel {
         return data.isEmpty() ? -1 : data.size();
     }
 
-    /** Writes up to 4 MiB of the buffer, and returns how many bytes that were. */
+    /** Writes up to 4 MiB from the buffer to the object, and returns the number of bytes written. */
     @Override
     public int write(ByteBuffer source) throws IOException {
         checkWritable();

@@ -34,8 +34,9 @@ public abstract sealed class ObjectOperation<SELF extends ObjectOperation<SELF>>
     }
 
     /**
-     * Fails the operation with ERANGE or EOVERFLOW if the object does not have this version. A copy, such as
-     * {@code rados cp} makes, has the version of its source, which may be lower than that of the object it replaced.
+     * Fails the operation with ERANGE or EOVERFLOW if the object does not have this version. Note that an object's
+     * version can decrease: an object that is overwritten by a copy, as with {@code rados cp}, gets the version of the
+     * copy's source.
      */
     public SELF assertVersion(long version) {
         return add(new ObjectOp(OsdOpCode.ASSERT_VER, new ObjectOpArgs.AssertVersion(version), Bytes.EMPTY));

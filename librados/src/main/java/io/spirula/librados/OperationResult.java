@@ -16,7 +16,7 @@ public final class OperationResult {
     /**
      * Returns a step's result.
      *
-     * @throws RadosException if that step failed, which it may without failing the operation
+     * @throws RadosException if the step failed; some steps can fail although the operation as a whole succeeds
      */
     public <T> T get(Step<T> step) {
         if (step.index >= reply.ops().size()) {

@@ -16,12 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Reads and trims the change events of a pool. {@link EventObjectNames} describes where they are stored. All methods
- * run on the client's reactor.
+ * Reads and trims a pool's {@linkplain IoCtx#events change events}, the records that OSDs keep of client writes.
+ * {@link EventObjectNames} describes the RADOS objects that store them. All methods run on the client's reactor.
  *
- * <p>After a PG split or merge, an object's newer events may be in the event objects of another PG than its older ones.
- * Later writes have greater versions in all PGs, so events are returned in version order, and never before older ones
- * that are still unread.
+ * <p>After a PG split or merge, the older and the newer events of one object may be stored by different PGs. Later
+ * writes have greater versions even across PGs. The reader therefore returns events in version order, and holds an
+ * event back while older ones are unread.
  */
 final class PoolEventReader {
     private static final int LISTING_PAGE = 1000;
@@ -30,7 +30,8 @@ final class PoolEventReader {
     private final int max;
 
     /**
-     * Creates a reader of the change events of an I/O context's pool.
+     * Creates a reader of the {@linkplain IoCtx#events change events} (records of client writes) of an I/O context's
+     * pool.
      *
      * @param max the largest number of events to read from one placement group
      */
@@ -51,7 +52,10 @@ final class PoolEventReader {
         return pool;
     }
 
-    /** Reads the next page of the pool's change events after a position. */
+    /**
+     * Reads the next page of the pool's {@linkplain IoCtx#events change events} (records of client writes) after a
+     * position.
+     */
     CompletableFuture<EventPage> read(EventPosition from) {
         PgPool pool = pool();
         int merge = pool.lastPgMergeMeta().readyEpoch();
@@ -72,8 +76,8 @@ final class PoolEventReader {
     }
 
     /**
-     * Finds the locator keys of all event objects by listing the whole pool. After a PG merge, the event objects of the
-     * merged PGs have locator keys that no current PG uses.
+     * Lists the pool to find the locator keys of all objects that store its change events. This is necessary after a PG
+     * merge, because the keys of the former PGs cannot be computed from the current pg_num.
      */
     private CompletableFuture<TreeMap<String, String>> findLocators(ObjectCursor from, TreeMap<String, String> found) {
         return io.list(from, LISTING_PAGE).thenCompose(page -> {
@@ -103,7 +107,10 @@ final class PoolEventReader {
         return new EventPage(List.copyOf(events), new EventPosition(from.merge(), newest), isGap);
     }
 
-    /** Removes the event objects whose events are all at or before a position. */
+    /**
+     * Frees the space of the pool's change events up to a position. Removes each RADOS object that stores only such
+     * events.
+     */
     CompletableFuture<Void> acknowledge(EventPosition upTo) {
         return all(upTo.newest().entrySet(), read -> {
             Bytes locator = Bytes.of(read.getKey());
@@ -126,7 +133,10 @@ final class PoolEventReader {
         return io.with(io.settings.withLocatorKey(locator));
     }
 
-    /** Lists the event objects with a locator key, oldest first. */
+    /**
+     * Lists the RADOS objects that store one PG's change events, oldest first. They all have the locator key
+     * {@code locator}.
+     */
     private CompletableFuture<List<Bytes>> list(Bytes locator) {
         int hash = pool().hashKey(locator, EventObjectNames.NAMESPACE);
         ObjectId first =
@@ -143,8 +153,8 @@ final class PoolEventReader {
     }
 
     /**
-     * Returns the index of the event object that holds the first event after the key {@code after}, or else of the last
-     * object.
+     * Returns the index of the object at which reading continues after the event with the omap key {@code after}.
+     * {@code objects} are the names of the RADOS objects that store one PG's change events, oldest first.
      */
     private static int firstUnread(List<Bytes> objects, String after) {
         int index = 0;
@@ -155,13 +165,16 @@ final class PoolEventReader {
         return index;
     }
 
-    /** Ignores a missing event object, because another reader may have removed it. */
+    /**
+     * Returns the result of an operation on an object that stores change events, or {@code instead} if the object is
+     * missing. Another reader may have removed it.
+     */
     private static <T> CompletableFuture<T> ignoringAbsence(CompletableFuture<T> operation, T instead) {
         return operation.exceptionallyCompose(error ->
                 RadosException.of(error).is(Errno.ENOENT) ? CompletableFuture.completedFuture(instead) : operation);
     }
 
-    /** The events that were read from the event objects with one locator key. */
+    /** Reads and collects the unread change events of one PG, from the RADOS objects with one locator key. */
     private final class PgEventRead {
         private final Bytes locator;
         private final TreeMap<String, ObjectEvent> events = new TreeMap<>();
@@ -199,8 +212,8 @@ final class PoolEventReader {
         }
 
         /**
-         * Decodes and collects a page of events from an event object's omap. Returns whether it was the object's last
-         * page.
+         * Decodes and collects the change events in one page of an object's omap. Returns whether it was the object's
+         * last page.
          */
         private boolean take(ReadOperation.OmapPage page) {
             for (Map.Entry<Bytes, Bytes> entry : page.entries().entrySet()) {

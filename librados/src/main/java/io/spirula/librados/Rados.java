@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class Rados implements AutoCloseable {
     final RadosClient client;
     /**
-     * The asynchronous client that the blocking methods wait for. Its futures complete on the reactor, because the
-     * waiting caller may occupy the only thread of the application's executor.
+     * The asynchronous client that the blocking methods call and wait for. Its futures complete on the reactor instead
+     * of the application's executor. Otherwise a call from the executor's only thread would deadlock.
      */
     private final AsyncRados async;
 
@@ -180,7 +180,7 @@ public final class Rados implements AutoCloseable {
         return await(() -> async.tellManager(json, input));
     }
 
-    /** Runs a command of one monitor itself, given by its name or rank, like {@code ceph tell mon.a}. */
+    /** Sends a command directly to one monitor, given by its name or rank, like {@code ceph tell mon.a}. */
     public CommandResult tellMonitor(String monitor, String json, Bytes input) {
         return await(() -> async.tellMonitor(monitor, json, input));
     }

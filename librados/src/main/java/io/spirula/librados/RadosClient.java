@@ -52,8 +52,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a {@link Rados} on one reactor: the messenger, the monitor client and the objecter. Other threads get to
- * them by {@link #call} and {@link #admit}.
+ * The internals of a {@link Rados} client, which all run on one reactor: the messenger, the monitor client and the
+ * objecter. Other threads use them through {@link #call} and {@link #admit}.
  */
 final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, AutoCloseable {
     /**
@@ -125,7 +125,10 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
         daemonCommands = new DaemonCommandClient(reactor, messenger, objecter, monClient::fsid);
     }
 
-    /** Returns the client's name service. A reactor must not wait for the DNS. */
+    /**
+     * Returns the resolver for the monitors' host names. On the application's reactor, which must not block for the
+     * DNS, the resolver accepts only IP addresses.
+     */
     private NameService names(@Nullable RadosEnvironment given) {
         return given != null && given.reactor().isCurrent()
                 ? new LiteralNameService()
@@ -189,8 +192,8 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
     }
 
     /**
-     * Runs a task that completes a future on an executor. Runs it on the calling thread if there is none, or if the
-     * executor rejects it, because then the future would never complete.
+     * Runs a task that completes a future on the executor {@code where}. If the executor is null or rejects the task,
+     * runs it on the calling thread, so that the future completes in any case.
      */
     static void on(@Nullable Executor where, Runnable task) {
         if (where == null) {
@@ -209,9 +212,9 @@ final class RadosClient implements Dispatcher, MonClientListener, OsdMapSource, 
     }
 
     /**
-     * Runs {@code start} on the reactor as soon as the throttle admits another operation, which must be
-     * {@linkplain InFlightOpThrottle#release released} when it completes. Blocks until then, except on the reactor. The
-     * operations of one thread start in call order.
+     * Runs {@code start} on the reactor as soon as the in-flight throttle admits another operation. Blocks until then,
+     * unless it is called on the reactor. The caller must {@linkplain InFlightOpThrottle#release release} the throttle
+     * when the operation completes. The operations of one thread start in call order.
      *
      * @param refused called instead if the throttle does not admit the operation within {@code timeout}
      */

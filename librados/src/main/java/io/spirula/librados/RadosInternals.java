@@ -59,8 +59,8 @@ public final class RadosInternals {
     }
 
     /**
-     * Returns an environment like {@link RadosEnvironment#on} in which long reads return {@linkplain PooledBuffer lent
-     * buffers}.
+     * Returns an environment like {@link RadosEnvironment#on}, in which large reads return their data in
+     * {@linkplain PooledBuffer pooled off-heap buffers} instead of heap arrays.
      */
     public static RadosEnvironment lendingEnvironment(NettyReactor reactor) {
         return RadosEnvironment.on(reactor, DataBufferPool.create());
@@ -125,8 +125,9 @@ public final class RadosInternals {
     }
 
     /**
-     * Adds an empty write at offset 0 that announces a truncation to {@code sizeBytes}, as the writes of CephFS do.
-     * Unlike {@link WriteOperation#truncate}, it extends an empty object in an append-only pool, too.
+     * Adds a step that sets an object's size as CephFS clients do: by an empty write with the truncate_size
+     * {@code sizeBytes}. Unlike {@link WriteOperation#truncate}, this can also extend an empty object in an
+     * erasure-coded pool without overwrites.
      */
     public static void announceTruncation(WriteOperation operation, long sizeBytes) {
         operation.add(new ObjectOp(

@@ -3,7 +3,10 @@ package io.spirula.librados;
 import io.spirula.common.encoding.Bytes;
 import java.util.function.Function;
 
-/** The handle of a step's result in a compound operation. The {@link OperationResult} returns the result for it. */
+/**
+ * The handle of one step of a {@link ReadOperation} or a {@link WriteOperation}. Pass it to {@link OperationResult#get}
+ * to obtain the step's result.
+ */
 public final class Step<T> {
     final int index;
     final Function<Bytes, T> decode;

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
  * Stores large objects in many RADOS objects, in the format of libradosstriper and of {@code rados --striper}.
  * {@link IoCtx#striper} returns it. Immutable, and safe for use by several threads. Methods wait for the cluster.
  *
- * <p>Reads and writes exclude truncation and removal with a lock, and fail with EBUSY if another client is truncating
- * or removing the object. Likewise, truncation and removal fail with EBUSY during a read or write. Writes are not
- * atomic: a concurrent reader may see a part of one.
+ * <p>An advisory lock keeps reads and writes apart from truncation and removal. Reads and writes fail with EBUSY if
+ * another client is truncating or removing the object. Likewise, truncation and removal fail with EBUSY during a read
+ * or write. Writes are not atomic: a concurrent reader may see a part of one.
  */
 public final class Striper {
     private static final String STRIPE_UNIT = "striper.layout.stripe_unit";
@@ -43,8 +43,8 @@ public final class Striper {
 
     private final IoCtx io;
     /**
-     * The context for parallel operations. Its futures complete on the reactor, because threads of the application's
-     * executor may be blocked in this striper.
+     * The I/O context for parallel operations. Its futures complete on the reactor instead of the application's
+     * executor, whose threads may all be blocked in this striper's methods.
      */
     private final AsyncIoCtx async;
 
@@ -278,7 +278,10 @@ public final class Striper {
         }
     }
 
-    /** Shortens a RADOS object. An append-only pool cannot truncate, so there the remaining bytes are rewritten. */
+    /**
+     * Truncates one of a striped object's RADOS objects. An erasure-coded pool without overwrites cannot truncate, so
+     * there the object is rewritten with the remaining bytes.
+     */
     private CompletableFuture<Void> truncatePart(Bytes part, long size) {
         if (io.appendAlignment() == 0) {
             return async.truncate(part, size);
@@ -321,7 +324,10 @@ public final class Striper {
         });
     }
 
-    /** Ignores ENOENT: parts that were never written do not exist. */
+    /**
+     * Returns a future like {@code call} that ignores ENOENT. A striped object may be sparse, so some of its RADOS
+     * objects may not exist.
+     */
     private static CompletableFuture<Void> unlessMissing(CompletableFuture<Void> call) {
         return call.exceptionallyCompose(error -> {
             RadosException e = RadosException.of(error);

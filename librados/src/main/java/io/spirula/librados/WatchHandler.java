@@ -1,10 +1,9 @@
 package io.spirula.librados;
 
 /**
- * Handles the events of a watch. Calls come one at a time for each watch, in order, on the builder's executor, or else
- * on a thread of their own that may block. A client that shares its application's reactor calls handlers there.
- *
- * @see IoCtx#watch
+ * Handles the events of a watch. The calls for one watch come one at a time and in order. They run on the
+ * {@linkplain RadosBuilder#executor configured executor}, or else on a separate thread, where they may block. A client
+ * that shares its application's reactor calls handlers on that reactor. @see IoCtx#watch
  */
 @FunctionalInterface
 public interface WatchHandler {

@@ -8,9 +8,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-flight operations by transaction id: a ring indexed by the id's low bits. Ids are consecutive, so neither a
- * lookup nor an entry allocates memory. An operation that is still in flight when the ids wrap around to its slot moves
- * to a map, so the ring grows with the number of operations and not with the age of the oldest one.
+ * A hash table of the in-flight operations by transaction id, implemented as a ring that is indexed by the id's low
+ * bits. Ids are consecutive, so collisions are rare and entries need no allocation. If a new id collides with an old
+ * operation, the old one moves to an overflow map. So one slow operation does not make the ring grow.
  */
 final class InFlightOpTable {
     private @Nullable Operation[] slots = new Operation[256];

@@ -72,7 +72,10 @@ public final class LingerOpRegistry {
         }
     }
 
-    /** Marks the linger ops whose target has changed with a new OSD map, for {@link #sendAgain()}. */
+    /**
+     * Checks all watches and notifies against a new OSD map. Those whose target has changed are marked, so that
+     * {@link #sendAgain()} registers them again.
+     */
     void scan(Predicate<Operation> moved) {
         byCookie.values().stream().filter(l -> moved.test(l.registration())).forEach(l -> sendAgain.add(l.cookie()));
     }

@@ -129,7 +129,10 @@ public final class ObjectWatch extends LingerOp {
                 watch(ObjectOpArgs.Watch.RECONNECT, ++generation, 0), OsdOp.FLAG_WRITE | OsdOp.FLAG_READ, done);
     }
 
-    /** Handles the reply to a reconnection or a ping. */
+    /**
+     * Handles the OSD's reply to a watch's reconnect or ping. A success confirms that the watch was valid when the
+     * request was sent. An error ends the watch.
+     */
     private void confirm(Operation proof, OsdOpReply reply) {
         if (reply.result() < 0) {
             lose(-reply.result());

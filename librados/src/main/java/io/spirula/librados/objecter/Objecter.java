@@ -235,7 +235,7 @@ public final class Objecter {
         resubmit(op);
     }
 
-    /** Submits the operation as a new one, with a new transaction id. */
+    /** Submits an in-flight operation again with a new transaction id, as if it were a new operation. */
     private void resubmit(Operation op) {
         inFlight.remove(op);
         op.tid = ++lastTid;
@@ -278,7 +278,8 @@ public final class Objecter {
     }
 
     /**
-     * Marks the operations in a blocked range: the OSD has dropped them, and they wait until the range is unblocked.
+     * Marks the operations of an OSD session whose objects are in one of the OSD's backoff ranges. The OSD has dropped
+     * these operations, and they are resent when it ends the backoff.
      */
     private void markBlocked(OsdSession session) {
         for (Operation op : of(session)) {
@@ -388,8 +389,9 @@ public final class Objecter {
     }
 
     /**
-     * Checks an operation whose pool is not in the map: the pool was deleted, or the map is too old. Ceph:
-     * _check_op_pool_dne, _send_op_map_check.
+     * Handles an operation whose pool is not in the OSD map. The map may just be too old, so the operation fails with
+     * ENOENT only once a recent enough map confirms that the pool does not exist. Ceph: _check_op_pool_dne,
+     * _send_op_map_check.
      */
     private void checkPoolIsMissing(Operation op) {
         int epoch = Objects.requireNonNull(placement).epoch();
@@ -461,7 +463,10 @@ public final class Objecter {
         return session == null ? null : session.connection;
     }
 
-    /** Returns why the primaries of a pool's placement groups are unknown, or null if they are known. */
+    /**
+     * Returns an error if this client cannot compute the primaries of a pool's PGs, for example because the placement
+     * depends on a feature of a newer Ceph release. Otherwise returns null.
+     */
     @Nullable
     PoolAccessError unknownPlacement(long pool) {
         PoolAccessError refusal = placement == null ? null : placement.refusal(pool);

@@ -66,8 +66,8 @@ public final class Operation {
     /** The last OSD map epoch that was checked for the pool's {@code last_force_op_resend}. */
     int resendsSeen;
     /**
-     * The OSD map epoch from which on a missing pool proves that the pool does not exist; 0 while unknown. Ceph:
-     * map_dne_bound.
+     * An OSD map epoch that is recent enough to decide whether the operation's pool exists: if a map of at least this
+     * epoch lacks the pool, the operation fails. 0 while unknown. Ceph: map_dne_bound.
      */
     int poolMissingFrom;
 
@@ -137,14 +137,17 @@ public final class Operation {
         }
     }
 
-    /** The change of an operation's target with a new map. */
+    /** The effect of a new OSD map on an operation: none, the operation must be resent, or its pool is missing. */
     enum TargetChange {
         NONE,
         RESEND,
         NO_POOL
     }
 
-    /** Computes the operation's target. Ceph: _calc_target. */
+    /**
+     * Computes the operation's PG and primary OSD under an OSD map, and returns whether the operation must be resent or
+     * its pool is missing. Ceph: _calc_target.
+     */
     TargetChange calcTarget(@Nullable PgMappingCache now, boolean skippedMaps) {
         PgPool base = now == null ? null : now.pool(currentTarget.pool());
         refusal = now == null ? null : now.refusal(currentTarget.pool());

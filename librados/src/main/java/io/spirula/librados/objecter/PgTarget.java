@@ -5,8 +5,8 @@ import io.spirula.common.types.ShardPgId;
 import java.util.List;
 
 /**
- * The target of operations on one placement group under one map, with everything that distinguishes intervals: if two
- * targets are equal, nothing has to be resent. Ceph: op_target_t, and PastIntervals::is_new_interval.
+ * The mapping of one PG under one OSD map, with all properties whose change starts a new peering interval. If a new map
+ * yields an equal value, the PG's operations need not be resent. Ceph: op_target_t, and PastIntervals::is_new_interval.
  */
 record PgTarget(
         ShardPgId shard,

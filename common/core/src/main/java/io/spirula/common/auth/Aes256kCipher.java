@@ -30,7 +30,10 @@ final class Aes256kCipher {
         integrityKey = derive(secret, usage, (byte) 0x55, CHECKSUM_BYTES);
     }
 
-    /** Derives a key. Source: KDF-HMAC-SHA2 in section 3 of the RFC. */
+    /**
+     * Derives a key for one purpose, such as encryption or checksums, from the secret and the usage number. Source:
+     * KDF-HMAC-SHA2 in section 3 of RFC 8009.
+     */
     private static byte[] derive(Bytes secret, int usage, byte purpose, int lengthBytes) {
         ByteBuffer input = ByteBuffer.allocate(14);
         input.putInt(1).putInt(usage).put(purpose).put((byte) 0).putInt(lengthBytes * Byte.SIZE);

@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.Encoder;
 
-/** Encodes and decodes capabilities as tickets contain them. */
+/** Converts between a capability string, such as {@code allow *}, and its encoding in a cephx ticket. */
 public final class AuthCaps {
     /** The capabilities that the authentication method {@code none} grants to every client. */
     public static final Bytes ALLOW_ALL = encode("allow *");

@@ -25,7 +25,8 @@ import java.util.List;
  * @param clusterMethods the methods between daemons (auth_cluster_required)
  * @param serviceMethods the methods that daemons require from clients (auth_service_required)
  * @param clientMethods the methods that a client accepts (auth_client_required)
- * @param unsealedTickets whether this daemon accepts the tickets of upstream Ceph's monitors
+ * @param unsealedTickets whether this daemon accepts tickets without Spirula's additional HMAC, as upstream Ceph's
+ *     monitors issue them
  */
 public record AuthSettings(
         EntityType self,
@@ -111,7 +112,10 @@ public record AuthSettings(
         return new AuthSettings(self, clusterMethods, serviceMethods, clientMethods, ordinary, modes, unsealedTickets);
     }
 
-    /** Returns these settings for a daemon that accepts or refuses the tickets of upstream Ceph's monitors. */
+    /**
+     * Returns a copy that accepts or refuses unsealed tickets. These are the tickets of upstream Ceph's monitors, which
+     * lack the HMAC that Spirula's monitors add (see {@link ServiceTicketInfo}).
+     */
     public AuthSettings withUnsealedTickets(boolean accepted) {
         return new AuthSettings(self, clusterMethods, serviceMethods, clientMethods, ordinary, withMonitors, accepted);
     }

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param globalId the cluster-wide id of this client instance
  * @param claim how the client got its global id; set by monitors
- * @param caps the capabilities of the peer's ticket or key, encoded for its type (a string behind a length);
- *     {@code allow *} with the method {@code none}
+ * @param caps the capabilities of the peer's ticket or key, encoded as a length-prefixed string; {@code allow *} with
+ *     the method {@code none}
  * @param serverChallenge the challenge that the peer reuses in later requests to renew its main ticket (cephx at
  *     monitors only; 0 elsewhere)
  * @param expires the expiration time of the ticket that the peer presented; null if it presented none
- * @param login the key that the peer has proved, with its capabilities at that time (cephx at monitors only)
+ * @param login the key with which the peer logged in, and the key's capabilities at that time (cephx at monitors only)
  */
 public record AuthenticatedPeer(
         EntityName name,

@@ -12,7 +12,7 @@ final class Cephx {
     static final int GET_PRINCIPAL_SESSION_KEY = 0x0200;
     static final int GET_ROTATING_KEY = 0x0400;
 
-    /** Marks the first payload of an AUTH_REQUEST as an authorizer. Ceph: AUTH_MODE_*. */
+    /** The first byte of an AUTH_REQUEST payload that contains an authorizer. Ceph: AUTH_MODE_*. */
     static final int MODE_AUTHORIZER = 1;
 
     static final int MODE_MON = 10;

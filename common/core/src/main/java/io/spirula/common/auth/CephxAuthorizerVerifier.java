@@ -11,8 +11,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the authorizer of one accepted connection: first the ticket, then the answer to a challenge. The method
- * {@code none} has neither. Ceph: cephx_verify_authorizer.
+ * Checks the authorizer of one accepted connection: first the ticket, then the answer to a challenge. With the
+ * authentication method {@code none}, there is nothing to check. Ceph: cephx_verify_authorizer.
  */
 final class CephxAuthorizerVerifier implements AuthServer.Exchange {
     private final EntityType service;
@@ -42,7 +42,7 @@ final class CephxAuthorizerVerifier implements AuthServer.Exchange {
      * Decodes an authorizer. Returns null if its ticket has expired, is for another service, or is encrypted with an
      * unknown secret.
      *
-     * @throws MalformedInput if its parts contradict each other
+     * @throws MalformedInput if the ticket has been altered, or has another global id than the authorizer
      */
     static @Nullable DecodedAuthorizer read(
             Decoder in, ServiceKeys keys, EntityType expectedService, boolean unsealed) {

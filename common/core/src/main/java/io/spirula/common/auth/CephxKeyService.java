@@ -131,8 +131,8 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
     }
 
     /**
-     * Writes the fields that clients since nautilus expect after the main ticket: the connection's secret and the
-     * tickets for all services.
+     * Writes the end of a cephx login reply, which clients expect since nautilus: the connection's secret, and the
+     * tickets for the other services that the client has requested.
      */
     private void writeExtras(
             Encoder out, Login login, EntityAuth auth, CryptoKey sessionKey, int otherKeys, @Nullable Bytes secret) {
@@ -207,7 +207,10 @@ record CephxKeyService(KeyServer keyServer, BooleanSupplier allowInsecureReclaim
         return new Encoder(1024).u16(type).u32(status);
     }
 
-    /** Writes tickets in the form of Ceph's cephx_build_service_ticket_reply. */
+    /**
+     * Writes a list of tickets to a cephx reply. Their session keys are encrypted with {@code principalKey}, and the
+     * tickets themselves with {@code ticketKey} unless it is null. Ceph: cephx_build_service_ticket_reply.
+     */
     private void writeTickets(
             Encoder out, List<IssuedTicket> tickets, CryptoKey principalKey, @Nullable CryptoKey ticketKey) {
         out.u8(1);

@@ -76,8 +76,8 @@ final class CephxTickets {
     }
 
     /**
-     * Returns the session key of the current AUTH ticket, which accompanies each request for tickets, or null if there
-     * is no such ticket.
+     * Returns the session key of the current AUTH ticket, or null if there is no such ticket. The client offers the
+     * AUTH ticket to the monitor with each request for tickets.
      */
     @Nullable
     CryptoKey offered() {
@@ -89,8 +89,8 @@ final class CephxTickets {
      * Decodes and stores the tickets of a reply, which is encrypted with {@code principalKey}. Ceph:
      * verify_service_ticket_reply.
      *
-     * @param offered the value of {@link #offered} when the request was sent. The tickets may be encrypted with it, and
-     *     another login may have replaced it since
+     * @param offered the AUTH ticket's session key at the time of the request, with which the new tickets may be
+     *     encrypted. The current session key may differ, because another login may have completed since
      */
     void read(Decoder in, CryptoKey principalKey, @Nullable CryptoKey offered) {
         in.u8();

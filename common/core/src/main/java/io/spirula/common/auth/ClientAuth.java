@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Authenticates a client or daemon, and holds its key, global id and tickets. One object serves all connections of the
  * process. Connections to monitors log in and obtain tickets; connections to other services present them. Several
- * monitors may be tried in parallel. The first one that accepts assigns the global id, and later ones are refused.
- * Ceph: the authentication in MonClient.
+ * monitors may be tried in parallel. The first monitor that accepts the login assigns the global id, and logins that
+ * complete later fail. Ceph: the authentication in MonClient.
  *
  * <p>The owner of the monitor session calls {@link #needsTickets} regularly (Ceph: every 10 s), sends the result of
  * {@link #buildRequest} in an MAuth and passes the MAuthReply to {@link #handleReply}. A daemon does the same with
@@ -316,8 +316,9 @@ public final class ClientAuth implements AuthClient {
         }
 
         /**
-         * Returns a hint about auth_allowed_ciphers for the error message if the key has the type aes, else an empty
-         * string. The monitors reject a forbidden key type with the same error as a wrong key.
+         * Returns a hint about auth_allowed_ciphers for the error message of a failed login, if this process's key has
+         * the type aes. Otherwise returns an empty string. The hint is needed because the monitors reject a forbidden
+         * key type with the same error as a wrong key.
          */
         private String typeAdvice() {
             CryptoKey key = keyring.key(name);

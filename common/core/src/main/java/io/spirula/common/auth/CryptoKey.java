@@ -91,7 +91,10 @@ public record CryptoKey(KeyType type, Instant created, Bytes secret) {
         return new CryptoKey(type, created, secret);
     }
 
-    /** Encrypts a structure behind a version and a magic number. Ceph: encode_encrypt_enc_bl. */
+    /**
+     * Returns the encrypted form of the structure that {@code body} writes. A version and a magic number precede the
+     * structure, so that {@link #open} can detect a wrong key. Ceph: encode_encrypt_enc_bl.
+     */
     Bytes seal(KeyUsage usage, RandomGenerator random, Consumer<Encoder> body) {
         Bytes plain = withMagic(body);
         return type == KeyType.AES

@@ -9,7 +9,10 @@ public interface GlobalIdAllocator {
      */
     long assign();
 
-    /** Returns whether this monitor can serve clients. If not, returning clients also try other monitors. */
+    /**
+     * Returns whether the monitor that owns this allocator can serve clients now. If not, it turns away even clients
+     * that already have a global id, so that they try another monitor.
+     */
     default boolean isServing() {
         return true;
     }

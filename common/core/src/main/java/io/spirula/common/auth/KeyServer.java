@@ -54,7 +54,10 @@ public final class KeyServer implements ServiceKeys {
         this(entities, () -> TicketLifetimes.DEFAULT, () -> KeyTypePolicy.DEFAULT, random, clock);
     }
 
-    /** Returns the rotating secrets to commit now, or null if no rotation is due. */
+    /**
+     * Returns the rotating secrets of all services after a rotation, for the leading monitor to commit. Returns null if
+     * no secret is due for rotation.
+     */
     public @Nullable RotatingKeys dueRotation() {
         RotatingKeys next = rotating.rotated(clock.now(), times.get(), policy.get(), random);
         return next == rotating ? null : next;

@@ -11,8 +11,8 @@ import java.util.List;
  *
  * <p>Spirula's monitors always allow {@code aes256k}, and use it wherever no program of upstream Ceph is involved.
  *
- * @param epoch is incremented when upstream Ceph's monitors discard the secrets of all services, which invalidates all
- *     their tickets
+ * @param epoch a number that upstream Ceph's monitors increment when they discard the secrets of all services, which
+ *     invalidates all service tickets
  * @param service the type of the services' rotating secrets (auth_service_cipher)
  * @param allowed the types of keys that may log in (auth_allowed_ciphers)
  * @param preferred the type of new keys (auth_preferred_cipher)
@@ -33,7 +33,10 @@ public record KeyTypePolicy(int epoch, int service, List<Integer> allowed, int p
         allowed = List.copyOf(allowed);
     }
 
-    /** Returns whether keys of a type may log in. A list without {@code aes256k} restricts nothing. */
+    /**
+     * Returns whether keys of a type may log in. If the list of allowed types lacks {@code aes256k}, the list is
+     * ignored and every type may log in.
+     */
     public boolean allows(KeyType type) {
         return allowed.contains(type.code()) || !allowed.contains(KeyType.AES256K.code());
     }
@@ -44,8 +47,9 @@ public record KeyTypePolicy(int epoch, int service, List<Integer> allowed, int p
     }
 
     /**
-     * Returns the type of a service's new rotating secrets. Only the service's daemons read them, and only metadata
-     * servers can be upstream Ceph's.
+     * Returns the key type for a service's new rotating secrets, which only the service's daemons must support.
+     * Metadata servers get the configured type, because they may be upstream Ceph's. All other daemons are Spirula's
+     * and get {@code aes256k}.
      */
     KeyType ofSecrets(EntityType daemons) {
         return daemons == EntityType.MDS ? usable(service) : KeyType.AES256K;

@@ -1,8 +1,9 @@
 package io.spirula.common.auth;
 
 /**
- * The purposes for which cephx encrypts. A key of type {@code aes256k} derives other keys for each, so that no message
- * can stand in for one of another kind. Ceph: CEPHX_KEY_USAGE_* (auth/cephx/CephxProtocol.h).
+ * The purposes for which cephx encrypts data. From a key of type {@code aes256k}, separate keys are derived for each
+ * purpose, so that a message for one purpose is never valid for another. Ceph: CEPHX_KEY_USAGE_*
+ * (auth/cephx/CephxProtocol.h).
  */
 enum KeyUsage {
     CONNECTION_SECRET(0x03),

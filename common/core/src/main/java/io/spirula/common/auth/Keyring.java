@@ -110,7 +110,8 @@ public record Keyring(
     }
 
     /**
-     * Returns this keyring, for a caller that copies all of its entries and must not lose one.
+     * Checks that all keys have supported types, and returns this keyring. Use it before copying a keyring, because
+     * keys of unknown types would be lost.
      *
      * @throws UnknownKeyType if any key has an unknown type
      */

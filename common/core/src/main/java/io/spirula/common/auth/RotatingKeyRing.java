@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** The rotating secrets of a daemon's own service, as last fetched from a monitor. Ceph: RotatingKeyRing. */
 public final class RotatingKeyRing implements ServiceKeys {
     /**
-     * The longest delay between the expiration of the current rotating secret and the request for newer ones. By then
-     * the monitors have created them. A quarter of the secrets' lifetime applies instead if that is shorter.
+     * The time that a daemon waits after its current rotating secret has expired before it requests new secrets, so
+     * that the monitors have time to create them. The wait is at most a quarter of the secrets' lifetime.
      */
     private static final Duration GRACE = Duration.ofSeconds(30);
 

@@ -75,8 +75,9 @@ public record RotatingSecrets(SortedMap<Long, Secret> secrets, long maxVersion) 
     }
 
     /**
-     * Returns a ticket's lifetime, shortened so that it ends before its secret is removed. That happens when the next
-     * secret expires. Source: KeyServerData::get_service_secret.
+     * Returns the lifetime of a new ticket that is encrypted with the secret {@code secretId}. This is {@code wanted},
+     * or less if the secret would be discarded earlier. A secret is discarded when its successor expires. Source:
+     * KeyServerData::get_service_secret.
      */
     Duration validity(long secretId, Instant now, Duration wanted) {
         Secret next = secrets.get(secretId + 1);

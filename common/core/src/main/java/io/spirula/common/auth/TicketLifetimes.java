@@ -21,9 +21,9 @@ public record TicketLifetimes(Duration monitors, Duration services) {
     }
 
     /**
-     * Returns the rotation period of a service's secrets. Clients renew a ticket after three quarters of its lifetime,
-     * and kernel clients keep presenting the old ticket unless the new one has another secret id. Source:
-     * ceph_x_update_authorizer in Linux's net/ceph/auth_x.c.
+     * Returns the rotation period of a service's secrets. Except for AUTH, it is three quarters of the ticket lifetime,
+     * the time after which clients renew a ticket. A renewed ticket thus has a new secret id; otherwise kernel clients
+     * would keep presenting the old ticket. Source: ceph_x_update_authorizer in Linux's net/ceph/auth_x.c.
      */
     Duration ofSecrets(EntityType service) {
         return service == EntityType.AUTH ? monitors : services.multipliedBy(3).dividedBy(4);

@@ -108,8 +108,9 @@ public final class CephConf {
     }
 
     /**
-     * Returns warnings about the file's section headings and about the options in the named sections. Skips unknown
-     * options that other programs may know.
+     * Returns warnings about probable mistakes in all section headings, and in the options of the sections
+     * {@code names}. An unknown option is reported only if it resembles a known one, because it may belong to another
+     * program.
      */
     List<String> mistakesIn(List<String> names) {
         return new ConfLinter(source, false).of(lines, names::contains);

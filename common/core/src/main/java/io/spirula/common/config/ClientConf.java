@@ -10,7 +10,7 @@ import static io.spirula.common.config.OptionType.UINT;
 
 import java.time.Duration;
 
-/** The options of clients, in the order of their names. */
+/** Declares the configuration options of clients, in alphabetical order. */
 public final class ClientConf {
     static final SettingGroup ALL = new SettingGroup("Clients", LOCAL);
 

@@ -24,7 +24,9 @@ record ConfLinter(String source, boolean isStrict) {
     private static final Pattern VALID_SECTION = Pattern.compile("global|(client|mon|osd|mgr|mds)(\\.\\S+)?");
     private static final Pattern WITH_ID = Pattern.compile("([a-z]+)[. _:-]*(.*)");
 
-    /** Keys that are read although Ceph 16's table of options lacks them. */
+    /**
+     * The options that Spirula reads although Ceph 16's table of options lacks them. They are not reported as unknown.
+     */
     static final Set<String> UNLISTED = Set.of("vstart_daemons");
 
     private static final int TYPOS_MAX = 2;

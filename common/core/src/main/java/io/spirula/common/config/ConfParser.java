@@ -122,7 +122,12 @@ final class ConfParser {
         return name;
     }
 
-    /** Returns the text between a bracket or quote and its counterpart on the same line. */
+    /**
+     * Consumes a text in brackets or quotes, which must end with {@code end} on the same line, and returns the text
+     * between them.
+     *
+     * @param rule the message of the syntax error if {@code end} is missing
+     */
     private String enclosed(char end, String rule) {
         int from = at++;
         StringBuilder inner = new StringBuilder();

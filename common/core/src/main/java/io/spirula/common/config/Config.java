@@ -238,7 +238,8 @@ public final class Config {
     }
 
     /**
-     * Returns the normalized form of a value for an option. Source: md_config_t::_set_val.
+     * Checks that an option may be set to a value at runtime, and returns the value's normalized form. Source:
+     * md_config_t::_set_val.
      *
      * @throws InvalidOptionValue if the value is invalid or refused, or the option cannot be changed at runtime
      */
@@ -300,7 +301,10 @@ public final class Config {
         return all;
     }
 
-    /** Returns the options of the file and the command line as they are written, also unknown ones. */
+    /**
+     * Returns the unexpanded values that the configuration file and the command line set, by option name. Includes
+     * unknown options.
+     */
     public Map<String, String> localValues() {
         Map<String, String> all = new TreeMap<>(defaults);
         fileValues.sections().reversed().forEach(all::putAll);
@@ -308,7 +312,10 @@ public final class Config {
         return all;
     }
 
-    /** Returns the options from the monitors that the file and the command line do not override, also ignored ones. */
+    /**
+     * Returns the values from the monitors' central configuration by option name, including those that this process
+     * {@linkplain #ignored ignores}. Omits options that the file or the command line overrides.
+     */
     public Map<String, String> centralValues() {
         Map<String, String> all = new TreeMap<>(ignored);
         all.putAll(monitors);
@@ -321,7 +328,10 @@ public final class Config {
         return version.get();
     }
 
-    /** Returns an option's value in each source that has one, in ascending order of priority, as written there. */
+    /**
+     * Returns the unexpanded value of an option in each source that sets it, such as the file or the monitors. The
+     * source with the highest priority comes last.
+     */
     public Map<Source, String> sources(Option option) {
         String key = option.name();
         Map<Source, String> all = new EnumMap<>(Source.class);

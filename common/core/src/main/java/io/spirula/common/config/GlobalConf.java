@@ -11,7 +11,7 @@ import static io.spirula.common.config.OptionType.UUID;
 
 import java.time.Duration;
 
-/** The options of all programs, in the order of their names. */
+/** Declares the configuration options that all programs share, in alphabetical order. */
 public final class GlobalConf {
     static final SettingGroup ALL = new SettingGroup("All programs", LIVE);
 

@@ -8,7 +8,7 @@ import static io.spirula.common.config.OptionType.UINT;
 
 import java.time.Duration;
 
-/** The options of metadata servers, in the order of their names. */
+/** Declares the configuration options of metadata servers, in alphabetical order. */
 public final class MdsConf {
     static final SettingGroup ALL = new SettingGroup("Metadata servers", AT_START);
 

@@ -8,7 +8,7 @@ import static io.spirula.common.config.OptionType.UINT;
 
 import java.time.Duration;
 
-/** The options of the manager, in the order of their names. */
+/** Declares the configuration options of the manager, in alphabetical order. */
 public final class MgrConf {
     static final SettingGroup ALL = new SettingGroup("The manager", LIVE);
 

@@ -11,7 +11,7 @@ import static io.spirula.common.config.OptionType.UINT;
 
 import java.time.Duration;
 
-/** The options of monitors and new pools, in the order of their names. */
+/** Declares the configuration options of monitors and the defaults for new pools, in alphabetical order. */
 public final class MonConf {
     static final SettingGroup ALL = new SettingGroup("Monitors and new pools", LIVE);
 

@@ -69,8 +69,8 @@ public record Option(
     }
 
     /**
-     * Returns whether {@code value} is NaN or infinite and this is a floating-point option that Spirula reads. Upstream
-     * Ceph accepts such values.
+     * Returns whether Spirula must reject a value that upstream Ceph accepts: NaN or infinity for a floating-point
+     * option that Spirula reads.
      */
     boolean cannotUse(String value) {
         return type == OptionType.FLOAT && !description.isEmpty() && (value.endsWith("nan") || value.endsWith("inf"));

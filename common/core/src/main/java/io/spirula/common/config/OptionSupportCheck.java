@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Produces the warnings and errors for an administrator who sets an option. Rejects values that request a guarantee
- * which Spirula does not provide; {@code promises.tsv} lists them. No message contains a value, because some values are
- * secret keys.
+ * which Spirula does not provide. The resource {@code promises.tsv} lists such values. No message contains a value,
+ * because some values are secret keys.
  */
 public final class OptionSupportCheck {
     private static final Logger LOG = LoggerFactory.getLogger(OptionSupportCheck.class);
@@ -73,8 +73,8 @@ public final class OptionSupportCheck {
     }
 
     /**
-     * Returns a warning if a runtime change of an option in one daemon has no effect, else an empty string. Unlike the
-     * changes for {@link #remark}, such a change is lost at a restart.
+     * Returns a warning for an administrator who changes an option in one running daemon, if the change has no effect
+     * there. Otherwise returns an empty string. A restart does not help, because it discards the change.
      */
     public static String remarkAtRuntime(Option option) {
         if (option.effect() == Option.Effect.CLIENT) {

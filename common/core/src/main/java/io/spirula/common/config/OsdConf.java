@@ -11,7 +11,7 @@ import static io.spirula.common.config.OptionType.UUID;
 
 import java.time.Duration;
 
-/** The options of OSDs, in the order of their names. */
+/** Declares the configuration options of OSDs, in alphabetical order. */
 public final class OsdConf {
     static final SettingGroup ALL = new SettingGroup("OSDs", LIVE);
 

@@ -8,7 +8,7 @@ import static io.spirula.common.config.OptionType.UINT;
 
 import java.time.Duration;
 
-/** The options of recovery, PG logs and mClock, in the order of their names. */
+/** Declares the configuration options for recovery, PG logs and mClock, in alphabetical order. */
 public final class RecoveryConf {
     static final SettingGroup ALL = new SettingGroup("Recovery, PG logs and mClock", LIVE);
 

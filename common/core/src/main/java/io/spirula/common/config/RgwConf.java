@@ -7,7 +7,7 @@ import static io.spirula.common.config.OptionType.UINT;
 
 import java.time.Duration;
 
-/** The options of the S3 gateway, in the order of their names. */
+/** Declares the configuration options of the S3 gateway, in alphabetical order. */
 public final class RgwConf {
     static final SettingGroup ALL = new SettingGroup("The S3 gateway", AT_START);
 

@@ -8,7 +8,7 @@ import static io.spirula.common.config.OptionType.UINT;
 
 import java.time.Duration;
 
-/** The options of scrubs, in the order of their names. */
+/** Declares the configuration options for scrubs, in alphabetical order. */
 public final class ScrubConf {
     static final SettingGroup ALL = new SettingGroup("Scrubs", LIVE);
 

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Declares and collects the configuration options of one area, such as the OSD. Every program runs the declarations at
- * its start, so they use no reflection, lambdas or regular expressions.
+ * Declares and collects the configuration options of one area, such as the OSD. Every program runs these declarations
+ * when it starts. To keep the start fast, they use no reflection, lambdas or regular expressions.
  */
 final class SettingGroup {
     final String title;
@@ -82,8 +82,8 @@ final class SettingGroup {
         }
 
         /**
-         * Sets the daemons' default, for an option that only daemons read in Spirula. The default in the declaration
-         * remains that of upstream clients.
+         * Sets the option's default for daemons. Use it only for options that Spirula's clients do not read. The
+         * default that the option was declared with then only describes upstream Ceph's clients.
          */
         Builder<T> forDaemons(T value) {
             defaultValue = value;

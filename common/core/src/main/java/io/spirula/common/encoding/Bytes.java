@@ -205,7 +205,7 @@ public final class Bytes implements Comparable<Bytes> {
         System.arraycopy(array(), offset, target, at, size);
     }
 
-    /** Changes a part of {@code target} to its XOR with these bytes. */
+    /** XORs these bytes into {@code target}, starting at index {@code at}. */
     public void xorInto(byte[] target, int at) {
         byte[] source = array();
         int i = 0;

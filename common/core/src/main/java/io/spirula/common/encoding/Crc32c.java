@@ -4,14 +4,14 @@ import java.util.zip.CRC32C;
 
 /**
  * Computes Ceph's CRC32C: the Castagnoli polynomial with a given seed (usually -1) and without a final inversion. The
- * JDK's CRC32C has a fixed seed and inverts the result. For another seed, the difference between the seeds is shifted
- * by the length of the data, so that the fast JDK function can be used.
+ * JDK's CRC32C has a fixed seed and inverts the result. This class uses the fast JDK function anyway, and then corrects
+ * the result for the wanted seed.
  */
 public final class Crc32c {
     private static final int POLYNOMIAL = 0x82F63B78;
     /**
-     * {@code SHIFTS[k][b]}: the contribution of one byte of a state after 2^k zero bytes; four tables of 256 entries
-     * for each k.
+     * Lookup tables that advance a CRC over a run of zero bytes. {@code SHIFTS[k]} advances it over 2^k zero bytes, and
+     * has 256 entries for each of the CRC's four bytes.
      */
     private static final int[][] SHIFTS = shifts();
 

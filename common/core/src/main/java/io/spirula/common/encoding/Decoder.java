@@ -161,7 +161,10 @@ public class Decoder {
         return value;
     }
 
-    /** Reads the rest of a structure's header, and returns the argument for {@link #endStruct}. */
+    /**
+     * Reads the compat version and the length of a versioned structure, and limits reading to the structure. Returns
+     * the previous limit, which {@link #endStruct} restores.
+     */
     int beginStruct(int version, int supported) {
         int compat = u8();
         if (compat > supported) {
@@ -203,8 +206,8 @@ public class Decoder {
     }
 
     /**
-     * Skips the remaining bytes, and returns whether any of them is not 0. The fields that a newer version appends to a
-     * structure are zeros while they are empty or switched off.
+     * Skips the fields that a newer release has appended to a structure, and returns whether any of them is in use. A
+     * field counts as in use if any of its bytes is not 0.
      */
     public boolean skipUnknownFields() {
         boolean used = false;

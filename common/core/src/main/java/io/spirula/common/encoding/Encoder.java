@@ -157,7 +157,10 @@ public class Encoder {
         return sized(body);
     }
 
-    /** Writes the header of a versioned structure, and returns the argument for {@link #endStruct}. */
+    /**
+     * Writes the header of a versioned structure. Returns the position of its length field, which {@link #endStruct}
+     * fills in.
+     */
     int beginStruct(int version, int compat) {
         int at = reserve(6);
         array[at] = (byte) version;

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A reference-counted off-heap buffer from a pool, which moves large data from a socket or a disk to other sockets and
- * disks without a copy. Its {@link Bytes} and their slices are used like any others: every access except to their size,
- * their checksums and a {@link #view} copies the buffer to the heap once.
+ * disks without a copy. Callers see the buffer as ordinary {@link Bytes}. The first access to the contents copies the
+ * buffer to the heap; only the size, the checksums and a {@link #view} need no copy.
  *
  * <p>The buffer returns to its pool when the last reference is {@linkplain #release released}, when it has been copied
  * and is not retained, or when it is garbage collected. So a missing release costs only speed. Messengers and stores
@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain #retain retain} them first; otherwise an access throws IllegalStateException.
  */
 public final class PooledBuffer extends IndirectBytes {
-    /** The usual stripe unit of erasure-coded pools in bytes. */
+    /**
+     * The size in bytes of the pages whose checksums are cached. It equals the usual stripe unit of erasure-coded
+     * pools.
+     */
     private static final int PAGE = 4096;
 
     private static final Cleaner CLEANER = Cleaner.create();
@@ -115,8 +118,9 @@ public final class PooledBuffer extends IndirectBytes {
     }
 
     /**
-     * Computes the checksums of the first {@code length} bytes, which have been written into their {@link #view} and do
-     * not change any more. That is three times as fast while they are still in the CPU cache.
+     * Computes and caches the checksums of a pooled buffer's first {@code length} bytes, which must not change
+     * afterwards. Call it right after writing these bytes, because checksums are three times as fast while the data is
+     * in the CPU cache.
      */
     public static void filled(Bytes bytes, int length) {
         if (bytes.indirect() instanceof PooledBuffer lent) {
@@ -125,8 +129,8 @@ public final class PooledBuffer extends IndirectBytes {
     }
 
     /**
-     * Returns the CRC32C of a range from seed -1. The checksums of whole pages are cached, so data that is checked when
-     * it arrives is not read again when its pages are sent in another order.
+     * Returns the CRC32C of a range from seed -1. The checksums of whole pages are cached. Data that was checked on
+     * arrival therefore need not be read again when it is forwarded, even if its pages are reordered.
      *
      * @param view a view of {@code bytes}, whose position and limit may be changed
      */

@@ -35,7 +35,10 @@ public final class Futures {
         observe(future, callback, bug -> reactor.execute(() -> rethrow(bug)));
     }
 
-    /** Terminates a chain of futures that must succeed. A failure is rethrown on the reactor. */
+    /**
+     * Watches a future that is not expected to fail. If it does fail, its exception is rethrown on the reactor instead
+     * of going unnoticed.
+     */
     public static void expectSuccess(CompletionStage<?> future, Executor reactor) {
         whenDone(future, reactor, (value, error) -> {
             if (error != null) {

@@ -14,23 +14,31 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names the RADOS objects that store a pool's write events. A PG adds each event to the omap of its newest event
- * object, and starts a new object often. All event objects of a PG share one locator key, so that they are adjacent in
- * the object order: the smallest number that the pool maps to the PG. After a split, this number is still the smallest
- * for one of the resulting PGs. So {@link #locators} includes the locator keys from before a split.
+ * Names the RADOS objects that store a pool's {@linkplain ObjectEvent write events}, the records that OSDs keep of
+ * clients' writes. A PG adds each event to the omap of its newest event object, and often starts a new object.
  *
- * <p>An omap key is the version of the write. An object's name begins with a version, too, which is not greater than
- * its keys. Both are formatted so that they sort lexicographically in version order.
+ * <p>All event objects of a PG share one locator key, so that they are adjacent in a listing. The locator key is the
+ * smallest decimal number that hashes to the PG. After a split, the parent's locator key is still that of one of the
+ * resulting PGs, so {@link #locators} also finds events from before a split.
+ *
+ * <p>An event's omap key is the version of its write. An object's name begins with a lower bound for the versions in
+ * the object. Keys and names sort lexicographically in version order.
  */
 public final class EventObjectNames {
-    /** The namespace of the event objects. Listings of all namespaces leave it out. */
+    /**
+     * The namespace of the RADOS objects that store a pool's {@linkplain ObjectEvent write events}. Listings of all
+     * namespaces leave it out.
+     */
     public static final Bytes NAMESPACE = Bytes.of(".spirula-events");
 
     private static final Pattern NAME = Pattern.compile("([0-9a-f]{8})\\.([0-9a-f]{16})\\.[0-9a-f]{8}");
 
     private EventObjectNames() {}
 
-    /** Returns the locator key of a placement group's event objects. */
+    /**
+     * Returns the locator key of the objects that store a PG's {@linkplain ObjectEvent write events}: the smallest
+     * decimal number that hashes to the PG.
+     */
     public static Bytes locator(PgPool pool, int seed) {
         for (int number = 0; ; number++) {
             Bytes key = Bytes.of(Integer.toString(number));
@@ -41,7 +49,8 @@ public final class EventObjectNames {
     }
 
     /**
-     * Returns the locator keys of all placement groups' event objects.
+     * Returns, for all PGs of a pool, the locator keys of the objects that store their {@linkplain ObjectEvent write
+     * events}.
      *
      * @param pgNum the number of placement groups, which may differ from the pool's current pg_num
      */
@@ -57,13 +66,13 @@ public final class EventObjectNames {
         return keys;
     }
 
-    /** Returns the omap key of a write's event. */
+    /** Returns the omap key under which the {@link ObjectEvent} of the write with this version is stored. */
     public static Bytes key(EVersion version) {
         return Bytes.of(text(version));
     }
 
     /**
-     * Returns the id of an event object.
+     * Returns the id of a RADOS object whose omap stores a PG's {@linkplain ObjectEvent write events}.
      *
      * @param first a version that no event in the object is older than
      * @param number distinguishes the objects that a PG has started at one version
@@ -73,22 +82,29 @@ public final class EventObjectNames {
         return ObjectId.head(poolId, NAMESPACE, locator, name, pool.hashKey(locator, NAMESPACE));
     }
 
-    /** Returns the smallest id that an event object with the same locator key can have. */
+    /**
+     * Returns an id that sorts before all objects with the locator key of {@code object}. A listing of the objects that
+     * store a PG's {@linkplain ObjectEvent write events} starts there.
+     */
     public static ObjectId begin(ObjectId object) {
         return new ObjectId(
                 object.pool(), NAMESPACE, object.effectiveKey(), Bytes.EMPTY, 0, object.hash(), /* max= */ false);
     }
 
-    /** Returns a lower bound for the omap keys of an event object, derived from its name. */
+    /**
+     * Returns a lower bound for the omap keys of an object that stores {@linkplain ObjectEvent write events}. The bound
+     * is a part of the object's name.
+     */
     public static String firstKey(Bytes objectName) {
         String name = objectName.utf8();
         return name.substring(0, Math.max(0, name.lastIndexOf('.')));
     }
 
     /**
-     * Returns the version in an event object's name.
+     * Returns the version at which an object that stores {@linkplain ObjectEvent write events} was started. No event in
+     * the object is older.
      *
-     * @throws MalformedInput if the name is not an event object's
+     * @throws MalformedInput if the object's name does not contain a version
      */
     public static EVersion first(ObjectId object) {
         Matcher name = NAME.matcher(object.name().utf8());

@@ -41,7 +41,10 @@ public final class NumberFormats {
         return notation(rounded.stripTrailingZeros(), -4, digits);
     }
 
-    /** Formats a rounded number, with an exponent if that is below {@code lowest} or at least {@code digits}. */
+    /**
+     * Formats an already rounded number as plain decimal digits, or in scientific notation if its decimal exponent is
+     * below {@code lowest} or at least {@code digits}.
+     */
     public static String notation(BigDecimal rounded, int lowest, int digits) {
         int exponent = rounded.precision() - rounded.scale() - 1;
         if (exponent >= lowest && exponent < digits) {

@@ -33,12 +33,12 @@ public final class TextTable {
         }
     }
 
-    /** Aligns the cells and headings of these columns to the right. */
+    /** Right-aligns the cells and the headings of the columns with the given indexes. */
     public TextTable right(int... numbers) {
         return aligned(Align.RIGHT, numbers);
     }
 
-    /** Aligns the cells of these columns to the right and their headings to the left. */
+    /** Right-aligns the cells of the columns with the given indexes, and left-aligns their headings. */
     public TextTable rightUnderLeft(int... numbers) {
         return aligned(Align.LEFT, numbers);
     }

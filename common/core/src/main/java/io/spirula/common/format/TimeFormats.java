@@ -9,7 +9,9 @@ import java.util.Locale;
 
 /** Formats points in time and durations as Ceph prints them. Source: include/utime.h. */
 public final class TimeFormats {
-    /** Times before this one, ten years after the epoch, are printed as durations. */
+    /**
+     * Ten years after 1970, in seconds. As in Ceph, earlier times are printed as a number of seconds instead of a date.
+     */
     private static final long FIRST_DATE = 60L * 60 * 24 * 365 * 10;
 
     private static final DateTimeFormatter LOCAL =

@@ -16,8 +16,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Orders addresses as Ceph's blocklist does: by entity_addr_t's bytes in memory, which is the encoding without its
- * lengths.
+ * Orders addresses as Ceph's blocklist does, which compares the bytes of entity_addr_t in memory. These bytes equal the
+ * encoded address without its length fields.
  */
 final class BlocklistAddrOrder {
     private static final Comparator<EntityAddr> ORDER =

@@ -17,7 +17,10 @@ final class EncodedCrush {
 
     final Bytes encoded;
     final CrushMapper mapper;
-    /** An idle workspace of the CRUSH mapper. Reusing it saves allocations, and threads rarely compete for it. */
+    /**
+     * Scratch memory of the CRUSH mapper that is kept for the next mapping, to save allocations; null while a thread
+     * uses it. One is enough, because threads rarely map at the same time.
+     */
     private final AtomicReference<@Nullable CrushWorkspace> idle = new AtomicReference<>();
 
     private EncodedCrush(Bytes encoded, CrushMap map) {

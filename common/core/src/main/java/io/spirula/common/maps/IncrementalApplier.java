@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Applies one incremental to one map, in the order of OSDMap::apply_incremental, because its steps depend on each
- * other. Both maps share the parts that the incremental does not change.
+ * Applies an incremental to an OSD map, which yields the map of the next epoch. The steps depend on each other, so they
+ * keep the order of Ceph's OSDMap::apply_incremental. The old and the new map share all unchanged parts.
  */
 final class IncrementalApplier {
     /** The highest number of OSDs. A map with more is considered corrupt. */
@@ -228,7 +228,10 @@ final class IncrementalApplier {
         });
     }
 
-    /** Returns a changed blocklist, in which existing entries keep their expiration times. */
+    /**
+     * Returns a blocklist with entries added and removed. An added address that is already listed keeps its old
+     * expiration time.
+     */
     private static NavigableMap<EntityAddr, Instant> blocklist(
             NavigableMap<EntityAddr, Instant> before, Map<EntityAddr, Instant> added, List<EntityAddr> removed) {
         return SortedCollections.changed(before, !added.isEmpty() || !removed.isEmpty(), after -> {

@@ -188,9 +188,9 @@ public final class OsdMap extends OsdMapFields {
     }
 
     /**
-     * Returns the name of a feature of a newer release that may affect the placement of a pool's objects, such as "the
-     * step 17 in CRUSH rule 2", or null if there is none. If there is one, the results of {@link #pgToUpActing} for the
-     * pool may be wrong.
+     * Checks whether a pool's placement may depend on a feature of a newer Ceph release, which would make the results
+     * of {@link #pgToUpActing} wrong. Returns a description of the feature, such as "the step 17 in CRUSH rule 2", or
+     * null if there is none.
      */
     public @Nullable String unknownPlacementFeature(PgPool pool) {
         String unknown = unknownFields != null ? unknownFields : pool.unknownPlacementFeature();

@@ -120,8 +120,8 @@ final class OsdMapCodec {
     }
 
     /**
-     * Removes the flags that the required release implies since luminous, and adds those that OSDs expect with it.
-     * Ceph's decoder does the same.
+     * Adjusts a decoded map's flags to its require_osd_release, as Ceph's decoder does. From luminous on, clears the
+     * legacy require_* flags and sets recovery_deletes. From nautilus on, also sets pglog_hardlimit.
      */
     private static void normalizeFlags(OsdMap m) {
         if (m.requireOsdRelease.atLeast(CephRelease.LUMINOUS)) {

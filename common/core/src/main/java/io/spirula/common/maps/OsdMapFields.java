@@ -40,8 +40,8 @@ abstract sealed class OsdMapFields implements Cloneable permits OsdMap {
     NavigableMap<PgId, List<UpmapItem>> pgUpmapItems = SortedCollections.none();
     NavigableMap<PgId, Integer> pgUpmapPrimaries = SortedCollections.none();
     /**
-     * Describes the fields of a newer release that are in use in the client section of the encoded map; null if there
-     * are none.
+     * A description of unknown fields that a newer Ceph release has set in the clients' section of the encoded map;
+     * null if there are none.
      */
     @Nullable
     String unknownFields = null;

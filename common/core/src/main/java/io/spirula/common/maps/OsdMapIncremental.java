@@ -48,9 +48,9 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
     }
 
     /**
-     * Returns whether the map that resulted from this incremental matches the monitors' full map, judged by its CRC.
-     * The CRC of an unknown release is not compared, because it covers an encoding that clients of older releases never
-     * see.
+     * Returns whether {@code next}, the result of applying this incremental, can be trusted to equal the monitors' full
+     * map. If not, the full map must be fetched. Usually the CRCs decide. They are not compared if the cluster runs an
+     * unknown newer release, whose CRC covers an encoding that this client never receives.
      */
     public boolean leadsTo(OsdMap next) {
         if (next.unknownFields != null) {
@@ -274,8 +274,8 @@ public final class OsdMapIncremental extends OsdMapIncrementalFields {
         }
 
         /**
-         * Returns the set without an element. An addition must cancel an earlier removal this way, because removals are
-         * applied after additions.
+         * Returns a set of pending removals without {@code element}. Adding an entry must cancel its earlier removal,
+         * because an incremental applies removals after additions.
          */
         private static <E> NavigableSet<E> without(NavigableSet<E> set, E element) {
             TreeSet<E> changed = new TreeSet<>(set);

@@ -58,8 +58,8 @@ abstract sealed class OsdMapIncrementalFields implements Cloneable permits OsdMa
     NavigableMap<PgId, Integer> newPgUpmapPrimaries = SortedCollections.none();
     NavigableSet<PgId> oldPgUpmapPrimaries = SortedCollections.noneOf();
     /**
-     * Describes the fields of a newer release that are in use in the client section of the encoded incremental; null if
-     * there are none.
+     * A description of unknown fields that a newer Ceph release has set in the clients' section of the encoded
+     * incremental; null if there are none.
      */
     @Nullable
     String unknownFields = null;

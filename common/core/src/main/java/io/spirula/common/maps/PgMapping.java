@@ -65,7 +65,10 @@ public final class PgMapping {
                 : new UpActing(up, upPrimary, inOrderOfShards(pool, temp), tempPrimary);
     }
 
-    /** Returns the OSDs of a {@code pg_temp} entry as an acting set. Ceph: pgtemp_undo_primaryfirst. */
+    /**
+     * Converts a {@code pg_temp} entry to an acting set in shard order. In an optimized erasure-coded pool, the entry
+     * lists the shards that can be primary first. Ceph: pgtemp_undo_primaryfirst.
+     */
     private static List<Integer> inOrderOfShards(PgPool pool, List<Integer> temp) {
         int[] shards = pool.shardsOfPgTemp(temp.size());
         List<Integer> acting = new ArrayList<>(temp);
@@ -75,7 +78,10 @@ public final class PgMapping {
         return List.copyOf(acting);
     }
 
-    /** Swaps the OSD that {@code pg_upmap_primary} names with the first one, unless {@code pg_upmap} is ignored. */
+    /**
+     * Returns a PG's OSDs with its {@code pg_upmap_primary} swapped to the front. Changes nothing if that OSD is out,
+     * or if the PG's {@code pg_upmap} contains an OSD that is out.
+     */
     private List<Integer> withUpmapPrimary(PgId pg, List<Integer> osds) {
         Integer primary = map.pgUpmapPrimaries.get(pg);
         if (primary == null

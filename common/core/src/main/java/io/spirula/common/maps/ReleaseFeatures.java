@@ -17,12 +17,17 @@ public final class ReleaseFeatures {
     private static final long CRUSH_V4 = 1L << 48;
     private static final long CRUSH_TUNABLES5 = 1L << 58;
     private static final long MSG_ADDR2 = 1L << 59;
-    /** The feature bits of CRUSH_CHOOSE_ARGS. Bit 21 was reused; bit 57 (SERVER_JEWEL) marks its new meaning. */
+    /**
+     * The two feature bits that together mean CRUSH_CHOOSE_ARGS, a feature of luminous. Bit 21 had another meaning in
+     * old releases, so it counts only together with bit 57 (SERVER_JEWEL).
+     */
     private static final long SERVER_LUMINOUS = 1L << 21 | 1L << 57;
 
     private ReleaseFeatures() {}
 
-    /** Returns the features that all clients of a release have, as far as OSD maps can require them. */
+    /**
+     * Returns the feature bits that all clients of a release have, limited to the features that an OSD map can require.
+     */
     public static long of(CephRelease release) {
         long bits = CRUSH_TUNABLES;
         bits |= release.atLeast(CephRelease.DUMPLING) ? CRUSH_TUNABLES2 | OSDHASHPSPOOL : 0;

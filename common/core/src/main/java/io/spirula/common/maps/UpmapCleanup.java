@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the upmaps ({@code pg_upmap} and {@code pg_upmap_items}) that violate an OSD map's pools, rules or weights, and
  * those that have no effect. The monitors remove an upmap in the same epoch that makes it invalid. Ceph:
- * OSDMap::check_pg_upmaps. Unlike Ceph, this also checks the items that remain after the removal of others, because
- * together they may violate the rule. It also removes mappings to OSDs that no longer exist.
+ * OSDMap::check_pg_upmaps. Unlike Ceph, this class checks a PG's remaining items again after it has removed some,
+ * because the remaining ones may violate the CRUSH rule. It also removes mappings to OSDs that no longer exist.
  *
  * @param dropped the placement groups whose upmaps are removed, each with the reason
  * @param simplified the remaining {@code pg_upmap_items} of the placement groups that lose only some
@@ -28,7 +28,7 @@ public record UpmapCleanup(NavigableMap<PgId, String> dropped, NavigableMap<PgId
         return new Check(map).run();
     }
 
-    /** Adds the removals to an incremental that leads to the checked map. */
+    /** Adds the removal of the invalid upmaps to the incremental that produces the checked OSD map. */
     public void addTo(OsdMapIncremental.Builder changes) {
         dropped.keySet().forEach(pg -> changes.removePgUpmap(pg).removePgUpmapItems(pg));
         simplified.forEach(changes::putPgUpmapItems);
@@ -108,8 +108,8 @@ public record UpmapCleanup(NavigableMap<PgId, String> dropped, NavigableMap<PgId
         }
 
         /**
-         * Returns the reason why a {@code pg_upmap} must be removed, or null if it is valid. It may contain an OSD that
-         * is out: it has no effect then, but applies again when the OSD is in.
+         * Returns the reason why a {@code pg_upmap} must be removed, or null if it is valid. An upmap that contains an
+         * out OSD is valid: it is only suspended until the OSD is in again.
          */
         private @Nullable String reason(List<Integer> whole, PgPool pool, List<Integer> raw, RuleConstraints rule) {
             if (whole.size() != pool.size()) {

@@ -50,7 +50,10 @@ public record Payload(
             data.add(bytes);
         }
 
-        /** Overrides the version, for the few messages that Ceph writes in another version under some condition. */
+        /**
+         * Overrides the encoding version and the compat version in the message's header. A few message types need this,
+         * because their version depends on their contents.
+         */
         public void version(int headVersion, int compat) {
             version = headVersion;
             compatVersion = compat;

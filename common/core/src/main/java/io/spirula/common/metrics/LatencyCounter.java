@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A performance counter for times in nanoseconds. Stores their count and their sum, and a histogram: how many were not
- * longer than each of a few fixed bounds. Changed only on its owner's reactor.
+ * A performance counter for latencies in nanoseconds. Stores the number of samples, their sum, and a histogram with
+ * fixed bucket bounds. Changed only on its owner's reactor.
  */
 public final class LatencyCounter {
     /**

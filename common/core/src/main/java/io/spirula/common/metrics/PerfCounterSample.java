@@ -21,9 +21,9 @@ public record PerfCounterSample(String name, String text, Value value) {
     public record Mean(long count, long sum) implements Value {}
 
     /**
-     * The count, the sum and the histogram of times in nanoseconds.
+     * The value of a latency counter: the number of samples, their sum in nanoseconds, and their histogram.
      *
-     * @param buckets the number of times in each bucket of {@link LatencyCounter#BOUNDS}, without those before it
+     * @param buckets the number of samples in each bucket of {@link LatencyCounter#BOUNDS}, not cumulative
      */
     public record LatencyHistogram(long count, long sum, List<Long> buckets) implements Value {}
 }

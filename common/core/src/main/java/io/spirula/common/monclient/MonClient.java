@@ -42,9 +42,9 @@ import org.jspecify.annotations.Nullable;
  * maintains subscriptions, and runs commands. If the monitor fails, it connects to another one and repeats the
  * unanswered requests.
  *
- * <p>All methods are called on its reactor and never block; futures complete there. The messenger has one dispatcher,
- * its owner: the owner hands every event to {@link #dispatch}, {@link #connected}, {@link #reset} and {@link #refused}
- * first, and handles an event itself if the method returns false.
+ * <p>All methods are called on its reactor and never block; futures complete there. The object that owns this client is
+ * the messenger's only dispatcher. The owner passes every event to {@link #dispatch}, {@link #connected},
+ * {@link #reset} and {@link #refused} first, and handles an event itself if the method returns false.
  *
  * <p>Source: Ceph's mon/MonClient.cc and mon/MonSub.cc.
  */
@@ -194,9 +194,9 @@ public final class MonClient implements ClusterLogClient.MonChannel {
 
     /**
      * Subscribes to the map {@code what} ("osdmap", "monmap", "mgrmap", "config", "osd_pg_creates", …) from version
-     * {@code start} on; 0 stands for the current one. A later subscription replaces an earlier one, but not with a
-     * weaker request. Returns false if nothing changed. Subscriptions are sent in the reactor's next turn, so that
-     * several share a message.
+     * {@code start} on; 0 stands for the current one. The subscription replaces an earlier one for the same map.
+     * Returns false if nothing changed. Subscriptions are sent in the reactor's next turn, so that several share a
+     * message.
      */
     public boolean subscribe(String what, long start) {
         return subscribe(what, new MonSubscribe.Item(start, false));
@@ -280,7 +280,10 @@ public final class MonClient implements ClusterLogClient.MonChannel {
         return answer;
     }
 
-    /** Handles a message from a monitor. Returns false if the owner must handle it. */
+    /**
+     * Handles a message from a monitor. Returns false if the message is not for this monitor client, so that the caller
+     * must handle it.
+     */
     public boolean dispatch(Connection connection, Message message) {
         boolean current = state instanceof State.Open open && open.monitor == connection;
         switch (message) {
@@ -496,8 +499,8 @@ public final class MonClient implements ClusterLogClient.MonChannel {
     }
 
     /**
-     * Also connects to the ports of msgr1, which this client does not support. If a monitor listens only there, the
-     * error message can say so.
+     * Connects to the monitors' msgr1 ports, too, although this client does not support msgr1. The only purpose is a
+     * precise error message if the monitors listen only for msgr1.
      */
     private void probeLegacyPorts(List<Connection> tried) {
         monitors.stream()

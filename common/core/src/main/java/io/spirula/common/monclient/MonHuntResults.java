@@ -13,13 +13,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of a {@link MonClient}'s attempts to connect to the monitors, from which it decides whether further
- * attempts can succeed.
+ * Collects the results of a {@link MonClient}'s attempts to connect to the monitors (its hunt), and decides whether
+ * further attempts can succeed.
  *
- * <p>The hunt has failed if more than half of the monitors refuse this client, or if at least one refuses it in a round
- * in which no other monitor may accept it later. Monitors that cannot be reached do not prolong the hunt; monitors that
- * are not ready do. A msgr1 banner ends the hunt only if every port for msgr2 was closed, because Ceph's monitors
- * usually listen for both protocols.
+ * <p>The hunt has failed if more than half of the monitors refuse this client. It has also failed if a round ends with
+ * at least one refusal, unless some monitor answered that it is not ready yet. Unreachable monitors are not waited for.
+ * A msgr1 banner ends the hunt only if all msgr2 ports were closed, because Ceph's monitors usually listen for both
+ * protocols.
  */
 final class MonHuntResults {
     private final Map<EntityAddrs, AuthException> refusals = new LinkedHashMap<>();

@@ -11,8 +11,8 @@ final class Subscriptions {
     private final TreeMap<String, Item> sent = new TreeMap<>();
 
     /**
-     * Adds or replaces a subscription. Returns false if it changes nothing: the same one exists, or a permanent one
-     * that includes it.
+     * Adds or replaces the subscription to a map. Returns false if nothing changes, because an equal subscription
+     * exists, or a continuous one already covers the requested one-time update.
      */
     boolean want(String what, Item subscription) {
         Item known = unsent.containsKey(what) ? unsent.get(what) : sent.get(what);

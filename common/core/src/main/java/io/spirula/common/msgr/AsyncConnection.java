@@ -39,8 +39,9 @@ final class AsyncConnection implements Connection {
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(15);
 
     /**
-     * The longest delay of an acknowledgement. Usually it is sent together with the next message. It is sent alone only
-     * after this time or after {@link #ACK_BYTES} bytes. The peer keeps its messages until then.
+     * The longest time for which the acknowledgement of a received message is delayed, in the hope that an outgoing
+     * message can carry it. After this time, or after {@link #ACK_BYTES} bytes, it is sent on its own. The peer keeps
+     * its messages in memory until they are acknowledged.
      */
     private static final Duration ACK_DELAY = Duration.ofMillis(20);
 
@@ -333,7 +334,10 @@ final class AsyncConnection implements Connection {
         messenger.dispatcher().connected(this);
     }
 
-    /** Handles a WAIT frame after a lost connection race: closes this side's link and waits for the peer's. */
+    /**
+     * Handles a WAIT frame, which means that both sides have connected at the same time and the peer's attempt wins.
+     * Closes this side's TCP connection and waits for the peer's.
+     */
     void waitForPeer(ProtocolV2 link) {
         state = State.WAIT;
         link.fail("the peer connects to us at the same time", false);
@@ -398,8 +402,8 @@ final class AsyncConnection implements Connection {
     }
 
     /**
-     * Acknowledges the peer's last keepalive, but only while the link is writable, so that acknowledgements do not pile
-     * up.
+     * Acknowledges the peer's last keepalive, but only while the TCP connection is writable, so that acknowledgements
+     * do not pile up.
      */
     private void answerKeepalive(ProtocolV2 link) {
         Bytes stamp = unansweredKeepalive;
@@ -445,8 +449,8 @@ final class AsyncConnection implements Connection {
     }
 
     /**
-     * Decodes a message and passes it to the dispatcher. If it is invalid or the peer may not send it, closes the
-     * session, because a repetition would fail, too.
+     * Decodes a message and passes it to the dispatcher. If the message is invalid or forbidden for this peer, closes
+     * the whole session, because after a mere reconnect the peer would resend the same message.
      */
     private void dispatch(Payload payload) {
         messenger.traffic().received(payload);
@@ -596,7 +600,7 @@ final class AsyncConnection implements Connection {
 
     // ---- taking over a link that the peer opened
 
-    /** Attaches an accepted link on which the peer has sent CLIENT_IDENT, and starts the session anew. */
+    /** Starts this session anew on an accepted TCP connection, on which the peer has sent CLIENT_IDENT. */
     void adopt(ProtocolV2 link, ControlFrames.ClientIdent ident) {
         takeLink(link);
         restartReceiving();
@@ -605,7 +609,7 @@ final class AsyncConnection implements Connection {
         messenger.dispatcher().accepted(this);
     }
 
-    /** Attaches an accepted link on which the peer has sent SESSION_RECONNECT, and continues the session. */
+    /** Continues this session on an accepted TCP connection, on which the peer has sent SESSION_RECONNECT. */
     void resume(ProtocolV2 link, ControlFrames.Reconnect reconnect) {
         takeLink(link);
         queue.discardUpTo(reconnect.messageSeq());

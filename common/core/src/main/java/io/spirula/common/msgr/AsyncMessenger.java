@@ -297,8 +297,9 @@ public final class AsyncMessenger implements Messenger {
     }
 
     /**
-     * Returns this messenger's addresses. A client, and a daemon that listens on all addresses, use the local address
-     * of the first link.
+     * Returns this messenger's own addresses, and first completes them if its IP address is still unknown. That is the
+     * case for a client, and for a daemon that listens on the wildcard address. Both learn their IP address from
+     * {@code local}, the local end of their first TCP connection.
      */
     EntityAddrs learnt(EntityAddr local) {
         if (!bound && addrs.isEmpty()) {

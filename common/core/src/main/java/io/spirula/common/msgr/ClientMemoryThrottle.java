@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Throttles one client connection by its memory use: its requests in flight, and the replies that it has not read yet.
- * If it uses more than its share, an eighth of the memory that is free for all clients, its requests are not read until
- * it uses less. So slow readers leave memory to the other clients: the more there are, the smaller the share.
+ * A connection's share is an eighth of the memory that is still free for all clients. While it uses more, its requests
+ * are not read. The share shrinks as memory fills up, so slow readers always leave some memory to the other clients.
  */
 final class ClientMemoryThrottle {
     private static final int SHARES = 8;
@@ -45,9 +45,9 @@ final class ClientMemoryThrottle {
     }
 
     /**
-     * Records that a queued reply was written to the link's send buffer.
+     * Records that a queued reply was written to the socket's send buffer.
      *
-     * @param taken whether the peer reads fast enough, so that all bytes in the link count as read
+     * @param taken whether the client keeps up with reading; if so, all bytes in the send buffer count as read
      */
     void written(int bytes, boolean taken) {
         bytesInLink += bytes;

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * entity.
  */
 final class ClientRequestCost implements RequestCost {
-    /** The longest wait for the client to read earlier replies. The request may hold a lock that others need. */
+    /**
+     * The longest time for which a request is paused because its client has not read earlier replies. The pause is
+     * limited because the request may hold a lock that other clients need.
+     */
     private static final Duration READER_TIMEOUT = Duration.ofSeconds(5);
 
     private final EntityThrottle key;

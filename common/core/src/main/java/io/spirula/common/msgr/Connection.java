@@ -45,9 +45,9 @@ public interface Connection {
     }
 
     /**
-     * Returns the size in bytes of the messages that are queued for the peer or not yet acknowledged. The owner of a
-     * lossless session must limit it: the messenger cannot stop reading, because acknowledgements arrive among the
-     * requests.
+     * Returns the size in bytes of the messages that are queued for the peer or not yet acknowledged. For a lossless
+     * session, the caller must limit this size itself. The messenger cannot throttle such a peer by not reading from
+     * it, because then it would not receive the peer's acknowledgements either.
      */
     default long undeliveredBytes() {
         return 0;
@@ -94,14 +94,17 @@ public interface Connection {
     /** Releases the memory of a message that was {@link #hold held}. Also works on a closed connection. */
     default void release(int heldBytes) {}
 
-    /** Returns a new object that accounts for the memory and work of one {@linkplain #hold held} request. */
+    /**
+     * Returns a new object that charges the memory and the work of one running request to the client's cephx entity.
+     * The request must be {@linkplain #hold held}.
+     */
     default RequestCost newRequestCost() {
         return RequestCost.FREE;
     }
 
     /**
-     * Charges the memory of state that outlives a request, such as a watch, to the client's cephx entity. Run the
-     * result once to release it.
+     * Charges the memory of state that outlives a request, such as a watch, to the client's cephx entity. Returns a
+     * task that releases the charge and must be run once.
      */
     default Runnable keep(long bytes) {
         return () -> {};

@@ -18,7 +18,7 @@ public record ConnectionPolicy(boolean lossy, boolean server, boolean standby, b
 
     /**
      * Returns whether the peer is a client of this daemon. Clients are throttled if too many requests are in flight.
-     * Daemons are never throttled, because requests in flight may depend on their messages.
+     * Other daemons are never throttled, because the requests in flight may need their messages to complete.
      */
     boolean isOfClient() {
         return lossy && server;

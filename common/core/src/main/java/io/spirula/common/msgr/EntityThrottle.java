@@ -14,10 +14,10 @@ import java.util.concurrent.TimeUnit;
  * Throttles the connections, memory and reactor time of one cephx entity in a messenger. Frames wait here before memory
  * is allocated for them, and running requests wait before their next step.
  *
- * <p>While several entities are active, an entity pauses for two reasons. After a time slice it lets the reactor read
- * the other sockets. After an expensive request it waits in proportion to the work, which also burdens the disks and
- * the replicas. That work is counted, not timed, so a garbage collection does not cause a long pause for an innocent
- * entity.
+ * <p>While several entities are active, an entity is paused in two cases. When it has used up its time slice, it pauses
+ * so that the reactor can read the other sockets. After an expensive request, it pauses in proportion to the request's
+ * work, to relieve the disks and the replicas. Work is measured in bytes instead of time, so that a garbage collection
+ * during a request is not charged to the entity.
  */
 final class EntityThrottle {
     /**
@@ -30,7 +30,8 @@ final class EntityThrottle {
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /**
-     * The number of connections per entity that get large send buffers, whose contents do not count as unread replies.
+     * The number of connections per cephx entity that get large send buffers. Further connections get small ones,
+     * because the memory limit for unread replies does not cover send buffers.
      */
     private static final int BUFFERED_LINKS = 16;
 
@@ -115,8 +116,9 @@ final class EntityThrottle {
     }
 
     /**
-     * Returns the size in bytes of the largest frame that is admitted under the entity's guaranteed share. An entity
-     * without requests in flight may also use the free memory.
+     * Returns the size in bytes of the largest incoming frame that this cephx entity may send when the messenger's
+     * shared memory limit is reached. This is the entity's guaranteed share of the limit, but at least
+     * {@link #ORDINARY_BYTES}. An entity without requests in flight may also use the free memory.
      */
     private long largestFrameBytes() {
         long guaranteed = Math.max(ORDINARY_BYTES, all.guaranteed(all.options.heldBytesMax()));
@@ -178,8 +180,8 @@ final class EntityThrottle {
     // ---- running requests
 
     /**
-     * Returns whether a request may run its next step. The oldest request needs no free memory, so that it can finish
-     * and free some.
+     * Returns whether a client's request may run its next step, given the entity's pauses and the memory limits. The
+     * entity's oldest request may run even without free memory, so that it can finish and release its own.
      */
     boolean mayRun(ClientRequestCost request) {
         long limit = all.options.unreadBytesMax() / 2;
@@ -258,8 +260,8 @@ final class EntityThrottle {
     }
 
     /**
-     * Pauses the entity in proportion to {@code bytes}, the work by which a request exceeded {@link #ORDINARY_BYTES},
-     * if other entities are active.
+     * Pauses this cephx entity after an expensive request, if other entities are active. The pause is proportional to
+     * {@code bytes}, the request's work beyond {@link #ORDINARY_BYTES}.
      */
     void exceeded(long bytes) {
         if (bytes > 0 && all.isContended()) {

@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides a messenger's memory among the cephx entities that it serves. One entity may fill the limits of the
- * {@link MessengerOptions}. Beyond them, each entity has a guaranteed share, so it never waits for memory that others
- * use. The guaranteed shares add up to the limits once more.
+ * Divides a messenger's memory among the cephx entities that it serves. A single entity may use all memory up to the
+ * limits of the {@link MessengerOptions}. Even when a limit is reached, each entity may still use a guaranteed share,
+ * so that other entities cannot starve it. The shares add up to the limit, so the total use may reach twice the limit.
  */
 final class EntityThrottleRegistry {
     /** The time for which an entity counts as active after its last message. */
@@ -51,7 +51,9 @@ final class EntityThrottleRegistry {
         return keys.computeIfAbsent(name, absent -> new EntityThrottle(this, name));
     }
 
-    /** Returns each entity's guaranteed share of a limit. */
+    /**
+     * Returns the part of a memory limit that each cephx entity may always use, however much the other entities use.
+     */
     long guaranteed(long limit) {
         return Math.max(1, limit / Math.max(SHARES_MIN, keys.size()));
     }

@@ -11,10 +11,10 @@ public final class Features {
     static final long OFFERED = PACIFIC | CrushFeatures.MSR;
 
     /**
-     * The feature bits that Spirula announces on outgoing connections. With SERVER_TENTACLE, Ceph 20 sends the pools'
-     * non-primary shards and takes the shard of a request as it is. Without the bit, its OSDs renumber the shards of
-     * requests but not those of backoffs. The bit of SERVER_REEF, which brings pg_upmap_primary, is among pacific's
-     * with an older meaning.
+     * The feature bits that Spirula announces on outgoing connections: {@link #OFFERED} and SERVER_TENTACLE. With
+     * SERVER_TENTACLE, Ceph 20 includes the pools' non-primary shards in its maps, and uses a request's shard number
+     * unchanged. Without the bit, its OSDs would renumber the shards in requests but not in backoffs. SERVER_REEF,
+     * which enables pg_upmap_primary, need not be added: it reuses a bit that pacific's features already contain.
      */
     static final long ANNOUNCED = OFFERED | 1L << 50;
 
@@ -22,8 +22,8 @@ public final class Features {
     public static final long MSG_ADDR2 = 1L << 59;
 
     /**
-     * The feature of clients that honor an OSD's backoff messages. Releases since jewel reuse an older bit, so the
-     * feature has two bits.
+     * The feature of clients that honor an OSD's backoff messages. It consists of two bits: a reused one, and the bit
+     * SERVER_JEWEL, which shows that the reused bit has its new meaning.
      */
     public static final long RADOS_BACKOFF = 1L << 21 | 1L << 57;
 

@@ -327,7 +327,10 @@ final class FrameReader {
         }
     }
 
-    /** Checks the frame's late status, by which a sender could abort a frame. Ceph never does. */
+    /**
+     * Checks that the late status in a frame's epilogue marks the frame as complete. The protocol lets a sender abort a
+     * frame there, but Ceph never does.
+     */
     private static void checkLateStatus(byte status) {
         if ((status & FrameWriter.LATE_STATUS_MASK) != FrameWriter.LATE_STATUS_COMPLETE) {
             throw new MalformedInput("a frame of late status " + status);

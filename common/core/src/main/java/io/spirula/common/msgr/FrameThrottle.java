@@ -49,7 +49,10 @@ final class FrameThrottle {
         key.exceeded(bytes - EntityThrottle.ORDINARY_BYTES);
     }
 
-    /** Called when all received bytes have been read. Closes the link later if the rest of a frame does not arrive. */
+    /**
+     * Called when a frame is incomplete and no more bytes are available. Starts a timer that closes the TCP connection
+     * if the rest of the frame does not arrive.
+     */
     void awaitRest() {
         hasProgressed = true;
         if (stallTimer == null) {

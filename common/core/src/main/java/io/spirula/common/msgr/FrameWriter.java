@@ -144,7 +144,10 @@ final class FrameWriter {
         U16.set(head, at + 39, (short) 0);
     }
 
-    /** Encrypts the preamble and the bytes that follow it directly, which are in {@link #head}. */
+    /**
+     * Encrypts and writes the first block of a frame in secure mode. The block is in {@link #head}, and consists of the
+     * preamble and the first bytes of the first segment.
+     */
     private void sealInline(FrameCipher tx) {
         int written = tx.apply(head, 0, PREAMBLE_BYTES + INLINE_BYTES, sealed, 0);
         link.write(sealed, 0, written);

@@ -14,8 +14,8 @@ final class HandshakeLimiter {
     private static final long LINK_BYTES = 4 << 10;
 
     /**
-     * The factor by which a handshake frame is charged: it is stored in the frame reader, and in a transcript that
-     * grows by doubling.
+     * The memory that a handshake frame needs, as a multiple of its size. The frame reader holds one copy. The
+     * {@link HandshakeTranscript} holds another, in a buffer that may be twice as large.
      */
     private static final int COPIES = 3;
 

@@ -10,7 +10,9 @@ final class MessengerMemoryUsage {
 
     int heldMessages;
 
-    /** The data that running requests have {@linkplain RequestCost#allocate allocated}. */
+    /**
+     * The bytes that running requests have {@linkplain RequestCost#allocate allocated} in addition to their messages.
+     */
     long allocatedBytes;
 
     /** The bytes of the replies that clients have not read yet. */

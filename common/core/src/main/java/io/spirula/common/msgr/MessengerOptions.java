@@ -9,13 +9,13 @@ import java.util.Map;
 /**
  * The settings of a messenger: policies by peer type, limits and timeouts.
  *
- * @param heldBytesMax the number of {@linkplain Connection#hold held} bytes at which the messenger stops reading from
- *     clients. Ceph: osd_client_message_size_cap
- * @param heldMessagesMax the number of held messages at which the messenger stops reading from clients. Ceph:
+ * @param heldBytesMax the size of the clients' {@linkplain Connection#hold requests in flight} at which the messenger
+ *     stops reading from clients. Ceph: osd_client_message_size_cap
+ * @param heldMessagesMax the number of requests in flight at which the messenger stops reading from clients. Ceph:
  *     osd_client_message_cap
  * @param unreadBytesMax the memory for replies that clients have not read yet, in addition to {@code heldBytesMax}. If
  *     both are used up, the client with the most unread bytes is disconnected
- * @param frameBytesMax the most memory for one message of a peer that this side serves; a larger one ends its link
+ * @param frameBytesMax the memory limit for one message of a client; a larger message closes the TCP connection
  * @param ports the range of ports to listen on if no port is given
  * @param dataBuffers the buffers for large data segments that are not encrypted
  */
@@ -97,7 +97,10 @@ public record MessengerOptions(
                 defaultPolicy, policies, heldBytesMax, heldMessagesMax, bytes, frameBytesMax, ports, dataBuffers);
     }
 
-    /** Returns a copy whose memory limits for clients fit into a heap, or a part of one, of {@code bytes} bytes. */
+    /**
+     * Returns a copy whose memory limits for clients are lowered, if necessary, to fit into {@code bytes} bytes of Java
+     * heap.
+     */
     public MessengerOptions withHeap(long bytes) {
         return new MessengerOptions(
                 defaultPolicy,
@@ -111,8 +114,8 @@ public record MessengerOptions(
     }
 
     /**
-     * Returns the maximum number of connections of one cephx entity. Each can buffer about 128 KiB that no limit
-     * counts.
+     * Returns the maximum number of connections of one cephx entity. The number is limited because each connection can
+     * buffer about 128 KiB outside of the memory limits.
      */
     int connectionsPerKeyMax() {
         return Math.clamp(unreadBytesMax / (128 << 10), 64, 5000);

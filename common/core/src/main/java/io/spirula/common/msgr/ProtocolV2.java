@@ -137,7 +137,10 @@ final class ProtocolV2 implements Transport.LinkHandler {
         return link != null && link.isWritable();
     }
 
-    /** Marks the link as unflushed. Returns false if it is marked already. */
+    /**
+     * Records that this TCP connection has written bytes that the messenger must flush. Returns false if that is
+     * already recorded or the connection is closed.
+     */
     boolean markUnflushed() {
         boolean first = !unflushed && state != State.CLOSED;
         unflushed |= first;
@@ -507,8 +510,8 @@ final class ProtocolV2 implements Transport.LinkHandler {
     }
 
     /**
-     * Returns whether an authenticated peer may have the type that it claims. Any entity may act as a client; a daemon
-     * needs a name of its own type.
+     * Returns whether the entity type that a peer has announced is consistent with its authenticated name. Any entity
+     * may connect as a client, but only {@code osd.N} may connect as an OSD, for example.
      */
     private boolean mayBe(AuthenticatedPeer proved) {
         return peerType == EntityType.CLIENT || peerType == proved.name().type();
@@ -538,7 +541,10 @@ final class ProtocolV2 implements Transport.LinkHandler {
 
     // ---- signatures
 
-    /** Switches to the connection's mode and sends the signature of the bytes received so far. */
+    /**
+     * Switches to the negotiated connection mode (crc or secure) after authentication, and sends the signature of the
+     * handshake bytes received so far.
+     */
     private void sign(AuthClient.SessionSecrets outcome) {
         sessionKey = outcome.sessionKey();
         HandshakeTranscript transcript = Objects.requireNonNull(record);

@@ -19,8 +19,9 @@ public interface RequestCost {
     }
 
     /**
-     * Declares that the request will wait for another object, as copy-from does. Its memory then no longer blocks the
-     * entity's independent requests, one of which may have locked that object.
+     * Declares that the request will wait for another object, as copy-from does. From then on, the request's memory
+     * does not delay the client entity's other requests. Otherwise a deadlock could occur, because one of them may hold
+     * the lock on that object.
      */
     default void dependOnAnotherObject() {}
 

@@ -21,7 +21,10 @@ final class SendQueue {
     private long lastSeq;
     private long bytes;
 
-    /** A message whose data is {@linkplain PooledBuffer#retain retained}, because it may still have to be written. */
+    /**
+     * A queued or sent message with its sequence number. Its pooled buffers are {@linkplain PooledBuffer#retain
+     * retained}, because the message may still have to be sent or resent.
+     */
     private record OutgoingMessage(long seq, Payload payload) {}
 
     private OutgoingMessage retain(long seq, Payload payload) {
@@ -103,8 +106,8 @@ final class SendQueue {
     }
 
     /**
-     * Starts a new session after the peer has lost the old one. Messages that were written may have arrived and are
-     * dropped. The others are sent in the new session; Ceph drops them, too.
+     * Resets the queue for a new session, after the peer has lost the old one. Messages that were already sent are
+     * dropped, because they may have arrived. Unlike in Ceph, unsent messages are kept for the new session.
      */
     void reset() {
         requeueSent();

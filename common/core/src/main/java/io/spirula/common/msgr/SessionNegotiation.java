@@ -9,8 +9,9 @@ import io.spirula.common.types.EntityType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens or continues a session from either side. Cookies identify the two ends of the session. {@code globalSeq} orders
- * all attempts of a process to connect, and {@code connectSeq} those within the session. Ceph: ProtocolV2, dev/msgr2.
+ * Exchanges the msgr2 frames that open or resume a session, on both the connecting and the accepting side. Each side
+ * identifies its end of the session by a cookie. {@code globalSeq} numbers all connection attempts of a process, and
+ * {@code connectSeq} those of this session. Ceph: ProtocolV2, dev/msgr2.
  */
 final class SessionNegotiation {
     private final AsyncMessenger messenger;

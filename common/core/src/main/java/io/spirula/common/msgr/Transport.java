@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * and callbacks are made on the messenger's reactor.
  */
 public interface Transport {
-    /** Opens a link. Callbacks of the handler follow later, never during this call. */
+    /** Opens a TCP connection to an address. The handler is called later, never during this call. */
     void connect(EntityAddr target, LinkHandler handler);
 
     /**
@@ -23,7 +23,7 @@ public interface Transport {
     /** Stops listening. Open links stay open. */
     void close();
 
-    /** The sending half of a link. */
+    /** The sending half of a {@link Link} (a TCP connection). */
     interface ByteSink {
         /** Writes bytes to the link. The caller may reuse the array. */
         void write(byte[] source, int from, int length);
@@ -102,8 +102,8 @@ public interface Transport {
         void read(byte[] target, int at, int count);
 
         /**
-         * Moves bytes to a buffer until it is full or none are left. The source may put later bytes there by itself,
-         * before it calls {@link LinkHandler#received}, until the buffer is full.
+         * Moves received bytes to {@code target} until it is full or none are left. If it is not full yet, the source
+         * may keep {@code target} and read later bytes directly into it, before it calls {@link LinkHandler#received}.
          */
         default void fill(ByteBuffer target) {
             byte[] some = new byte[Math.min(available(), target.remaining())];

@@ -12,7 +12,8 @@ import java.util.Map;
  * The parts of an object that writes did not change. Recovery copies only the other parts. Bytes past an object's end
  * count as zeros. Attributes are never clean. Immutable. Ceph: ObjectCleanRegions.
  *
- * <p>Each log entry has such a value, so the ranges are in one array and not in an {@link IntervalSet}.
+ * <p>Every PG log entry contains an instance. To save memory, the ranges are kept in one array instead of an
+ * {@link IntervalSet}.
  */
 public final class CleanRegions {
     /** The maximum number of clean ranges. Beyond it, the shortest ranges are treated as dirty. */

@@ -38,8 +38,9 @@ public record LastPgStatsReport(long sequence, int epoch, long state, PgStats.St
     }
 
     /**
-     * Returns the report that follows this one, for the PG state {@code now}. If the PG has just ceased to be active,
-     * it counts as active until now. Ceph: PeeringState::prepare_stats_for_publish.
+     * Returns the values for the next statistics report, in which the PG has the state {@code now}. The timestamps of
+     * the PG's current states advance to {@code at}. So does last_active if the PG was active in the previous report.
+     * Ceph: PeeringState::prepare_stats_for_publish.
      */
     public LastPgStatsReport next(int nowEpoch, long now, Instant at) {
         boolean active = is(now, PgState.ACTIVE);

@@ -205,7 +205,10 @@ public record ObjectInfo(
         out.raw(manifest);
     }
 
-    /** Returns the watchers in the form for releases before infernalis, which support one watch for each client. */
+    /**
+     * Returns the watches by client, as the encoding stores them for releases before infernalis. Those releases support
+     * only one watch per client.
+     */
     private Map<EntityId, WatchInfo> watchersByClient() {
         Map<EntityId, WatchInfo> byClient = new TreeMap<>((a, b) -> new Watcher(0, a).compareTo(new Watcher(0, b)));
         watchers.forEach((who, info) -> byClient.putIfAbsent(who.client, info));

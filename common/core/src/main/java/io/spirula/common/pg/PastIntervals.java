@@ -10,8 +10,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The intervals since a placement group was last clean, as far as writes may have happened in them, with their acting
- * sets. Ceph: PastIntervals with pi_compact_rep.
+ * The peering intervals since a placement group was last clean, with their acting sets. Only intervals in which writes
+ * may have happened are listed. Ceph: PastIntervals with pi_compact_rep.
  *
  * @param first the first epoch covered, and {@code last} the last one; both 0 if there is none
  */

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The scrub and snaptrim statistics of a placement group, as its primary reports it. It is not stored, so the figures
+ * The scrub and snaptrim statistics of a placement group, as its primary reports them. They are not stored, so they
  * start again at zero when the primary restarts. Ceph: the members of pg_stat_t from version 27 on.
  *
  * @param scrubbed the objects of the running or the last scrub, and the duration of the last complete one

@@ -7,12 +7,13 @@ import io.spirula.common.types.ObjectId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a peer to push an object that the sender is missing. Ceph: PullOp, which lacks the last two fields. They are
- * encoded only if they are set.
+ * Asks a peer to push an object that the sender is missing. Ceph: PullOp. The last two fields are Spirula's, and are
+ * encoded only if they are set. They let the peer send only the differences from a base, an object version that the
+ * sender already has.
  *
- * @param missing for the first chunk: the items of the sender's missing set from which the source may choose a
- *     {@link RecoveryBase}; empty to request the whole object
- * @param base for a later chunk: the base of the first chunk, or null if it had none
+ * @param missing in the first request for an object: the entries of the sender's missing set, from which the peer may
+ *     choose a {@link RecoveryBase}; empty to request the whole object
+ * @param base in later requests: the base that the peer chose for the first chunk, or null if it chose none
  */
 public record PullOp(
         ObjectId object,

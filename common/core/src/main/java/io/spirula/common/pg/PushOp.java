@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One chunk of an object that recovery pushes to an OSD that is missing it. Ceph: PushOp.
  *
- * @param base the receiver's object that supplies the regions which no chunk includes; null if the chunks contain the
- *     whole object. Ceph lacks this field.
+ * @param base an object version that the receiver already has, and from which it copies the regions that are not
+ *     pushed; null if the chunks contain the whole object. Ceph lacks this field.
  */
 public record PushOp(
         ObjectId object,
@@ -30,8 +30,8 @@ public record PushOp(
         RecoveryProgress beforeProgress,
         @Nullable RecoveryBase base) {
     /**
-     * The version of the encoding of a push with a base. It is far from Ceph's versions, and a decoder that does not
-     * know it refuses the push and cannot mistake it for a whole object.
+     * The encoding version of a partial push, which builds on a {@link RecoveryBase}. The number is far above Ceph's
+     * versions, so that an older decoder refuses the push instead of mistaking it for a whole object.
      */
     private static final int WITH_BASE = 128;
 

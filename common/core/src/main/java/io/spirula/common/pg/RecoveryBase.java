@@ -5,8 +5,9 @@ import io.spirula.common.types.EVersion;
 import io.spirula.common.types.ObjectId;
 
 /**
- * An object at the receiver of a push that supplies the parts which the push leaves out: an older version of the pushed
- * object or, for a clone, its head or another clone. The receiver refuses the push unless it has exactly this version.
+ * An object that the receiver of a recovery push already has, so that only the differences from it need to be pushed.
+ * The base is an older version of the pushed object. For a clone, it may also be the head or another clone. The
+ * receiver refuses the push unless it has exactly this version of the base.
  *
  * @param clean the regions in which the base equals the pushed object
  */

@@ -137,8 +137,9 @@ public record SnapSet(
     }
 
     /**
-     * Returns the snap set after a write to the head. {@code kept} maps the newest clone's overlap to the ranges that
-     * are still shared.
+     * Returns the snap set after a write to the head, which shrinks the overlap between the newest clone and the head.
+     *
+     * @param kept computes the new overlap from the old one
      */
     public SnapSet withShared(UnaryOperator<IntervalSet> kept) {
         if (clones.isEmpty()) {

@@ -17,8 +17,8 @@ public record EntityId(EntityType type, long number) {
     private static final EntityId[] DECODED = new EntityId[256];
 
     /**
-     * Returns an interned id if the cache has one. This saves memory, because an OSD's PG logs name a few clients some
-     * 100,000 times.
+     * Returns an entity id, reusing a cached instance if there is an equal one. This saves memory, because the same few
+     * clients appear some 100,000 times in an OSD's PG logs.
      */
     private static EntityId shared(EntityType type, long number) {
         int slot = Math.floorMod(number, DECODED.length);

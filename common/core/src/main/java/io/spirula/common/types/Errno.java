@@ -62,7 +62,10 @@ public final class Errno {
     public static final int ESTALE = 116;
     public static final int EDQUOT = 122;
     public static final int ECANCELED = 125;
-    /** The highest error number. A failed extent comparison returns numbers beyond it. */
+    /**
+     * The highest error number. A failed cmpext operation returns the negated sum of this number and the offset of the
+     * first mismatch.
+     */
     public static final int MAX_ERRNO = 4095;
 
     private record ErrnoDescription(int number, String name, String text) {}

@@ -106,8 +106,8 @@ public record ObjectId(long pool, Bytes namespace, Bytes key, Bytes name, long s
     }
 
     /**
-     * Returns a hash that reuses the placement hash. Objects with one locator key collide, and a hash map then finds
-     * them by their order.
+     * Returns a hash code that is based on the placement hash. Objects with the same locator key therefore collide, but
+     * a {@code HashMap} still finds them quickly, because ids are comparable.
      */
     @Override
     public int hashCode() {

@@ -113,7 +113,10 @@ public record AdminCommands(Config config, PerfRegistry counters) {
         return answer(call, all);
     }
 
-    /** Lists the source of each value of the named option, or of all options that differ from their defaults. */
+    /**
+     * Handles {@code config diff}: lists an option's value in each configuration source. Covers the option
+     * {@code only}, or, if that is empty, all options that any source sets.
+     */
     private Outcome diff(CommandCall call, String only) {
         Json diff = Json.object();
         for (Option option : OptionTable.sorted()) {

@@ -64,7 +64,10 @@ public final class AdminSocket implements AutoCloseable {
         thread = Thread.ofPlatform().name("admin_socket").daemon().start(this::serve);
     }
 
-    /** Returns whether a process listens on a socket, such as a second gateway with the same name. */
+    /**
+     * Returns whether another process already listens on an admin socket, for example a second gateway with the same
+     * name.
+     */
     private static boolean isServed(Path path) throws IOException {
         try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             probe.configureBlocking(false);

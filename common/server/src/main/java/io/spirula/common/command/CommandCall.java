@@ -219,8 +219,9 @@ public record CommandCall(
     }
 
     /**
-     * Returns the arguments as capabilities match them: as texts by name, with the pairs of {@code caps} as
-     * {@code caps_mon}, {@code caps_osd} and so on. Ceph: Monitor::_generate_command_map.
+     * Returns the command's arguments as strings by name, for matching against the constraints in capabilities. The
+     * (service, caps) pairs of the argument {@code caps} become the entries {@code caps_mon}, {@code caps_osd} and so
+     * on. Ceph: Monitor::_generate_command_map.
      */
     public SortedMap<String, String> texts() {
         SortedMap<String, String> texts = new TreeMap<>();
@@ -237,8 +238,9 @@ public record CommandCall(
     }
 
     /**
-     * Returns whether a {@code caps} argument consists of (service, caps) pairs without a duplicate service. Commands
-     * resolve duplicates differently, so a permission check must not rely on either value.
+     * Returns whether a {@code caps} argument consists of (service, caps) pairs without a duplicate service. If a
+     * service occurs twice, some commands use the first value and others the last, so a permission check could examine
+     * the wrong one.
      */
     private static boolean namesEachServiceOnce(List<?> pairs) {
         return 2

@@ -1,6 +1,6 @@
 package io.spirula.common.command;
 
-/** Runs a command. */
+/** Implements one admin command, such as {@code osd pool create}, and returns its result synchronously. */
 @FunctionalInterface
 public interface CommandHandler {
     /** Runs a call and returns its outcome. May throw {@link CommandException}. */

@@ -15,9 +15,9 @@ public final class CommandTable {
     public static final String DESCRIPTIONS = "get_command_descriptions";
 
     /**
-     * A command and its handler.
+     * A registered command with its handler.
      *
-     * @param asyncHandler the handler of a command that completes later; {@code handler} then only refers to it
+     * @param asyncHandler the handler of a command that completes later; {@code handler} then only returns an error
      */
     public record Command(
             CommandSpec spec,

@@ -152,7 +152,10 @@ public final class Json {
         }
     }
 
-    /** Returns whether a text is a valid object or array. Like Ceph's, a dump is invalid if it holds {@code nan}. */
+    /**
+     * Returns whether a text is a valid JSON object or array. Dumps may be invalid JSON, because they print {@code nan}
+     * without quotes, as Ceph's do.
+     */
     private static boolean isStructure(String json) {
         if (!json.startsWith("{") && !json.startsWith("[")) {
             return false;

@@ -28,12 +28,12 @@ public final class ClusterMapJson {
         return Json.written(value);
     }
 
-    /** Returns an object with the part of a CRUSH map's dump that {@code part} writes. */
+    /** Returns a part of {@code ceph osd crush dump} as a JSON object. {@code part} selects what is dumped. */
     public static Object crushMap(CrushMap map, Consumer<CrushDump> part) {
         return dumped(f -> part.accept(new CrushDump(map, new CrushDumpSink(f))));
     }
 
-    /** Writes the members of a pool that Ceph 20 has added to its dump, except for the read balance. */
+    /** Writes the JSON fields of a pool that Ceph 20 has added to {@code osd dump}, except for {@code read_balance}. */
     public static void newerPoolMembers(PgPool pool, Formatter f) {
         f.put("is_stretch_pool", pool.isStretchPool()).put("nonprimary_shards", "{}");
     }

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 public final class CommandCatalog {
 
     /**
-     * A row of {@code commands.tsv}. {@code answer} is the first word of its answer column, and {@code detail} the
-     * rest.
+     * A row of {@code commands.tsv}: a command's declaration and how it is answered. {@code answer} is a keyword such
+     * as {@code unsupported}, and {@code detail} is the text that follows the keyword, such as an error message.
      */
     private record TsvRow(CommandSpec spec, String answer, String detail) {
         static TsvRow parse(String text) {

@@ -16,8 +16,8 @@ public final class ConfigAccessPolicy {
             Pattern.compile("auth|class|hook|secur|_port|_[ug]id|(mon|mds)_allow|mon_.*log");
 
     /**
-     * Matches the options whose bad values can break the monitor quorum, after which they cannot be corrected, or
-     * exhaust a monitor's memory.
+     * Matches the names of options that are dangerous for the monitors. A bad value can exhaust a monitor's memory, or
+     * break the quorum, without which the value cannot be corrected.
      */
     private static final Pattern VITAL =
             Pattern.compile("paxos_.*|mon_(accept|elect|lease|probe|sync|tick|max_osd|max_p).*");

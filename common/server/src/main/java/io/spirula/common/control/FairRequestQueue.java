@@ -63,8 +63,8 @@ public final class FairRequestQueue {
     private static final Duration IN_FLIGHT_MAX = Duration.ofSeconds(10);
 
     /**
-     * The time for which an overdue request still counts against its client's memory limit. By then the monitor has
-     * dropped the request.
+     * The longest time for which an unanswered request counts against its client's memory limit. After this time the
+     * monitor has dropped the request anyway.
      */
     private static final Duration OVERDUE_MAX = Duration.ofMinutes(10);
 

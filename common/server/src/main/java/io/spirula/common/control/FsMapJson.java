@@ -34,7 +34,10 @@ public final class FsMapJson {
                 .put("filesystems", Json.list(map.fileSystems().keySet(), id -> of(map, id)));
     }
 
-    /** Returns the time of the last change of a file system. Ceph writes a colon before its microseconds. */
+    /**
+     * Returns the time of the latest change of any file system, formatted with a colon before the microseconds, as Ceph
+     * does.
+     */
     private static String lastChange(FsMap map) {
         Instant last = map.fileSystems().values().stream()
                 .map(MdsMap::modified)

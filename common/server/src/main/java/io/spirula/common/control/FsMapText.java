@@ -90,7 +90,10 @@ public final class FsMapText {
         return daemon.state() + (daemon.isLaggy() ? "(laggy or crashed)" : "");
     }
 
-    /** Returns the numbers of failed and of damaged ranks, where they are not 0. */
+    /**
+     * Returns the numbers of failed and of damaged MDS ranks in all file systems, under the keys {@code failed} and
+     * {@code damaged}. Omits counts of 0.
+     */
     static Map<String, Integer> lostRanks(FsMap map) {
         Map<String, Integer> lost = new LinkedHashMap<>();
         lost.put("failed", sum(map, fs -> fs.failed().size()));

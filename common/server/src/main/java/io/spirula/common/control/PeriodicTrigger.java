@@ -3,7 +3,10 @@ package io.spirula.common.control;
 import io.spirula.common.env.Clock;
 import java.time.Duration;
 
-/** Rate-limits work in a frequently called task to once per period. The first period begins at construction. */
+/**
+ * Tells a frequently called task when to do work that is due only once per period. The first period begins at
+ * construction.
+ */
 public final class PeriodicTrigger {
     private final Clock clock;
     private long lastNanos;

@@ -61,7 +61,7 @@ public final class PgDistributionStats {
         return in.isEmpty() ? 0 : (double) (float) Math.sqrt(sum / in.size());
     }
 
-    /** Returns the standard deviation that random placement would have. */
+    /** Returns the standard deviation of the number of PGs per OSD that a random placement would have. */
     private double expected() {
         return in.isEmpty() ? 0 : (double) (float) Math.sqrt(average() * (1 - 1.0 / in.size()));
     }

@@ -94,7 +94,7 @@ public record PgMapDigest(
                 .sum();
     }
 
-    /** Returns the number of PGs in each state, in descending order. */
+    /** Returns the number of PGs by state name, such as {@code active+clean}, with the most frequent state first. */
     public Map<String, Integer> states() {
         Map<String, Integer> named = new LinkedHashMap<>();
         pgsByState.entrySet().stream()

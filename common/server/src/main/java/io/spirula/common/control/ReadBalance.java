@@ -19,7 +19,8 @@ import java.util.function.ToIntFunction;
  */
 public final class ReadBalance {
     /**
-     * The highest number of a pool's PGs that any one OSD is the up primary or the acting primary of.
+     * The largest number of a pool's PGs for which a single OSD is the primary, counted separately for up primaries and
+     * for acting primaries.
      *
      * @param osds the number of OSDs in the up sets of the pool's PGs
      */

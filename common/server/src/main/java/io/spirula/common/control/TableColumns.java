@@ -15,7 +15,7 @@ public final class TableColumns<T> {
     private final List<Function<T, Object>> cells = new ArrayList<>();
     private final TextTable.Align headings;
 
-    /** Begins a table. {@code headings} is the alignment of the headings above cells that are aligned to the right. */
+    /** Creates a table without columns. {@code headings} is the alignment of the headings of right-aligned columns. */
     public TableColumns(TextTable.Align headings) {
         this.headings = headings;
     }

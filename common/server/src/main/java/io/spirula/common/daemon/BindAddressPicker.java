@@ -29,8 +29,9 @@ import java.util.Map;
 
 /**
  * Chooses a daemon's addresses and ports if the configuration does not name them. The public address is in
- * {@code public_network} and the cluster address in {@code cluster_network}. Without these options, both are the
- * address that routes to the monitors; an upstream Ceph daemon learns that one from its monitor. Ceph: pick_addresses.
+ * {@code public_network} and the cluster address in {@code cluster_network}. Without these options, both are the local
+ * address from which the monitors are reached. An upstream Ceph daemon learns the same address from its monitor. Ceph:
+ * pick_addresses.
  */
 public final class BindAddressPicker {
     private static final int LAST_PORT = 65_535;

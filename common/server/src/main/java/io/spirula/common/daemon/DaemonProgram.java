@@ -78,9 +78,10 @@ public final class DaemonProgram {
     }
 
     /**
-     * Installs the signal handlers of a running daemon. SIGTERM and SIGINT end it in an orderly way with exit code 0;
-     * the JVM's 143 would be a failure for systemd. SIGHUP reopens the log file after a rotation. Also renames the
-     * process from {@code java} to the program's name, by which log rotation sends its signal.
+     * Installs the signal handlers of a running daemon. SIGTERM and SIGINT shut it down with exit code 0, because
+     * systemd would take the JVM's usual exit code 143 for a failure. SIGHUP reopens the log file after a rotation.
+     * Also renames the process from {@code java} to the program's name, because log rotation finds the process by its
+     * name.
      */
     public void installSignalHandlers(DaemonLog log) {
         ProcessSignals.handle("TERM", this::end);
@@ -194,8 +195,8 @@ public final class DaemonProgram {
     }
 
     /**
-     * Waits until the process receives a signal to end or the daemon has {@link #failed}. The JVM waits for a limited
-     * time for {@link #run} to return.
+     * Blocks until a signal requests a shutdown or the daemon has {@link #failed}. After a signal, the caller must stop
+     * the daemon promptly, because the JVM waits only a limited time for {@link #run} to return.
      */
     public synchronized void awaitStop() throws InterruptedException {
         while (!stopRequested && failure == null) {

@@ -28,16 +28,18 @@ public interface ManagerLink {
     }
 
     /**
-     * The settings of the process that a manager runs in. Only the monitor's reactor changes the configurations.
+     * The configuration and the initial monitor state with which a manager is created inside a monitor's process. Only
+     * the monitor's reactor changes the two configurations.
      *
      * @param monitor the monitor's name, such as {@code a}
-     * @param config the configuration under the manager's name
+     * @param config the manager's own configuration
      * @param state the monitor's state before it has started
      */
     record Context(String monitor, Config monitorConfig, Config config, MonitorState state) {
         /**
-         * Returns the manager's authentication settings: the monitor's, including its sections of ceph.conf, with the
-         * manager's own connection modes.
+         * Returns the manager's authentication settings. They come from the ceph.conf sections and the command line of
+         * the monitor in whose process the manager runs. Only the connection modes may come from the manager's own
+         * configuration.
          */
         public AuthSettings authSettings() {
             Config local = monitorConfig.with(Map.of());
@@ -48,16 +50,22 @@ public interface ManagerLink {
         }
     }
 
-    /** Returns the manager's commands. The monitor describes them to clients, checks their senders and audits them. */
+    /**
+     * Returns the declarations of the manager's commands. The monitor in the same process lists them for clients,
+     * checks the senders' permissions and writes the audit log.
+     */
     List<CommandSpec> commands();
 
     /**
-     * Returns the commands of {@code ceph tell mgr}. They run on the monitor's reactor, because some change the
-     * configuration.
+     * Returns the commands of {@code ceph tell mgr}. Some of them change the configuration, which only the reactor of
+     * the hosting monitor may do, so they all run on that reactor.
      */
     CommandTable processCommands();
 
-    /** Starts listening on a port of a host, and then calls {@link MonitorLink#listening}. */
+    /**
+     * Makes the manager listen on a port of {@code host}. The manager then reports its addresses to
+     * {@link MonitorLink#listening}.
+     */
     void start(String host);
 
     /**
@@ -67,7 +75,7 @@ public interface ManagerLink {
     void update(MonitorState state);
 
     /**
-     * Runs one of the manager's commands, which its sender is permitted to use.
+     * Runs a manager command. The caller has already checked that the sender may use the command.
      *
      * @param allowed decides whether the sender may use the command with given arguments, such as a pool
      */

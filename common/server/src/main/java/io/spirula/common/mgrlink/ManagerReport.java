@@ -12,11 +12,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The manager's report to its monitor. It is immutable. Ceph: MMonMgrReport.
+ * The manager's report of statistics and health checks to the monitor in whose process it runs. It is immutable. Ceph:
+ * MMonMgrReport.
  *
  * @param checks the health checks of the manager and its modules that have failed
  * @param activePgs the PGs that OSDs have reported as active since the last report, so that their creation has ended
- * @param pgDump the manager's members of {@code ceph report}; null unless the monitor has asked for them
+ * @param pgDump the manager's part of the output of {@code ceph report}; null unless the monitor has asked for them
  * @param nanos the time that the manager has spent on this report
  */
 public record ManagerReport(
@@ -46,7 +47,7 @@ public record ManagerReport(
                 "",
                 List.of());
 
-        /** Returns whether an entry of the blocklist would fence a gateway. */
+        /** Returns whether a blocklist entry names the address of a registered S3 gateway. */
         public boolean isGateway(EntityAddr entry) {
             return gateways.stream()
                     .anyMatch(addr -> addr.withKind(entry.kind()).equals(entry));

@@ -38,8 +38,9 @@ public enum ModuleClient {
     }
 
     /**
-     * Returns whether this client's key must be created or updated: it is missing, or has only a subset of the current
-     * caps, as from an older version. A key with any other caps was edited by an operator and is kept.
+     * Returns whether the cephx key of a manager module's client must be created or updated. That is the case if the
+     * key is missing, or if it lacks the caps for some services, as a key from an older version does. A key with any
+     * other caps was edited by an operator and is kept.
      */
     public boolean needsNewKey(@Nullable EntityAuth known) {
         return known == null

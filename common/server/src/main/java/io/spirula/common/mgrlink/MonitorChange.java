@@ -15,15 +15,22 @@ public sealed interface MonitorChange {
     /** Sets the address of a module's HTTP service in the manager map, or removes it if {@code url} is empty. */
     record PublishService(String module, String url) implements MonitorChange {}
 
-    /** Creates the key of a module's client, unless it exists and is up to date. */
+    /**
+     * Asks the monitors to create the cephx key with which a manager module accesses the cluster, unless the key exists
+     * and has the current caps.
+     */
     record CreateKey(ModuleClient client) implements MonitorChange {}
 
     /**
-     * Runs {@code fs subvolume authorize}, {@code deauthorize} or {@code authorized_list} for a subvolume that the
-     * manager has found. Reading and changing the keys is one step of the monitor, so no other change is lost.
+     * Runs {@code fs subvolume authorize}, {@code deauthorize} or {@code authorized_list} for a subvolume whose
+     * location the manager has looked up. The monitor reads and changes the cephx keys in one step, so that it cannot
+     * overwrite a concurrent change of a key.
      */
     record SubvolumeAccess(CommandCall call, SubvolumeLocation location) implements MonitorChange {}
 
-    /** Renames the pools of a volume after {@code fs volume rename}, together with the keys that name them. */
+    /**
+     * Renames the pools of a CephFS volume after {@code fs volume rename}, and updates the caps of the cephx keys that
+     * name these pools.
+     */
     record RenameVolumePools(CommandCall call) implements MonitorChange {}
 }

@@ -19,11 +19,12 @@ import java.util.function.Consumer;
  * The interface through which a manager calls the monitor in whose process it runs. The manager calls these methods on
  * its own reactor. They do not block, and take effect on the monitor's reactor in call order.
  *
- * <p>Callbacks run on the monitor's reactor. The manager receives a state with a request's changes before the reply.
- * Requests that are in flight when the {@linkplain MonitorState#term term} ends may never be answered.
+ * <p>Callbacks run on the monitor's reactor. Before the reply to a request, the manager receives a {@link MonitorState}
+ * that contains the request's changes. Requests that are in flight when the monitor stops being the leader may never be
+ * answered.
  */
 public interface MonitorLink {
-    /** The global id of every manager. Clients get only higher ones. */
+    /** The fixed global id that every manager uses. The monitors assign only higher ids to clients. */
     long MANAGER_GLOBAL_ID = 4_099;
 
     /** The authenticated sender of a command to the manager's address. */
@@ -52,7 +53,10 @@ public interface MonitorLink {
      */
     void clientCommand(CommandSender client, Message command, Consumer<Outcome> reply);
 
-    /** Checks, audits and runs any command of the monitors or the manager, for a user of the management API. */
+    /**
+     * Runs a monitor command or a manager command for a user of the HTTP management API. {@code permit} authorizes the
+     * command, and the monitor records it in the audit log.
+     */
     void run(CommandCall call, CommandAuthorizer permit, Consumer<Outcome> reply);
 
     /** Records a denied request that is not a command in the audit log. */

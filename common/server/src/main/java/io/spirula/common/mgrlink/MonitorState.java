@@ -49,7 +49,10 @@ public record MonitorState(
     /** The prefix of the config-key entries that belong to the manager's modules. */
     public static final String STORE_PREFIX = "mgr/";
 
-    /** The role of the manager, which follows from its monitor's role in the quorum. */
+    /**
+     * The role of a manager: active or standby. A manager runs inside a monitor's process, and is active if that
+     * monitor is the leader.
+     */
     public enum Role {
         /** The manager is a standby: another monitor is the leader, or none has been elected yet. */
         STANDBY,

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies the checksums in a RocksDB database's list of files, its MANIFEST, before the database is opened. RocksDB 11
- * does not always return from reading a damaged one. The format is that of RocksDB's db/log_format.h.
+ * may hang when it reads a damaged MANIFEST. The format is that of RocksDB's db/log_format.h.
  */
 public final class RocksManifestCheck {
     private static final int BLOCK = 32 << 10;

@@ -14,9 +14,8 @@ import org.jspecify.annotations.Nullable;
  * damaged in the middle, the database takes the damage for the end of the log and silently drops the rest. Comparing
  * with the recorded number reveals the loss of acknowledged writes.
  *
- * <p>The file is overwritten after each sync of the log and never synced itself. After a power failure it therefore
- * cannot contain a number that the log does not reach. After the end of the process alone, it contains the newest
- * number.
+ * <p>The marker file is overwritten after each sync of the log, and is never synced itself. After a power failure its
+ * number may therefore be too low, but never too high. After a mere crash of the process, the number is exact.
  */
 public final class WalSyncMarker implements AutoCloseable {
     private static final String FILE = "synced";
@@ -28,8 +27,8 @@ public final class WalSyncMarker implements AutoCloseable {
     private long noted;
 
     /**
-     * Maps the first bytes of a file into memory. The provider must unmap them after the {@link WalSyncMarker} is
-     * closed.
+     * Memory-maps the first bytes of the file in which a {@link WalSyncMarker} stores its sequence number. The
+     * implementation must unmap them after the marker is closed.
      */
     public interface Mapper {
         ByteBuffer map(FileChannel file, int length) throws IOException;

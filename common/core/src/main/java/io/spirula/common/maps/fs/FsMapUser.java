@@ -9,7 +9,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The names of the file systems by their ids, with which a client finds the map to subscribe to. Ceph: FSMapUser.
+ * The names of the file systems by their ids. A client looks up its file system's id here in order to subscribe to the
+ * right MDS map. Ceph: FSMapUser.
  *
  * @param defaultId the file system of clients that name none, or {@link FsMap#NONE}
  */

@@ -126,9 +126,9 @@ public record MdsMap(
     }
 
     /**
-     * Returns this map as it is sent to clients, with {@code maxMds} raised to include the failed ranks. Otherwise
-     * libcephfs considers a rank from {@code maxMds} upwards stopped as soon as it has no daemon, and drops its session
-     * there with all unflushed changes.
+     * Returns this map as it is sent to clients, with {@code maxMds} raised to include the failed ranks. Without that,
+     * libcephfs would take a failed rank at or above {@code maxMds} for stopped, and drop its session with the rank,
+     * losing all unflushed changes.
      */
     public MdsMap forClients() {
         int ranks = in.stream()

@@ -90,8 +90,8 @@ final class MonMapText {
     }
 
     /**
-     * Writes the monitor map fields of Ceph 20 that {@link #dump} lacks. Ceph 16 has a colon at the end of two of these
-     * keys.
+     * Writes the fields that Ceph 20's {@code mon dump} has in addition to those of {@link #dump}. Two of them,
+     * disallowed_leaders and removed_ranks, also exist in Ceph 16, but under keys that end with a colon.
      */
     static void dumpNewerMembers(MonMap map, Formatter f) {
         if (!map.statesKeyPolicy()) {

@@ -70,8 +70,9 @@ public final class PgPool extends PgPoolFields {
     }
 
     /**
-     * Returns the shard at each position of a {@code pg_temp} entry. A pool with {@link PoolFlag#EC_OPTIMIZATIONS}
-     * lists the shards that can be primaries first. Ceph: OSDMap::pgtemp_primaryfirst.
+     * Returns, for each position of a {@code pg_temp} entry, the shard that the OSD at this position holds. A pool with
+     * {@link PoolFlag#EC_OPTIMIZATIONS} lists the shards that can be primaries first. Ceph:
+     * OSDMap::pgtemp_primaryfirst.
      */
     public int[] shardsOfPgTemp(int length) {
         IntPredicate last = shard -> has(PoolFlag.EC_OPTIMIZATIONS) && nonprimaryShards.contains(shard);

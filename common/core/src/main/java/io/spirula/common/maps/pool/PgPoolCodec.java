@@ -86,7 +86,7 @@ final class PgPoolCodec {
         }
     }
 
-    /** Writes each word in groups of seven bits, lowest first. Ceph: denc_varint. */
+    /** Encodes a set of shards as a bitmap of 64-bit words, each written as a varint. Ceph: denc_varint. */
     private static void encodeShards(Set<Integer> shards, Encoder o) {
         long[] words = new long[SHARD_WORDS];
         shards.forEach(shard -> words[shard / Long.SIZE] |= 1L << shard);
@@ -197,7 +197,10 @@ final class PgPoolCodec {
                 new TreeSet<>(BitSet.valueOf(words).stream().boxed().toList()));
     }
 
-    /** Sets the flag for the type of the pool's snapshots, which old pools do not have. */
+    /**
+     * Sets the flag for pool snapshots or for self-managed snapshots, according to the snapshots that the pool has had.
+     * Pools from old releases lack these flags.
+     */
     private static PgPool withSnapsMode(PgPool p) {
         if (!p.snaps.isEmpty()) {
             p.flags |= PoolFlag.POOL_SNAPS.mask();

@@ -16,7 +16,7 @@ import java.util.List;
  * @param tid the tid of a cap flush
  * @param follows the newest snapshot before the flushed changes
  * @param epochBarrier the OSD map that the receiver must have before it uses the capability
- * @param oldestFlushTid the client has the acknowledgements of all its flushes before this one
+ * @param oldestFlushTid the tid of the client's oldest unacknowledged cap flush
  */
 public record ClientCaps(
         long tid,
@@ -71,9 +71,10 @@ public record ClientCaps(
      * The capability at another rank that an {@link #IMPORT} replaces, or that an {@link #EXPORT} creates. Ceph:
      * ceph_mds_cap_peer.
      *
-     * @param rank -1 if an export ends the capability; the kernel's client checks this
-     * @param id 0 if an export ends the capability; libcephfs checks this
-     * @param migrateSeq of a client's capabilities on an inode, the one with the highest number is authoritative
+     * @param rank the other rank; -1 tells the kernel client that an export ends the capability instead of moving it
+     * @param id the capability's id at the other rank; 0 tells libcephfs that an export ends the capability
+     * @param migrateSeq the migration sequence number; of a client's capabilities on an inode, the one with the highest
+     *     number is authoritative
      * @param snapTrace the {@link SnapRealm realms} of an imported inode
      */
     public record CapPeer(int rank, long id, int migrateSeq, Bytes snapTrace) {
@@ -91,10 +92,10 @@ public record ClientCaps(
     }
 
     /**
-     * The sender's view of the capability.
+     * The state of a capability on an inode, as the sender of a cap message knows it.
      *
      * @param issueSeq the sequence number of the last reply that carried the capability
-     * @param dirty the bits whose attributes are flushed
+     * @param dirty the capability bits whose dirty attributes this message flushes
      */
     public record CapState(long ino, long realm, long id, int seq, int issueSeq, int caps, int wanted, int dirty) {}
 

@@ -20,7 +20,8 @@ public record ClientReconnect(List<ReconnectedCap> caps, boolean more) implement
     /**
      * One capability that a reconnecting client holds. Ceph: cap_reconnect_t.
      *
-     * @param follows the snapshot that the client's oldest unflushed snapshot of the inode follows, or 0
+     * @param follows the id of the snapshot before the client's oldest unflushed cap snap of the inode, or 0 if there
+     *     is no such cap snap
      */
     public record ReconnectedCap(
             long ino,

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request for a metadata operation. Ceph: MClientRequest.
  *
- * @param oldestTid the client has the final reply to all its requests before this one
+ * @param oldestTid the tid of the client's oldest request without a final reply
  * @param forwards the number of times that a rank has forwarded the request
  * @param code the code of an {@link MdsOp}, or an unknown number
  * @param ino the number of the new inode, if the request is replayed
@@ -116,7 +116,10 @@ public record ClientRequest(
         releases = List.copyOf(releases);
     }
 
-    /** Returns the first attempt of a request, from a client that sends one at a time and releases nothing. */
+    /**
+     * Creates a request with the defaults of a simple client: it is the first attempt, no other request is outstanding,
+     * and no capabilities are released.
+     */
     public static ClientRequest of(
             long tid,
             MdsOp op,

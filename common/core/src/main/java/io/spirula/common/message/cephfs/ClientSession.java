@@ -50,7 +50,10 @@ public record ClientSession(
     /** The CephFS feature bits that Spirula supports: all up to MULTI_RECONNECT, and OP_GETVXATTR. */
     public static final long FEATURES = 0x1fff | 1 << 17;
 
-    /** With this key in its metadata, a client gets EAGAIN for changes of quiesced directories. Ceph ignores it. */
+    /**
+     * A key of the session metadata by which a client asks not to wait for quiesced directories: its changes there fail
+     * with EAGAIN instead. Upstream Ceph ignores the key.
+     */
     public static final String NO_QUIESCE_WAIT = "no_quiesce_wait";
 
     /** The CephFS feature bit for snap realms with a modification time, which libcephfs 18 shows for {@code .snap}. */

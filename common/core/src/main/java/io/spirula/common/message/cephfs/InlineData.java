@@ -18,8 +18,8 @@ public record InlineData(long version, Bytes data) {
             (inline, out) -> out.u64(inline.version).bytes(inline.data), in -> new InlineData(in.u64(), in.name()));
 
     /**
-     * Returns the same data with the last version before {@link #NONE}, which marks it as being moved to the data pool
-     * (uninlined).
+     * Returns a copy with a special version, the last one before that of {@link #NONE}. This version marks inline data
+     * that is being moved to the data pool (uninlined).
      */
     public InlineData leaving() {
         return new InlineData(LEAVING, data);

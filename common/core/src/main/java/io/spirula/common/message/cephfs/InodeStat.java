@@ -11,11 +11,12 @@ import java.util.Map;
  * An inode in a reply, with the capabilities that the client gets on it. Ceph: InodeStat.
  *
  * @param snap the snapshot, or {@link #HEAD}
- * @param version even; an odd version makes the client take the attributes each time
+ * @param version the inode's version, which is even; a client applies the attributes of an odd version even if it has
+ *     seen that version
  * @param xattrs an encoded map of names and values, or nothing if the client has them
  * @param maxSize the size up to which the client may write
  * @param files the number of a directory's entries that are not directories
- * @param snapTime the time of the snapshot; Spirula's server sends 0 if the inode's version in it is lost
+ * @param snapTime the time of the snapshot; Spirula's MDS sends 0 if it has lost the inode's state in that snapshot
  */
 public record InodeStat(
         long ino,
@@ -50,8 +51,8 @@ public record InodeStat(
     private static final int RJENKINS = 2;
 
     /**
-     * The capability that a reply issues on an inode. An inode without one comes from a rank that is not its authority.
-     * Ceph: ceph_mds_reply_cap.
+     * The capability that a reply issues on an inode. A rank that is not the inode's authority issues none. Ceph:
+     * ceph_mds_reply_cap.
      *
      * @param migrateSeq of a client's capabilities on an inode, the one with the highest number is authoritative
      * @param authoritative whether the client may use the capability to write. Ceph: CEPH_CAP_FLAG_AUTH

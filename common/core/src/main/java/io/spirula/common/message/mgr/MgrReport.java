@@ -27,7 +27,7 @@ public record MgrReport(
     /** The packed values of a daemon without counters: a versioned structure without members. */
     public static final Bytes NO_COUNTERS = Bytes.ofHex("010100000000");
 
-    /** The encoded report of no performance metrics and no task status. */
+    /** The encoded end of a report that has neither performance metrics nor a task status. */
     public static final Bytes NO_METRICS = Bytes.zeros(6);
 
     public static final MessageType<MgrReport> TYPE =

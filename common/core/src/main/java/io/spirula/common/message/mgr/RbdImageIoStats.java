@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The I/O statistics of one rbd image. The manager names the pools in {@link MgrConfigure}, and OSDs report what they
- * have counted since their last {@link MgrReport}. Both lists are Spirula's own: they follow the end of Ceph's
- * messages, where Ceph's daemons do not read.
+ * The I/O statistics of one rbd image. In {@link MgrConfigure}, the manager lists the pools whose images OSDs should
+ * count. In each {@link MgrReport}, an OSD lists its counts since the previous report. Both lists are Spirula's
+ * extensions. They are appended to Ceph's messages, so upstream daemons ignore them.
  */
 public record RbdImageIoStats(ImageId image, IoTotals reads, IoTotals writes) {
     /** The maximum number of rbd images for which a daemon keeps I/O statistics. */

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A metadata server's periodic message to the monitors with the state that it wants, and their acknowledgement, which
- * repeats the sequence number. A daemon sends {@link MdsState#BOOT} until it finds itself in the map that the
- * subscription {@code mdsmap} delivers. The monitors grant a new state only if the daemon has seen its latest map, so a
- * daemon repeats its beacon when a map arrives without the state that it wants. Ceph: MMDSBeacon.
+ * A metadata server's periodic message to the monitors, with the state that it wants. The monitors acknowledge it with
+ * a beacon of the same sequence number. A daemon sends {@link MdsState#BOOT} until it appears in the MDS map. The
+ * monitors grant a new state only if the daemon has seen its latest map, so a daemon repeats its beacon when a map
+ * arrives without the wanted state. Ceph: MMDSBeacon.
  *
- * <p>The monitors blocklist the address of the connection that carries the beacons when they replace the daemon. It
- * must therefore use the same address for the OSDs.
+ * <p>When the monitors replace a daemon, they blocklist the address from which its beacons came. The daemon must
+ * therefore use the same address for its connections to OSDs.
  *
  * @param epochSeen the epoch of the last map that the daemon has received
  * @param gid the global id of the daemon's session with the monitors

@@ -114,7 +114,8 @@ final class NettyLink extends ChannelInboundHandlerAdapter implements Transport.
     }
 
     /**
-     * Writes ranges of the pooled buffers behind {@code bytes} to the socket without a copy, and clears {@code pieces}.
+     * Writes {@code pieces}, which are views of the pooled buffers behind {@code bytes}, to the socket without a copy.
+     * Retains the buffers until the write completes, and clears the list.
      */
     private void writeLent(Bytes bytes, List<ByteBuffer> pieces) {
         Channel to = channel;

@@ -38,7 +38,12 @@ final class ReceiveBuffers {
         this.readBytes = readBytes;
     }
 
-    /** Returns the allocator for one socket. Its handler must release each buffer before it returns. */
+    /**
+     * Returns Netty's allocator of receive buffers for one socket. The socket's handler must release each buffer before
+     * it returns, because all sockets share one.
+     *
+     * @param filling returns a buffer to read into directly, or null to use the shared buffer
+     */
     RecvByteBufAllocator forLink(Supplier<@Nullable ByteBuffer> filling) {
         return new DefaultMaxMessagesRecvByteBufAllocator(MAX_CONSECUTIVE_READS) {
             @Override

@@ -300,7 +300,10 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Discards the client's bytes. Closing with unread bytes would reset the connection, and lose the response. */
+    /**
+     * Begins to close the connection after the last response, and discards any further bytes from the client. Closing a
+     * socket with unread bytes would send a TCP reset, and the client could lose the response.
+     */
     private void drain() {
         channel.pipeline().addFirst(new SimpleChannelInboundHandler<ByteBuf>() {
             private int drained;

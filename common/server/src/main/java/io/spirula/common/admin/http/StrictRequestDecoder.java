@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 /**
- * Netty's decoder of requests, with limits for the head, and without the leniency that would let a proxy and this
- * server disagree on where a request ends (RFC 9112, section 6.3).
+ * Netty's HTTP request decoder, with size limits for the request line and the headers. Rejects requests whose length is
+ * ambiguous, so that a proxy and this server cannot disagree on where a request ends (RFC 9112, section 6.3).
  */
 final class StrictRequestDecoder extends HttpRequestDecoder {
     private static final int MAX_HEAD_BYTES = 64 << 10;
@@ -44,7 +44,10 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
         this.headerCount = headerCount;
     }
 
-    /** Counts headers while they arrive, because each one takes far more memory than its bytes. */
+    /**
+     * Returns a header factory that counts headers as they are parsed and rejects a request with too many. The limit on
+     * their size is not enough, because a parsed header takes far more memory than its text.
+     */
     private static DefaultHttpHeadersFactory counting(DefaultHttpHeadersFactory factory, AtomicInteger count) {
         return factory.withNameValidator(name -> {
             if (count.incrementAndGet() > MAX_HEADERS) {

@@ -54,7 +54,7 @@ final class CapsScanner {
         return !run(blanks).isEmpty();
     }
 
-    /** Skips blanks, if there are any. Returns true. */
+    /** Skips optional blanks. Always returns true, so that it can be a step in a chain of parsing rules. */
     boolean anySpaces() {
         run(blanks);
         return true;
@@ -74,7 +74,10 @@ final class CapsScanner {
         return all(this::spaces, () -> literal(word));
     }
 
-    /** Consumes a word and the blanks or the equals sign after it, which precede a value. */
+    /**
+     * Consumes a keyword that introduces a value, such as {@code " pool="} or {@code " pool "}, with the blanks before
+     * it. Returns whether the text matched.
+     */
     boolean introduces(String word) {
         return all(this::spaces, () -> literal(word), this::equalsOrSpaces);
     }

@@ -81,12 +81,15 @@ public final class MdsCaps {
         return grants.stream().anyMatch(g -> g.covers(relative));
     }
 
-    /** Returns whether any of the users for whom the client may act can write to a file. */
+    /** Returns whether these caps let the client write to a file as at least one user. */
     public boolean allowsWriter(Bytes path, FileOwner owner, int mode) {
         return allowsAnyUser(path, owner, mode, WRITE);
     }
 
-    /** Returns whether any of the users for whom the client may act has an access to a file. */
+    /**
+     * Returns whether these caps give the client an access to a file as at least one user. {@code access} is a sum of
+     * constants such as {@link #WRITE}.
+     */
     public boolean allowsAnyUser(Bytes path, FileOwner owner, int mode, int access) {
         return grants.stream()
                 .anyMatch(g ->
@@ -94,9 +97,9 @@ public final class MdsCaps {
     }
 
     /**
-     * Returns the rules that the MDS sends to a client for its local permission checks. Grants are additive, but a
-     * client applies only one rule, so the most permissive rules come last. Unlike in Ceph, a grant for one uid also
-     * yields a rule that denies all other users.
+     * Returns the rules that the MDS sends to a client for its local checks of writes. A client applies only the last
+     * matching rule, whereas grants add up, so the most permissive rules come last. Unlike in Ceph, a grant for one uid
+     * also yields a rule that denies all other users.
      */
     public List<CapAuth> capAuths() {
         List<CapAuth> rules = new ArrayList<>();

@@ -86,8 +86,9 @@ public final class OsdCaps {
     }
 
     /**
-     * Returns whether an operation is permitted. A single grant must permit its reads and writes. That grant and the
-     * earlier ones together must permit all of its class method calls.
+     * Returns whether an operation on an object is permitted. One matching grant must permit both its reads and its
+     * writes. Each class method call must be permitted by that grant, or by an earlier grant that also matches and
+     * permits the reads and writes.
      */
     public boolean allows(TargetObject target, RequiredPermissions needs) {
         if (allowsAll) {
@@ -138,8 +139,8 @@ public final class OsdCaps {
     }
 
     /**
-     * Returns the namespaces and object prefixes of a pool in which the client may write, and therefore may create and
-     * remove self-managed snapshots. Ceph: is_unmanaged_snap_op_permitted.
+     * Returns the namespaces and object prefixes of a pool in which the client may create and remove self-managed
+     * snapshots. These are the ones in which it may write. Ceph: is_unmanaged_snap_op_permitted.
      *
      * @param pool the pool's name, or null if the pool does not exist
      */

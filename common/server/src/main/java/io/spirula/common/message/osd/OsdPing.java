@@ -51,7 +51,8 @@ public record OsdPing(
     }
 
     /**
-     * The size of Ceph's heartbeats in bytes, counted before the padding's own length. Ceph: osd_heartbeat_min_size.
+     * The minimum size in bytes to which Ceph pads heartbeats. Only the fields before the padding's length field count
+     * towards it. Ceph: osd_heartbeat_min_size.
      */
     public static final int MIN_SIZE = 2000;
 

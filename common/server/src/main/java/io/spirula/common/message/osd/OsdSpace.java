@@ -10,7 +10,8 @@ import io.spirula.common.message.MessageType;
  * @param fullBytes the free space below which the OSD is full
  * @param failsafeBytes the free space below which the OSD is beyond its failsafe ratio
  * @param senders the number of OSDs that share the free space, including the OSD itself
- * @param databaseBytes the metadata that fits on the database's own device; Long.MAX_VALUE without such a device
+ * @param databaseBytes the bytes of metadata that fit on the store's separate database device; Long.MAX_VALUE without
+ *     such a device
  * @param hasCompressed whether the store has compressed data, which takes more space after a partial overwrite
  */
 public record OsdSpace(

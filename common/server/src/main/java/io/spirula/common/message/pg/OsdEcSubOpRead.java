@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reads a range of one object's shard at another OSD. Ceph: MOSDECSubOpRead with an ECSubRead for one object, which
- * does not have {@code expected}.
+ * Reads a range of one object's shard at another OSD. Ceph: MOSDECSubOpRead with an ECSubRead for one object. The field
+ * {@code expected} is Spirula's addition.
  *
  * @param pg the placement group with the receiver's shard
  * @param offset the position in the shard, not in the object
@@ -39,14 +39,18 @@ public record OsdEcSubOpRead(
     public static final MessageType<OsdEcSubOpRead> TYPE =
             new MessageType<>(110, "MOSDECSubOpRead", 3, 1, OsdEcSubOpRead::encode, OsdEcSubOpRead::decode);
 
-    /** Consecutive sub-chunks of a stripe unit. The pool's code determines how many a unit has. */
+    /**
+     * A run of consecutive sub-chunks within a stripe unit. The pool's erasure code, such as clay, determines how many
+     * sub-chunks a stripe unit has.
+     */
     public record SubChunks(int first, int count) {}
 
     /**
-     * The state in which a shard must be for its data to be read.
+     * The range of object versions and the size that an erasure-coded shard must have for a read to succeed. Several
+     * versions may be acceptable, because a small write does not touch every shard.
      *
-     * @param oldest the oldest version of the object in which the shard has its present data
-     * @param newest the object's version
+     * @param oldest the oldest acceptable version; later writes have not changed this shard's data
+     * @param newest the object's current version
      * @param size the size of the shard
      */
     public record ExpectedShardState(EVersion oldest, EVersion newest, long size) {

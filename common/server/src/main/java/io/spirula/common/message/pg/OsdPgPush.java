@@ -17,8 +17,8 @@ import java.util.List;
  * Copies parts of objects to an OSD that lacks them. Ceph: MOSDPGPush.
  *
  * <p>Ceph has all data in the front segment. Here the data of large pushes is in the data segment, in the order of the
- * pushes, so that it can stay in {@linkplain io.spirula.common.encoding.PooledBuffer lent buffers}. In the front
- * segment, such a push has ranges but no data.
+ * pushes, so that it can stay in {@linkplain io.spirula.common.encoding.PooledBuffer pooled off-heap buffers}. In the
+ * front segment, such a push has ranges but no data.
  *
  * @param priority the priority of recovery, or that of the client that waits for the objects
  */
@@ -35,7 +35,9 @@ public record OsdPgPush(
     public static final MessageType<OsdPgPush> TYPE =
             new MessageType<>(105, "MOSDPGPush", 4, 2, OsdPgPush::encode, OsdPgPush::decode);
 
-    /** The size in bytes from which on a push's data is in the data segment. */
+    /**
+     * The minimum size in bytes of push data that is sent in the message's data segment instead of its front segment.
+     */
     private static final int LARGE = 32 << 10;
 
     public OsdPgPush {

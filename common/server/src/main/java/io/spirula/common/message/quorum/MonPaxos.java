@@ -46,7 +46,10 @@ public record MonPaxos(
         values = Collections.unmodifiableMap(new LinkedHashMap<>(values));
     }
 
-    /** Returns this message with the features of the sender's clients. */
+    /**
+     * Returns a copy with an encoded feature map, which counts the sending monitor's sessions by their feature bits.
+     * Ceph: FeatureMap.
+     */
     public MonPaxos withFeatureMap(Bytes newFeatureMap) {
         return new MonPaxos(
                 epoch,

@@ -210,7 +210,10 @@ public final class PgDump {
         return scrub(json, h.scrub()).put("prior_readable_until_ub", seconds);
     }
 
-    /** Returns the intervals in Ceph's form, pi_compact_rep::dump: a list with one element. */
+    /**
+     * Returns a PG's past intervals as JSON. As in Ceph's pi_compact_rep::dump, the result is a list with a single
+     * object, or an empty list if there are no intervals.
+     */
     public static List<Object> intervals(PastIntervals past) {
         if (past.isEmpty()) {
             return List.of();

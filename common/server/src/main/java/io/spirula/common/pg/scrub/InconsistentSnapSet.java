@@ -13,7 +13,7 @@ import java.util.List;
  *
  * @param errors the kinds of errors: the bits of this class
  * @param clones the clones that the snap set does not contain
- * @param missing the clones that it contains and that do not exist
+ * @param missing the clones that the snap set contains but that do not exist
  * @param snapSet the snap set as it is stored; empty if it cannot be decoded
  */
 public record InconsistentSnapSet(long errors, ObjectId object, List<Long> clones, List<Long> missing, Bytes snapSet) {

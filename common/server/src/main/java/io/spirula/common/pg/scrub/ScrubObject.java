@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A scrub's findings about one replica or shard of an object. Ceph: ScrubMap::object.
  *
- * @param attributes the attributes under the names of the store
+ * @param attributes the object's xattrs, under the names that they have in the object store
  * @param digest the CRC32C of the data, or null if it was not read; the same for {@code omapDigest}
  */
 public record ScrubObject(
