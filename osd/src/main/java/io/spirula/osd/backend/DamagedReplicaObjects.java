@@ -66,14 +66,18 @@ final class DamagedReplicaObjects {
         return bad == null;
     }
 
-    /** Marks all objects of a write as damaged, because it is not known which of them has the damaged data. */
+    /**
+     * Marks all objects of a failed write as damaged, because the replica cannot tell which one holds the damaged data.
+     */
     void add(List<ObjectChange> changes) {
         changes.forEach(change -> damaged.add(change.changed()));
     }
 
     /**
-     * Records in the missing set that this OSD has no older version of the damaged objects either. The log entries of
-     * the write that was not carried out are in the same transaction.
+     * Clears the {@code have} version of the damaged objects in this OSD's missing set, so that recovery copies them in
+     * full.
+     *
+     * @param transaction the transaction that logs the write which this replica could not apply
      */
     void note(Transaction transaction) {
         for (ObjectId object : damaged) {

@@ -152,8 +152,8 @@ public final class ErasureBackend implements PgBackend {
         }
 
         /**
-         * Starts the preparation by checking that the primary's own shard is not stale. If it were, all other shards
-         * would reject the write.
+         * Starts preparing the write. First checks that the primary's own shard is current, because the other shards
+         * would reject a write that is based on a stale version.
          */
         void start() {
             if (before.version().equals(EVersion.ZERO)
@@ -170,7 +170,10 @@ public final class ErasureBackend implements PgBackend {
             });
         }
 
-        /** Finds the object that has the old data: the object itself, or the last clone that it is rolled back to. */
+        /**
+         * Finds the object that holds the data before this write, and starts reading that data. The source is the
+         * written object itself or, after a snapshot rollback, the clone that replaces it.
+         */
         private void findOld() {
             int last = changes.size() - 1;
             while (last >= 0 && !(changes.get(last) instanceof ObjectChange.Clone)) {
@@ -194,7 +197,10 @@ public final class ErasureBackend implements PgBackend {
             return Optional.ofNullable(ObjectInfo.Summary.read(pg.readableAttribute(id, ObjectInfo.ATTRIBUTE)));
         }
 
-        /** Fails the write, and marks this OSD's shards of the object and of its source clones as damaged. */
+        /**
+         * Fails the write because this OSD's shard is unusable. Marks the local shards of the written object, and of
+         * the clones that the write copies from, as damaged.
+         */
         private void isDamagedHere() {
             if (startedIn == interval) {
                 LOG.debug("a write of {} needs an onode that is damaged on the primary", object);
@@ -245,8 +251,9 @@ public final class ErasureBackend implements PgBackend {
     }
 
     /**
-     * Schedules a message that tells all shards that the last write is durable, unless another write follows soon. Each
-     * write carries that information for the writes before it.
+     * Schedules a message that tells all shards that the last write is committed everywhere, so that they can drop its
+     * rollback information. The message is needed only if no other write follows soon, because each write carries the
+     * same notice for the writes before it.
      */
     private void settleLater() {
         if (settling) {
@@ -372,8 +379,9 @@ public final class ErasureBackend implements PgBackend {
     }
 
     /**
-     * Returns a write as this OSD applies it, or an empty result if an onode is damaged. A write that creates an object
-     * first removes an old shard of it, which either this OSD has failed to remove or the primary has lost.
+     * Checks that this OSD can apply a write, and returns the write to apply, or an empty result if an onode is
+     * damaged. If the write creates an object of which this OSD still has a leftover shard, the returned write removes
+     * that shard first.
      */
     private Optional<PgWrite> applicable(PgWrite write) {
         if (!applied.copies().canApply(touching(write.changes()))) {
@@ -405,8 +413,8 @@ public final class ErasureBackend implements PgBackend {
     }
 
     /**
-     * Returns the changes with a touch of each changed object in front, so that the damage check covers all their
-     * onodes. Even an object that is removed is first preserved for rollback.
+     * Returns a write's changes, preceded by a touch of each changed object, so that the check for damaged onodes
+     * covers every object. Objects to be removed need the check too, because they are first preserved for rollback.
      */
     private static List<ObjectChange> touching(List<ObjectChange> changes) {
         List<ObjectChange> all = new ArrayList<>(changes.size() + 1);

@@ -23,7 +23,10 @@ final class InFlightWriteQueue {
     /** The tid of a sub-op that carries only log entries, and whose reply no write waits for. */
     static final long NO_WRITE = 0;
 
-    /** The PG's other OSDs in one interval, each with its last_complete_ondisk. */
+    /**
+     * The replicas or shards to which the primary sends writes in one peering interval, and the last_complete_ondisk
+     * that each has reported.
+     */
     private record ReplicaProgress(int intervalStart, List<PgShard> others, EVersion[] lastCompleteOndisk) {
         static final ReplicaProgress NONE = new ReplicaProgress(0, List.of(), new EVersion[0]);
     }

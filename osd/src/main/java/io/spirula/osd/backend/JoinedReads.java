@@ -21,8 +21,8 @@ public final class JoinedReads {
     }
 
     /**
-     * Like {@link #add}, but the read may deliver its data in a {@linkplain ObjectStore.ReadCallback#mayLend pooled
-     * buffer}.
+     * Returns the completion callback for one more read, and allows the store to deliver the data in a
+     * {@linkplain ObjectStore.ReadCallback#mayLend pooled buffer}. The callback passes the data to {@code arrived}.
      */
     public ObjectStore.ReadCallback addLent(Consumer<Bytes> arrived) {
         return add(true, arrived);

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * detect a stale or misplaced shard, so each read checks position, version and size.
  */
 record LocalShardReader(ObjectStore store, CollectionId collection, StripeLayout layout, int position) {
-    /** The result of a read of a shard that is newer than expected. */
+    /** The error code for a read that finds a newer version of the shard than the reader expects. */
     static final int NEWER = -Errno.ERANGE;
 
     /** The callback of a shard read. It receives 0 and the data, or a negative errno. */

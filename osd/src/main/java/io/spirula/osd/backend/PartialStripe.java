@@ -19,7 +19,10 @@ final class PartialStripe {
     private final List<Extent> patched;
     private final List<Extent> needed;
     private final boolean isDifference;
-    /** The XOR of the new and the needed old data in the changed columns, by position; null where there is none. */
+    /**
+     * The input of the encoding, by shard position: the changed byte range of each data chunk, with the new data and
+     * the old data that was read XORed together. An entry is null while the chunk has no input.
+     */
     private final byte[][] chunks;
     /** The offset within a chunk of the first byte that the write changes. */
     private int from = Integer.MAX_VALUE;
@@ -27,9 +30,11 @@ final class PartialStripe {
     private int to;
 
     /**
-     * @param patched the ranges of the object in this stripe that get new content, in their order
-     * @param cut the old data that the write cuts off. It begins at the object's old size if there is none.
-     * @param mayXor whether the coding shards can apply a difference
+     * Plans the read-modify-write of one stripe, and chooses between a parity delta and a partial write.
+     *
+     * @param patched the ranges of the object in this stripe that get new content, in ascending order
+     * @param cut the old data that the write truncates; an empty range at the object's old size if there is none
+     * @param mayXor whether the coding shards can apply a parity delta
      */
     PartialStripe(StripeLayout layout, long number, List<Extent> patched, Extent cut, boolean mayXor) {
         this.layout = layout;
@@ -68,7 +73,10 @@ final class PartialStripe {
         }
     }
 
-    /** Widens the changed part of the chunks, {@code from} to {@code to}, so that it covers a range of the object. */
+    /**
+     * Widens the byte range within the chunks that will be encoded ({@code from} to {@code to}), so that it includes a
+     * changed range of the object.
+     */
     private void cover(Extent range) {
         int first = (int) (range.offset() % layout.unit());
         boolean wraps = first + range.length() > layout.unit();
@@ -77,8 +85,10 @@ final class PartialStripe {
     }
 
     /**
-     * Returns the ranges of the object, within the changed part of each data chunk, whose old data survives the write.
-     * The old data ends at offset {@code kept}.
+     * Returns the ranges of old object data that the write leaves unchanged, but that are needed to recompute the
+     * changed bytes of the coding chunks.
+     *
+     * @param kept the object offset at which the old data ends
      */
     private List<Extent> remaining(long kept) {
         List<Extent> all = new ArrayList<>(2);
@@ -123,14 +133,16 @@ final class PartialStripe {
         return isDifference;
     }
 
-    /** Returns the position in the coding shards to which the results of {@link #encode} belong. */
+    /** Returns the offset in each coding shard at which the output of {@link #encode} is written. */
     long shardOffset() {
         return number * layout.unit() + from;
     }
 
     /**
-     * XORs data at an offset of the object into the data chunks. The data must lie within the changed part of the
-     * chunks.
+     * Adds new or old object data to the input of the encoding, by XORing it into the data chunks. The data must lie
+     * within the byte range of the chunks that the write changes.
+     *
+     * @param offset the position of the data in the object
      */
     void add(long offset, Bytes data) {
         layout.visit(offset, data.size(), (index, at, skipped, size) -> {

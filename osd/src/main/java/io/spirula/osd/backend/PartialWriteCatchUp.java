@@ -54,11 +54,14 @@ public final class PartialWriteCatchUp {
     }
 
     /**
-     * Adds the object info updates of skipped partial writes to a transaction, with rollback information for writes
-     * that may still be rolled back. Returns the objects whose info differs from the primary's before the write, each
-     * with its newest log entry. These stay unchanged: a stale shard must not get the newest version.
+     * Updates the object infos of this shard for partial writes that skipped it, and records rollback information for
+     * writes that may still be rolled back.
+     *
+     * <p>An object is left unchanged if its local info is not the one that the write started from: its shard is stale
+     * or damaged, and must not appear current.
      *
      * @param infos the result of {@link #readInfos}
+     * @return the objects that were left unchanged, each with its newest log entry
      */
     public static SortedMap<ObjectId, PgLogEntry> apply(
             PgContext pg, List<PgLogEntry> entries, Map<ObjectId, Bytes> infos, Transaction transaction) {

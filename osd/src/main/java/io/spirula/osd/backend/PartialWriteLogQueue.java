@@ -47,8 +47,9 @@ final class PartialWriteLogQueue {
     }
 
     /**
-     * Returns the write with its log entry marked to skip the data shards that it leaves unchanged. Only an overwrite
-     * that changes nothing but data within the object's size, and the object info, skips shards.
+     * Turns a write into a {@linkplain EcPartialWrites partial write} if possible, by marking in its log entry the data
+     * shards whose data it does not change. Returns the write unchanged if it changes the object's size, or anything
+     * besides the data and the object info.
      *
      * @param shards the changes of each shard's data
      * @param old the object on this OSD before the write
@@ -76,7 +77,10 @@ final class PartialWriteLogQueue {
                         EcPartialWrites.skipping(write.entry(), skipped, before, after), write.changes());
     }
 
-    /** Returns the object's encoded info after a write, or null if the write changes more than that and the data. */
+    /**
+     * Returns the encoded object info that a write sets. Returns null if the write changes anything besides the
+     * object's data and info, because such a write cannot skip shards.
+     */
     private static @Nullable Bytes onlyNewInfo(LogEntryWithChanges write, PreWriteObjectState old) {
         Bytes info = null;
         for (ObjectChange change : write.changes()) {
@@ -98,7 +102,10 @@ final class PartialWriteLogQueue {
         return info;
     }
 
-    /** Returns whether two encoded infos are equally long, and describe objects of equal size. */
+    /**
+     * Returns whether a write changes neither the object's size nor the length of its encoded object info. Only such a
+     * write may skip shards.
+     */
     private static boolean haveSameSizes(Bytes before, Bytes after) {
         ObjectInfo.Summary one = ObjectInfo.Summary.read(before);
         ObjectInfo.Summary other = ObjectInfo.Summary.read(after);
@@ -111,8 +118,8 @@ final class PartialWriteLogQueue {
     }
 
     /**
-     * Returns the version that a shard's object info has once its OSD has handled all messages sent so far. It is older
-     * than {@code newest} if log records for the object are still queued.
+     * Returns the object version that a shard will have after it has handled all messages sent so far. That version is
+     * older than {@code newest} if the shard's log entries for the object are still in this queue.
      */
     EVersion versionAt(int shard, ObjectId object, EVersion newest) {
         for (Map.Entry<PgShard, List<EncodedLogEntry>> e : records.entrySet()) {

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface PgBackend {
 
-    /** Called when the {@link InFlightWriteQueue} has started an interval with this OSD as the primary. */
+    /**
+     * Prepares the backend for a new peering interval in which this OSD is the primary. Called after the
+     * {@link InFlightWriteQueue} has been started.
+     */
     default void start() {}
 
     /** Drops all operations in flight, because the peering interval has ended. */

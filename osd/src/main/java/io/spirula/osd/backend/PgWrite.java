@@ -30,7 +30,10 @@ public final class PgWrite {
     /** The two parts of the encoding: the log records with the changes, and the written data. */
     record EncodedParts(Bytes head, Bytes data) {}
 
-    /** An empty write. With {@link #after}, it carries only the log records of skipped partial writes. */
+    /**
+     * An empty write, used with {@link #after} to send a shard only the log entries of the partial writes that skipped
+     * it.
+     */
     static final PgWrite NONE = new PgWrite(List.of(), List.of());
 
     private final List<EncodedLogEntry> records;
@@ -101,7 +104,7 @@ public final class PgWrite {
         return records.getLast().entry();
     }
 
-    /** Returns the same log entries with other changes. */
+    /** Returns a copy of this write that keeps its log entries, but has {@code others} as its object changes. */
     PgWrite with(List<ObjectChange> others) {
         return new PgWrite(records, others);
     }
@@ -132,8 +135,8 @@ public final class PgWrite {
     }
 
     /**
-     * Returns the write to send to a replica: all log entries, but no changes of objects that the replica gets later by
-     * backfill or recovery. Reports these objects to the PG.
+     * Returns this write as one replica has to receive it: with all log entries, but without the changes to objects
+     * that backfill or recovery will copy later. Adds those objects to the replica's missing set.
      */
     PgWrite forMember(PgContext pg, PgShard member) {
         Set<ObjectId> later = new HashSet<>(0);

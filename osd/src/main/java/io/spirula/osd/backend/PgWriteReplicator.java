@@ -36,7 +36,11 @@ public final class PgWriteReplicator {
     private final ArrayDeque<CommitWaiter> durableWaiters = new ArrayDeque<>(0);
     private String waitingForSubops = "";
 
-    /** @param deleted runs after a delete by which a replica may have stopped missing an object */
+    /**
+     * Creates the replicator of one PG, with the backend for the pool's type.
+     *
+     * @param deleted runs after an object was deleted, which may have removed the object from a replica's missing set
+     */
     public PgWriteReplicator(PgContext pg, Runnable deleted) {
         this.pg = pg;
         this.deleted = deleted;
@@ -168,7 +172,9 @@ public final class PgWriteReplicator {
         backend.replicate(message, pg.epoch());
     }
 
-    /** Handles a peer's message after the primary's writes that came before it. */
+    /**
+     * Runs the handler of a peer's message once this replica has handled all writes that arrived before the message.
+     */
     public void inOrder(Runnable message) {
         order.add(message);
     }

@@ -58,7 +58,7 @@ record PreWriteObjectState(long size, SortedMap<Bytes, Bytes> attributes, Sorted
         });
     }
 
-    /** The effect of a write on an object. */
+    /** How a write uses an object: as the source of a clone, by changing it, or by replacing it. */
     private enum WriteEffect {
         CLONED,
         CHANGED,

@@ -17,8 +17,9 @@ import java.util.List;
 /** The replica's side of a write: decodes the primary's sub-op, commits it to the store and replies. */
 record ReplicaWriteApplier(PgContext pg, ReplicaMessageSequencer order, DamagedReplicaObjects copies) {
     /**
-     * The error with which a shard reports that it could not apply the log entry of a partial write that skipped it,
-     * because its object is damaged. The reply's {@code tid} is the number of that write's version.
+     * The error code with which a shard reports that its copy of an object is too damaged to apply the log entry of a
+     * {@linkplain io.spirula.osd.pglog.EcPartialWrites partial write}. In such a reply, {@code tid} holds the write's
+     * version number.
      */
     static final int NOT_CAUGHT_UP = -Errno.ESTALE;
 
@@ -57,10 +58,10 @@ record ReplicaWriteApplier(PgContext pg, ReplicaMessageSequencer order, DamagedR
     }
 
     /**
-     * Commits the log entries of partial writes that skipped this shard. If the message also carries a write, the reply
-     * to that write acknowledges them.
+     * Commits the log entries of partial writes that skipped this shard, and replies to the primary. If the message
+     * also carries a write, the reply to that write serves as the acknowledgement.
      *
-     * @param damaged the newest entry of each object whose info could not be changed
+     * @param damaged the newest log entry of each object whose info could not be updated; these objects become missing
      */
     void submitSkipped(
             OsdRepOp message,

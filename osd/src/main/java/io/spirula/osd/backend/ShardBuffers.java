@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Allocates the large shards that a primary encodes, in {@linkplain PooledBuffer pooled buffers} that go to sockets and
- * to the disk without a copy. All OSDs of a process share the pool, whose state affects only their speed.
+ * Allocates memory for the large shards that a primary encodes. It uses {@linkplain PooledBuffer pooled buffers}, which
+ * can be written to sockets and disks without a copy. All OSDs of a process share the pool; sharing affects only their
+ * speed.
  */
 final class ShardBuffers {
     private static final DataBufferPool POOL =
@@ -18,13 +19,19 @@ final class ShardBuffers {
 
     private ShardBuffers() {}
 
-    /** Returns bytes whose {@linkplain PooledBuffer#view view} the caller must fill completely. */
+    /**
+     * Returns a buffer for an encoded shard, from the pool if possible. It may hold old data, so the caller must fill
+     * it completely through its {@linkplain PooledBuffer#view view}.
+     */
     static Bytes allocate(int length) {
         Bytes lent = POOL.acquire(length);
         return lent != null ? lent : Bytes.zeros(length);
     }
 
-    /** Returns a change whose data the store can write without joining its pieces in the heap. */
+    /**
+     * Gathers the scattered pieces of a write's data into one pooled buffer, so that the store need not join them in
+     * the heap. Returns other kinds of changes as they are.
+     */
     static ObjectChange forStore(ObjectChange change) {
         return change instanceof ObjectChange.Write write
                 ? new ObjectChange.Write(write.object(), write.offset(), ScatteredBytes.gather(write.data(), POOL))

@@ -35,8 +35,10 @@ public final class ShardPosition {
     }
 
     /**
-     * Adds the shard position attribute to a change that sets the object info. Only data writes may do so, because each
-     * OSD verifies the position of its old data before them.
+     * Adds the shard position attribute to a change that sets the object info, and returns other changes as they are.
+     *
+     * <p>Call this only for writes of object data. Before such a write, each OSD verifies the position of the shard
+     * that it stores. Other writes lack that check, and could label a misplaced shard as correct.
      */
     static ObjectChange stamp(ObjectChange change, int position) {
         return change instanceof ObjectChange.SetAttributes set
@@ -45,7 +47,10 @@ public final class ShardPosition {
                 : change;
     }
 
-    /** Returns whether a shard's attributes record the given shard position, or none. */
+    /**
+     * Returns whether a shard's attributes record the given shard position. Also returns true if they record no
+     * position.
+     */
     public static boolean isRight(SortedMap<Bytes, Bytes> attributes, int position) {
         return isRight(attributes.get(ATTRIBUTE), position);
     }

@@ -49,8 +49,8 @@ public final class ShardReader {
         void failed(StoreException why);
 
         /**
-         * Returns whether the caller only sends the data in one message, so that it may stay in
-         * {@linkplain PooledBuffer pooled buffers}.
+         * Returns whether the caller does nothing with the data but send it in one message. The data may then be
+         * delivered in {@linkplain PooledBuffer pooled buffers}, which are reused afterwards.
          */
         default boolean isSent() {
             return false;
@@ -338,8 +338,8 @@ public final class ShardReader {
         }
 
         /**
-         * Starts to read from a sufficient subset of the shards {@code from}. Returns false, without any effect, if
-         * there is none.
+         * Starts reading enough of the shards in {@code from} to obtain the wanted shards. Returns false, and starts
+         * nothing, if {@code from} has too few shards.
          */
         boolean attempt(SortedMap<Integer, PgShard> available, Set<Integer> from) {
             Set<Integer> sources = sources(from);
@@ -351,7 +351,8 @@ public final class ShardReader {
         }
 
         /**
-         * Returns which of the shards {@code from} must be read to get the wanted ones, or null if they do not suffice.
+         * Returns the subset of the shards in {@code from} that must be read to obtain the wanted shards, or null if
+         * {@code from} has too few shards.
          */
         @Nullable
         Set<Integer> sources(Set<Integer> from) {

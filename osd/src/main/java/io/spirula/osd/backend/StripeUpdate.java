@@ -18,10 +18,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that a write makes to an object's data, and their translation into changes of the object's shards. If no
- * old data remains in a stripe, its coding chunks are computed from the new data. Otherwise the write reads either the
- * old data that it overwrites, and changes the coding chunks by the difference, or the old data that remains, and
- * computes them anew, whichever reads fewer chunks. Only shards with changed data and the coding shards are written.
+ * Translates a write's changes to an object's data into changes to its erasure-coded shards. Only the coding shards and
+ * the data shards that change are written.
+ *
+ * <p>A stripe that keeps no old data is encoded from the new data alone. Any other stripe needs a read-modify-write;
+ * see {@link PartialStripe}.
  */
 final class StripeUpdate {
     /** New content of a range. {@code data} is null if the range becomes zeros. */
@@ -38,8 +39,8 @@ final class StripeUpdate {
     private final ObjectId object;
     private final TreeMap<Long, Patch> patches = new TreeMap<>();
     /**
-     * Whether the write first replaces the object by a clone (a snapshot rollback). Shards cannot apply a parity delta
-     * then, because they read no old data of the copy.
+     * Whether the write first replaces the object by a clone (a snapshot rollback). A parity delta cannot be used then,
+     * because the coding shards do not read the clone's old bytes, to which the delta would apply.
      */
     private final boolean isRestored;
     /** The changed stripes in which old data remains, in their order. {@link #needed} finds them. */
@@ -98,7 +99,10 @@ final class StripeUpdate {
         changed = false;
     }
 
-    /** Returns whether the write changes the object's data or size, after it was possibly replaced. */
+    /**
+     * Returns whether the write changes the object's data or size. A snapshot rollback at the start of the write does
+     * not count.
+     */
     boolean isAny() {
         return changed;
     }
@@ -133,7 +137,7 @@ final class StripeUpdate {
         }
     }
 
-    /** Returns whether old data remains in a stripe. */
+    /** Returns whether a stripe keeps some of its old data after the write, and so needs a read-modify-write. */
     private boolean hasRemains(long stripe) {
         long start = stripe * layout.width();
         long left = Math.min(start + layout.width(), kept) - start;
@@ -176,8 +180,9 @@ final class StripeUpdate {
     }
 
     /**
-     * Estimates the memory in bytes needed to read and encode the unchanged parts of the stripes that scattered changes
-     * touch. Three stripes do not count: those at the two ends of one range, and that of a truncation.
+     * Estimates the extra memory, in bytes, that a write with scattered changes needs to read and encode the unchanged
+     * parts of its stripes. Three stripes are not counted, because an ordinary write may need as many: one at each end
+     * of its range, and one for a truncation.
      */
     static long paddingBytes(StripeLayout layout, List<ObjectChange> changes) {
         if (changes.size() < 2) {

@@ -59,7 +59,8 @@ record UndoableWrite(List<ObjectChange> changes, List<ObjectChange> undo) {
     }
 
     /**
-     * Adds the changes that restore an object's old values. Returns false, without any effect, if they do not suffice.
+     * Adds to {@code undo} the changes that roll a write back by restoring the object's saved attributes and data.
+     * Returns false, and adds nothing, if the saved values are not enough to undo the write.
      */
     private static boolean undoSmall(
             ObjectId object, PreWriteObjectState old, List<ObjectChange> changes, List<ObjectChange> undo) {

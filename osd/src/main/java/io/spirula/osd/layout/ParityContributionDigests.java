@@ -43,7 +43,10 @@ public final class ParityContributionDigests {
         }
     }
 
-    /** Returns the digests: for each position a CRC32C from seed 0, which is 0 for data shards. */
+    /**
+     * Returns the CRC32C (seed 0) of this shard's contribution to each coding shard, encoded as one 32-bit value per
+     * shard position. The values at the positions of data shards are 0.
+     */
     public Bytes digests() {
         Encoder out = new Encoder(4 * digests.length);
         for (int digest : digests) {

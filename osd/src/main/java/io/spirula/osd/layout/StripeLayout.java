@@ -23,16 +23,19 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The distribution of an erasure-coded pool's objects over shards. The data is cut into units of equal size, which go
- * to the data shards in turn; a stripe has one unit for each of them. The coding shards have what the code computes
- * from each stripe. A shard ends where its data ends: a data shard of a small object may be empty, and a coding shard
- * is no longer than the longest data shard, up to the code's piece size. Ceph: ECUtil::stripe_info_t; its shards have
- * whole stripes only.
+ * The layout of an object's data on the shards of an erasure-coded pool. The data is cut into stripe units, which go to
+ * the data shards in turn. A stripe has one unit for each data shard, from which the coding shards are computed.
+ *
+ * <p>Shards are not padded to whole stripes. A data shard of a small object may be empty, and a coding shard is as long
+ * as the longest data shard, rounded up to the code's {@linkplain ErasureCode#pieceSize piece size}. Ceph:
+ * ECUtil::stripe_info_t, which pads shards to whole stripes.
  */
 public final class StripeLayout implements Redundancy {
-    /** Receives the part of a range of an object that is in one unit. */
+    /** Receives the pieces of an object's byte range that has been split at stripe unit boundaries. */
     public interface PieceVisitor {
         /**
+         * Receives one piece of the byte range, which lies within a single stripe unit.
+         *
          * @param index the number of the data chunk, in the order of the data
          * @param shardOffset the position of the piece in its shard
          * @param from the position of the piece in the visited range
@@ -52,7 +55,11 @@ public final class StripeLayout implements Redundancy {
     private final int[] indexes;
     private final Set<Integer> data = new TreeSet<>();
 
-    /** @param unit the number of bytes of each stripe in each chunk, a multiple of the code's piece size */
+    /**
+     * Creates the layout for an erasure code and a stripe unit.
+     *
+     * @param unit the stripe unit in bytes, a multiple of the code's piece size
+     */
     public StripeLayout(ErasureCode code, int unit) {
         this.code = code;
         this.unit = unit;
@@ -196,7 +203,11 @@ public final class StripeLayout implements Redundancy {
         }
     }
 
-    /** Returns the bytes that one data shard stores of object data that begins at {@code offset}. Copies nothing. */
+    /**
+     * Returns the part of {@code bytes} that belongs to one data shard, without copying it.
+     *
+     * @param offset the position of {@code bytes} in the object
+     */
     public Bytes partOf(int shard, long offset, Bytes bytes) {
         int size = (int) (shardSize(shard, offset + bytes.size()) - shardSize(shard, offset));
         long at = shardSize(shard, offset);
@@ -367,8 +378,9 @@ public final class StripeLayout implements Redundancy {
     }
 
     /**
-     * Runs {@code coder} on consecutive stripes: in one call if the code's piece size is below the stripe unit, and
-     * otherwise once per stripe.
+     * Runs an encoding or decoding function over consecutive stripes. One call covers all stripes if the code works on
+     * {@linkplain ErasureCode#pieceSize pieces} smaller than the stripe unit. Otherwise the function is called once per
+     * stripe.
      */
     private void eachStripe(byte[][] chunks, int length, ObjIntConsumer<byte[][]> coder) {
         if (piece < unit || length <= unit) {

@@ -59,8 +59,8 @@ record ActingSetChoice(
     }
 
     /**
-     * Returns whether the last_epoch_started in some peer's history is newer than that of every complete copy of the
-     * PG. Ceph: history_les_bound.
+     * Returns whether a peer's PG history records a later activation (last_epoch_started) than any complete copy of the
+     * PG has taken part in. No copy can then supply the authoritative log. Ceph: history_les_bound.
      */
     static boolean isBoundByHistory(SortedMap<PgShard, PgInfo> infos) {
         int byHistory = 0;

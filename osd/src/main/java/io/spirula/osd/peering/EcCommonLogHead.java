@@ -69,10 +69,12 @@ record EcCommonLogHead(PgLogSlice log, PgInfo info, SortedSet<PgShard> revertedS
     }
 
     /**
-     * Returns the version of the newest write that all shards have, or that all but one have if it would survive the
-     * loss of one more shard. Later writes are rolled back, because they would leave their objects with less redundancy
-     * than before. Ceph also rolls back writes that a single shard lacks, and so loses acknowledged writes if one disk
-     * has reverted to an earlier state.
+     * Returns the version of the newest write that peering keeps. A write is kept if all shards have it. It is also
+     * kept if only one shard lacks it and the object could survive the loss of another shard. Later writes are rolled
+     * back, because they would leave their objects with too little redundancy.
+     *
+     * <p>Ceph also rolls back writes that a single shard lacks, and so loses acknowledged writes if one disk has
+     * reverted to an earlier state.
      */
     private static EVersion newestRestorable(SortedMap<PgShard, EVersion> reached, Redundancy redundancy) {
         TreeSet<EVersion> versions = new TreeSet<>(reached.values());
@@ -108,9 +110,9 @@ record EcCommonLogHead(PgLogSlice log, PgInfo info, SortedSet<PgShard> revertedS
     }
 
     /**
-     * Returns whether the shards that answered peering must know every acknowledged write. That holds if they suffice
-     * to reconstruct an object, because any such set includes a shard that the write did not skip. Shards whose disks
-     * were replaced or reverted do not count.
+     * Returns whether every acknowledged write is certain to be known to a shard that has answered during peering. That
+     * is so if these shards suffice to reconstruct an object, because a partial write never skips that many shards.
+     * Shards whose disks were replaced or reverted do not count.
      *
      * @param started the last epoch in which the PG is known to have become active
      */

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Marks the stored copy of a PG that is not loaded as complete, incomplete or being imported, for offline repair and
- * after damage to the store.
+ * Changes the stored state of a PG that no OSD has loaded: marks the PG as complete, as incomplete or as being
+ * imported. Used for offline repair and after damage to the store.
  */
 public final class OfflinePgMarks {
     private static final int LIST_BATCH_SIZE = 1000;

@@ -35,7 +35,7 @@ public record PeeringEffects(
     /** A message to another shard of the same PG. */
     public record MessageToPeer(PgShard to, Message message) {}
 
-    /** A change that only the monitors can make. */
+    /** A request from peering to the monitors, such as for a new up_thru or pg_temp. */
     public sealed interface MonitorRequest {
         /** Asks the monitors to raise this OSD's up_thru to {@code epoch}. Ceph: MOSDAlive. */
         record UpThru(int epoch) implements MonitorRequest {}

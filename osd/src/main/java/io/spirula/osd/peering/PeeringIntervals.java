@@ -28,7 +28,10 @@ public final class PeeringIntervals {
                 || PgSplitMerge.isMergeSource(seed, after.pgNumPending(), before.pgNumPending());
     }
 
-    /** Returns whether a PG splits, or takes part in a merge. */
+    /**
+     * Returns whether the PG {@code seed} splits or takes part in a merge when pg_num changes from {@code before} to
+     * {@code after}.
+     */
     private static boolean changes(int seed, int before, int after) {
         return PgSplitMerge.splits(seed, before, after)
                 || PgSplitMerge.isMergeSource(seed, before, after)

@@ -61,7 +61,7 @@ public final class PgMembers {
         return core.missing;
     }
 
-    /** On the primary: returns the search for the objects that no member has. */
+    /** On the primary: returns the PG's search for unfound objects. */
     public UnfoundObjectSearch unfound() {
         return core.unfound;
     }
@@ -274,9 +274,8 @@ public final class PgMembers {
     }
 
     /**
-     * Applies a log entry that marks an unfound object as lost: the object is deleted, or reverted to an older version,
-     * which recovery then stores as the new version. Does nothing for other entries. Ceph:
-     * append_log_entries_update_missing.
+     * Updates the missing sets for a log entry of {@code mark_unfound_lost}, which deletes an unfound object or reverts
+     * it to an older version. Does nothing for other entries. Ceph: append_log_entries_update_missing.
      */
     private void lost(PgLogEntry entry) {
         if (!entry.isLost()) {
@@ -396,7 +395,10 @@ public final class PgMembers {
         core.persist(transaction);
     }
 
-    /** Returns the version below which this OSD's shard of an object is stale, as far as the log tells. */
+    /**
+     * Returns the oldest version that this OSD's shard of an object may have without being stale, according to the PG
+     * log. Returns zero in a replicated pool, or if the log has no version for the object.
+     */
     public EVersion oldestValid(ObjectId object) {
         return isReplicated() ? EVersion.ZERO : core.log.versionOf(object);
     }

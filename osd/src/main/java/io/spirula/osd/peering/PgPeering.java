@@ -445,7 +445,10 @@ public final class PgPeering {
         return state instanceof PeeringState.Active s ? goClean(s) : state;
     }
 
-    /** Completes recovery if only the wait for a former primary's lease has delayed it. Returns the next state. */
+    /**
+     * Lets a recovered PG become clean once it no longer waits for a former primary's read lease to expire. Returns the
+     * next state, which is unchanged if the PG is not ready.
+     */
     private PeeringState goClean(PeeringState.Active active) {
         boolean mayBe = active instanceof PeeringState.Recovered
                 && core.map.acting().equals(core.map.up())

@@ -106,7 +106,8 @@ final class PgPeeringData {
 
     final UnfoundObjectSearch unfound = new UnfoundObjectSearch(this);
     /**
-     * Whether the last choice of an authoritative log failed only because of a peer's history. Ceph: history_les_bound.
+     * Whether no authoritative log could be chosen only because a peer's PG history has a newer last_epoch_started than
+     * all complete copies. Ceph: history_les_bound.
      */
     boolean historyBinds;
 
@@ -182,8 +183,8 @@ final class PgPeeringData {
     }
 
     /**
-     * Returns a PG info prepared for sending to a peer: with the version up to which writes cannot be rolled back, and
-     * the remaining read lease of a former primary. Ceph: refresh_prior_readable_until_ub.
+     * Returns a copy of a PG info to send to a peer. Two values are filled in: the version up to which writes can no
+     * longer be rolled back, and the time left on a former primary's read lease. Ceph: refresh_prior_readable_until_ub.
      */
     PgInfo infoForPeer(PgInfo i) {
         PgHistory history = i.history().with(b -> b.priorReadableUntilUpperBound = lease.prior());
@@ -237,9 +238,9 @@ final class PgPeeringData {
     }
 
     /**
-     * Merges a peer's PG history into the local one, including its bound on a former primary's read lease.
+     * Merges a peer's PG history into the local one, including the peer's upper bound on a former primary's read lease.
      *
-     * @param activated the last interval in which the sender knows of an activation, even of an incomplete one
+     * @param activated the last interval in which the peer knows that an activation began, even if it did not finish
      */
     void updateHistory(PgHistory other, int activated) {
         lease.mergePeerBound(other.priorReadableUntilUpperBound(), activated, lastActivated(info));
@@ -458,8 +459,8 @@ final class PgPeeringData {
     }
 
     /**
-     * Returns how many of the PG's objects a backfill target has. For a target whose backfill has not begun in this
-     * interval, the number is estimated from its last position, because objects are spread evenly.
+     * Returns how many of the PG's objects a backfill target has. If its backfill has not begun in this interval, the
+     * number is estimated from the share of the PG's hash range that lies before its last_backfill.
      */
     long backfilledObjects(PgShard target, long objects) {
         Long counted = backfillProgress.get(target);

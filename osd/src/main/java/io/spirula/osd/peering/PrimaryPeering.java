@@ -314,8 +314,9 @@ record PrimaryPeering(PgPeeringData core, PgActivation activation) {
     }
 
     /**
-     * Sends a stray shard the log entries after its head that skip it (partial writes), so that its data for those
-     * objects counts as current. Returns the stray's updated PG info.
+     * Sends a stray shard the log entries that follow its last_update, as far as they are partial writes that skipped
+     * this shard. These writes did not change the shard's data, so the entries alone bring it up to date. Returns the
+     * stray's updated PG info.
      */
     private PgInfo sendSkipped(PgShard to, PgInfo theirs, MissingSet theirMissing) {
         PgLogSlice later = core.log.copyAfter(theirs.lastUpdate());
@@ -340,9 +341,9 @@ record PrimaryPeering(PgPeeringData core, PgActivation activation) {
     }
 
     /**
-     * Returns whether a recent write to an erasure-coded PG is intact on too few shards to reconstruct its object. The
-     * write may be unacknowledged. Once the PG is active it cannot be rolled back, and the previous version would be
-     * lost as well.
+     * Returns whether a recent write to an erasure-coded PG is intact on too few shards to reconstruct its object.
+     * Activation is then unsafe: the write may never have been acknowledged, but an active PG can no longer roll it
+     * back, so the object's previous version would be lost too.
      */
     private boolean hasDoubtfulWrite() {
         EVersion started = new EVersion(core.info.history().lastEpochStarted(), 0);

@@ -9,21 +9,24 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * The time until which a PG's primary may serve, so that no client reads from a primary that was replaced without
- * noticing. A primary serves as long as every replica has promised to follow no other primary until some time. A
- * replica remembers the latest promise, and the next primary waits for that time to pass, unless all OSDs that may
- * still believe to serve were queried or are known to be dead. Times are nanoseconds of this OSD's monotonic clock and
- * never leave it: messages contain durations, whose delay on the way only makes them longer than needed. Source of the
- * rules: Ceph's dev/osd_internals/stale_read, PeeringState::renew_lease, proc_lease, recalc_readable_until,
- * check_prior_readable_down_osds.
+ * A PG's read lease, which keeps clients from reading from a primary that has been replaced without noticing. The
+ * primary may serve until a time that all replicas have acknowledged. A new primary waits until the old lease has
+ * expired, unless every OSD that might still hold it has been queried or is known to be dead.
  *
- * <p>Unlike in Ceph, replicas never serve reads, so a primary that stays the primary need not wait. And the OSDs that
- * may still serve are searched among all that took part since the PG was last clean, not only since it was last active.
- * Backfill targets must grant the lease, too, because the next primary believes the shortest time that any OSD of the
- * interval reports.
+ * <p>Times are nanoseconds of this OSD's monotonic clock. Messages carry durations instead, so network delay can only
+ * make a new primary wait longer than needed. Source of the rules: Ceph's dev/osd_internals/stale_read,
+ * PeeringState::renew_lease, proc_lease, recalc_readable_until, check_prior_readable_down_osds.
+ *
+ * <p>There are three differences from Ceph. Replicas never serve reads, so a primary that stays the primary need not
+ * wait. Possible lease holders are all OSDs that took part since the PG was last clean, not only since it was last
+ * active. Backfill targets must grant the lease too, because the next primary trusts the shortest time that any OSD of
+ * the interval reports.
  */
 final class ReadLease {
-    /** The bound on a former primary's lease that an OSD reports if it knows none. Any other OSD's bound is tighter. */
+    /**
+     * The value that an OSD reports if it does not know how long a former primary's read lease may last. It is so large
+     * that any known value takes precedence.
+     */
     private static final Duration UNKNOWN = Duration.ofDays(36_500);
 
     private final Clock clock;
@@ -43,7 +46,10 @@ final class ReadLease {
 
     private long servingUntil;
     private boolean activated;
-    /** The interval of the last peer whose bound on a former primary's lease was adopted. */
+    /**
+     * The interval of the peer from which this OSD last learned how long a former primary's read lease may last.
+     * Reports from earlier intervals are ignored.
+     */
     private int heardOf;
 
     private final TreeMap<Integer, Long> agreedUntil = new TreeMap<>();
@@ -67,8 +73,8 @@ final class ReadLease {
     }
 
     /**
-     * Sets the bound on a former primary's lease to unknown, because this OSD has heard of an active primary to which
-     * it granted no lease.
+     * Marks the expiry of a former primary's read lease as unknown. Called when this OSD learns of an active primary to
+     * which it granted no lease.
      */
     void forget() {
         learn(UNKNOWN);
@@ -101,8 +107,9 @@ final class ReadLease {
     }
 
     /**
-     * Handles a peer's bound on the remaining time for which a former primary may serve. An OSD of a later interval
-     * knows which primaries have served since. Within the same interval the tighter bound holds.
+     * Merges a peer's report of how long a former primary's read lease may still last. A report from a later interval
+     * replaces the local value, because that peer knows of more recent primaries. Within the same interval, the shorter
+     * time applies.
      *
      * @param theirs the last interval in which the peer knows of an activation
      * @param mine the same for this OSD
@@ -120,9 +127,9 @@ final class ReadLease {
     }
 
     /**
-     * Handles a new OSD map, and returns whether it ends the wait for a former primary's lease, because every OSD that
-     * may hold one is dead or up again. No wait ends during peering: an OSD that is up and has not answered yet may be
-     * serving, too.
+     * Handles a new OSD map. Stops waiting for a former primary's read lease, and returns true, if every OSD that might
+     * hold the lease is now dead or up again. The wait never ends during peering, because an OSD that is up and has not
+     * answered yet may still be serving.
      */
     boolean mapped(PeeringMap map) {
         priorServing.removeIf(osd -> map.isUp(osd) || map.isDead(osd));

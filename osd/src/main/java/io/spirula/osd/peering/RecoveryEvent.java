@@ -46,8 +46,8 @@ public sealed interface RecoveryEvent extends PeeringEvent.RecoveryRelated {
     record RemotePreempted() implements RecoveryEvent {}
 
     /**
-     * An OSD has no space for the PG's recovery or backfill: on a primary any of the PG's OSDs, on a replica this OSD.
-     * On a replica: this OSD has none for the recovery or the backfill. Ceph: RecoveryTooFull, BackfillTooFull.
+     * Recovery or backfill cannot continue because an OSD is too full. On the primary, this may be any OSD of the PG;
+     * on a replica, it is the local OSD. Ceph: RecoveryTooFull, BackfillTooFull.
      */
     record TooFull() implements RecoveryEvent {}
 

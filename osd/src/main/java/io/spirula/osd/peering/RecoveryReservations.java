@@ -130,8 +130,9 @@ record RecoveryReservations(PgPeeringData core, Supplier<PeeringState> recovered
     }
 
     /**
-     * Returns the peers that need a reservation: one of each OSD. An OSD can have several shards of a PG for a while,
-     * and would wait for itself if it needed a reservation for each.
+     * Returns the peers on which the primary needs a remote reservation, at most one per OSD. An OSD can hold several
+     * shards of a PG for a while. With one request per shard, the second request could wait forever for the first to be
+     * released.
      */
     private List<PgShard> peers(boolean backfill) {
         Set<Integer> osds = new HashSet<>();
@@ -172,7 +173,10 @@ record RecoveryReservations(PgPeeringData core, Supplier<PeeringState> recovered
         return isBackfill(state) ? new RecoveryState.NotBackfilling(why) : new RecoveryState.NotRecovering(why);
     }
 
-    /** Ends recovery or backfill, and continues with the other one if needed, with new reservations. */
+    /**
+     * Releases the reservations of a finished recovery or backfill, and requests new ones if the PG needs more recovery
+     * or backfill. Returns the next state.
+     */
     private PeeringState proceed(RecoveryState state) {
         if (core.needsRecovery() || needsBackfill()) {
             return beginAgain(state);

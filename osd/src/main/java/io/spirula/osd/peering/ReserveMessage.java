@@ -30,8 +30,9 @@ public record ReserveMessage(boolean backfill, Kind kind, int priority) {
     private static final List<Kind> BACKFILL_KINDS = List.of(Kind.values());
 
     /**
-     * Converts a recovery or backfill reservation message, or returns null for any other message. Throws MalformedInput
-     * if its kind is unknown.
+     * Converts a recovery or backfill reservation message to this common form. Returns null for any other message.
+     *
+     * @throws io.spirula.common.encoding.MalformedInput if the kind of the reservation message is unknown
      */
     static @Nullable ReserveMessage of(Message message) {
         return switch (message) {

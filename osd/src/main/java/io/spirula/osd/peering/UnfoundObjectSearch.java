@@ -83,9 +83,9 @@ public final class UnfoundObjectSearch {
     }
 
     /**
-     * Returns the unfound objects: those that are missing here and that no queried OSD has, neither in the needed
-     * version nor in the older one to which an operator has reverted them. In an erasure-coded PG, these are the
-     * objects of which too few shards are left.
+     * Returns the unfound objects: the objects that this OSD misses and that no queried OSD can supply. For an object
+     * that an operator has reverted, the older version can be supplied too. In an erasure-coded PG, an object is
+     * unfound if too few of its shards are left.
      */
     public List<ObjectId> objects() {
         return List.copyOf(unfound(Integer.MAX_VALUE));
@@ -137,8 +137,8 @@ public final class UnfoundObjectSearch {
     }
 
     /**
-     * Returns the OSDs from which a missing object can be copied: in the needed version, or in the older one to which
-     * an operator has reverted it. This OSD may have the older one itself.
+     * Returns the OSDs from which a missing object can be recovered. If an operator has reverted the object to an older
+     * version, OSDs with that version count too, including this OSD.
      */
     public List<PgShard> sources(ObjectId object, EVersion need) {
         List<PgShard> having = having(object, need);
@@ -173,8 +173,8 @@ public final class UnfoundObjectSearch {
     }
 
     /**
-     * Returns the version to copy of a missing object: the needed one, or the older one to which an operator has
-     * reverted the object. Recovery then stores the older one as the needed one.
+     * Returns the version that recovery has to fetch for a missing object. This is {@code need}, unless
+     * {@code mark_unfound_lost revert} has chosen an older version to take its place.
      */
     private EVersion toGet(ObjectId object, EVersion need) {
         PgLogEntry latest = core.log.latest(object);
@@ -204,8 +204,8 @@ public final class UnfoundObjectSearch {
     }
 
     /**
-     * Returns the older version that a peer has of an object whose newest version it lacks; zero if it has none. Strays
-     * count as well, unlike in Ceph.
+     * Returns the outdated version that a peer still has of a missing object, or zero if it has none. Unlike in Ceph,
+     * the peer may be a stray.
      */
     private EVersion olderThere(PgShard peer, PgInfo theirs, ObjectId object) {
         MissingSet theirMissing = core.peerMissing.get(peer);

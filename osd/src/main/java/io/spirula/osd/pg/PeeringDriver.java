@@ -124,8 +124,9 @@ final class PeeringDriver {
     }
 
     /**
-     * Returns a peering transaction that the store can apply. If a rollback touches an object with damaged metadata,
-     * the object is removed instead, and marked missing unless the divergent writes created it.
+     * Adapts a peering transaction that would roll back an object with a damaged onode, which the store would reject.
+     * The returned transaction removes that object instead. The object is marked missing, unless the divergent writes
+     * created it.
      */
     private Transaction applicable(Transaction transaction, Map<ObjectId, EVersion> diverged) {
         if (pg.members().isReplicated()) {

@@ -30,9 +30,9 @@ record PgFactory(PgHost host) {
     }
 
     /**
-     * Creates a PG that did not exist here, as of the OSD map {@code from}, and advances it to the current map. The
-     * cause is often a peer's message from an earlier epoch, which a PG created at the current OSD map would ignore as
-     * outdated. Ceph: handle_pg_create_info.
+     * Creates a PG that is new on this OSD at the OSD map {@code from}, and then advances it to the current map. The PG
+     * starts at the older map so that it does not discard, as outdated, the peer's message that caused its creation.
+     * Ceph: handle_pg_create_info.
      */
     PlacementGroup create(ShardPgId id, PgHistory history, PastIntervals past, OsdMap from) {
         PlacementGroup pg = createAt(id, history, past, PeeringMap.of(from, id.pg()));
@@ -67,7 +67,10 @@ record PgFactory(PgHost host) {
 
     /**
      * Loads a PG from the store, at the OSD map epoch that it last persisted. The caller advances it to the current
-     * map. Throws MalformedInput or StoreException if the stored data is damaged.
+     * map.
+     *
+     * @throws io.spirula.common.encoding.MalformedInput if the stored data cannot be decoded
+     * @throws io.spirula.osd.store.StoreException if the stored data cannot be read
      */
     PlacementGroup load(ShardPgId id) {
         if (OfflinePgMarks.hasLoss(host.store(), id)) {

@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** The services of an OSD that a placement group as a whole uses. */
+/**
+ * The services that an OSD offers to each {@link PlacementGroup}: settings, shared reservations, and requests to the
+ * monitors.
+ */
 public interface PgHost extends ClientOpServices {
     /** Returns a supplier of the current length limits of a PG log. */
     Supplier<PgLog.Limits> logLimits();

@@ -351,8 +351,8 @@ public final class PgRegistry {
     }
 
     /**
-     * Returns whether a client has sent a read to this OSD because any member of the PG may answer it. The client does
-     * not send such a read elsewhere by itself.
+     * Returns whether a request is a balanced or localized read, and this OSD is in the PG's acting set. Such a request
+     * must not be dropped silently, because the client would not resend it to the primary.
      */
     private boolean isForReplica(OsdOp message) {
         return (message.hasFlag(OsdOp.FLAG_BALANCE_READS) || message.hasFlag(OsdOp.FLAG_LOCALIZE_READS))

@@ -12,9 +12,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Advances all PGs of an OSD by one map in which pools may have more or fewer PGs than before. Each PG is advanced,
- * split, or merged into another, in one transaction each. So after a crash, each step has been taken or is taken again.
- * Ceph: OSD::advance_pg, split_pgs and the merge waiters.
+ * Advances all PGs of an OSD by one OSD map, and splits or merges them where the map changes a pool's pg_num. Each
+ * advance, split or merge is one transaction, so after a crash it is either complete or is repeated. Ceph:
+ * OSD::advance_pg, split_pgs and the merge waiters.
  */
 final class PgSplitMergeStep {
     /** A pending merge of the PGs {@code sources} into {@code target}, in a pool whose pg_num was {@code before}. */

@@ -126,7 +126,7 @@ public final class PlacementGroup extends PgContext {
         scrubs.repair().repairPeerCopy(member, object);
     }
 
-    /** Starts a PG whose peering has been created, or loaded, at a map. */
+    /** Creates a PG around new or loaded peering state, and initializes its peering at the given OSD map. */
     static PlacementGroup begin(ShardPgId id, PgHost host, PgPeering peering, PeeringMap map) {
         PlacementGroup pg = new PlacementGroup(id, host, peering);
         pg.handle(new PeeringEvent.Initialize(map));
@@ -251,8 +251,8 @@ public final class PlacementGroup extends PgContext {
     }
 
     /**
-     * Activates the PG, resumes requests or starts a recount as peering's notices demand. Called after the event's
-     * transaction is submitted and its messages are sent.
+     * Reacts to the notices of a peering event: activates the PG, resumes waiting client requests, or starts recounting
+     * the PG's statistics. Called after the event's transaction is submitted and its messages are sent.
      */
     void noticed(Set<PeeringEffects.Notice> notices) {
         if (notices.contains(PeeringEffects.Notice.ACTIVE)) {

@@ -11,20 +11,21 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
- * The free space of this OSD and its peers, and the writes in flight that will take some of it. A replica cannot refuse
- * a write, and a store that cannot allocate stops its OSD. So each OSD announces its free space, and each primary keeps
- * its writes in flight within its share of half of that. The other half covers the age of the announcement. On a disk
- * with space, the shares are larger than anything that clients can have in flight. The same holds for the metadata of
- * the writes, where a database has a device of its own.
+ * Tracks the free space of this OSD and its peers, so that a primary admits only writes that fit on all replicas. This
+ * is needed because a replica cannot refuse a write, and an OSD stops if its store runs out of space.
+ *
+ * <p>Each OSD announces its free space. Half of that space is divided among the primaries that write to the OSD, as
+ * their limit for writes in flight. The other half is a margin, because the announcement may be outdated. The limits
+ * matter only on a nearly full disk. Metadata is limited in the same way if the store's database has its own device.
  */
 public final class FreeSpaceLedger {
     /**
-     * The number of bytes of a store's reserve that all primaries together may use for their last writes and for
-     * deletions.
+     * The number of bytes that all primaries together may take from a full store's reserved space, for their last
+     * writes and for deletions.
      */
     private static final long OVERDRAFT_BYTES = 8 << 20;
 
-    /** The maximum number of bytes in flight to stores that have only their reserve left. */
+    /** The maximum number of bytes in flight to stores that are full except for the space reserved for deletions. */
     private static final long RESERVE_WINDOW_BYTES = 1 << 20;
 
     /**
@@ -162,9 +163,10 @@ public final class FreeSpaceLedger {
     }
 
     /**
-     * Returns whether a write that belongs to a deletion may use the reserves of stores that have no other space.
+     * Decides whether a write that is part of a deletion may proceed on full stores, using the space that they reserve
+     * for deletions.
      *
-     * @param growthBytes the space that the write adds to that which it replaces
+     * @param growthBytes the net growth in used space that the write causes
      */
     public WriteAdmission admitToReserve(long bytes, long growthBytes) {
         long share = OVERDRAFT_BYTES / Math.max(1, own.get().senders());
@@ -176,7 +178,10 @@ public final class FreeSpaceLedger {
                 : WriteAdmission.LATER;
     }
 
-    /** Counts space that a write takes from the reserves, or with a negative number, space that a write frees. */
+    /**
+     * Records that a write takes {@code growthBytes} of the space that full stores reserve for deletions. A negative
+     * number gives space back.
+     */
     public void overdraw(long growthBytes) {
         overdrawnBytes = Math.max(0, overdrawnBytes + growthBytes);
     }

@@ -22,8 +22,8 @@ public enum OsdFullState {
     }
 
     /**
-     * Returns the fullness state for a store's used ratio. Each ratio of the OSD map counts as at least the next lower
-     * one.
+     * Returns the fullness state for a store's used ratio. If the nearfull, backfillfull, full and failsafe ratios are
+     * out of order, each is raised to the one before it.
      *
      * @param failsafeRatio osd_failsafe_full_ratio
      */

@@ -7,15 +7,16 @@ import io.spirula.osd.store.ObjectChange;
 import java.util.List;
 
 /**
- * Derives the clean regions of a log entry from the changes that the stores carry out, so that no operation can forget
- * to declare a change.
+ * Computes a PG log entry's clean regions, the parts of the object that the write leaves unchanged. They are derived
+ * from the write's store changes, so that no operation can forget to declare what it modifies.
  */
 public final class CleanRegionsCalculator {
     private CleanRegionsCalculator() {}
 
     /**
-     * Returns a PG log entry with the clean regions that its changes leave untouched. A new clone is entirely clean,
-     * which tells recovery that it may be built from its head or a neighboring clone.
+     * Returns a copy of a PG log entry with its clean regions set to the parts of the object that {@code changes} leave
+     * untouched. A new clone is marked entirely clean, which tells recovery that the clone may be built from its head
+     * or a neighboring clone.
      */
     public static PgLogEntry record(PgLogEntry entry, List<ObjectChange> changes) {
         if (entry.isClone()) {

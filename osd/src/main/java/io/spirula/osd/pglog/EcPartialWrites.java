@@ -10,15 +10,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log entries of writes that skip some data shards of an erasure-coded object. On these shards, such a write
- * changes nothing but the object's info, and the entry itself tells how. So a member that is skipped can get the entry
- * later, from any log that has it, and need not be recovered. Ceph, since Tentacle: pg_log_entry_t::written_shards.
+ * Encodes and reads the PG log entries of partial writes: writes to an erasure-coded object that skip the data shards
+ * whose data does not change. A skipped shard only has to update its object info, and the log entry contains that
+ * update. So the shard can catch up later from any log with the entry, without recovery. Ceph, since Tentacle:
+ * pg_log_entry_t::written_shards.
  *
  * <p>The entry's ObjectModDesc has three more fields: the skipped positions, the CRC32C of the encoded info before the
  * write, and the ranges of the encoded info that change.
  */
 public final class EcPartialWrites {
-    /** The number of unchanged bytes that take as much space as the beginning of a new range. */
+    /**
+     * The size in bytes of a range's header in the encoded update of an object info. Changed ranges that are closer
+     * together than this are cheaper to encode as one.
+     */
     private static final int GAP = 8;
 
     private EcPartialWrites() {}
@@ -74,8 +78,8 @@ public final class EcPartialWrites {
     }
 
     /**
-     * Returns the encoded info of an object after a write that skips shards, or null if {@code before} is not the info
-     * before that write.
+     * Applies the object info update in a partial write's log entry to {@code before}, and returns the new encoded
+     * info. Returns null if {@code before} is not the info that the write started from.
      */
     public static @Nullable Bytes infoAfter(PgLogEntry entry, Bytes before) {
         Decoder in = fields(entry);
@@ -96,8 +100,8 @@ public final class EcPartialWrites {
     }
 
     /**
-     * Returns the version of the first entry after a member's head that does not skip the member's shard, or
-     * {@link EVersion#MAX} if there is none. The member has the data of all writes before that one.
+     * Returns the version of the first write whose data a shard lacks: the first log entry after {@code head} that does
+     * not skip the shard. Returns {@link EVersion#MAX} if there is none.
      */
     public static EVersion firstLacked(List<PgLogEntry> entries, EVersion head, int shard) {
         for (PgLogEntry entry : entries) {

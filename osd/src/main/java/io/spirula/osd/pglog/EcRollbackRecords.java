@@ -16,13 +16,13 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The records with which a shard of an erasure-coded PG rolls back its newest writes. A write that did not reach all
- * shards may have reached too few of them to restore the object, so the shards that have it return to the state before
- * it. Each record is kept until its write is committed on all shards. The {@link PgMeta}'s next transaction carries
- * each change. Ceph: ObjectModDesc, and the generations of ghobject_t.
+ * The undo records with which one shard of an erasure-coded PG can roll back its newest writes. If a write reaches too
+ * few shards to reconstruct the object, those shards must return to the previous version. Each record is kept until all
+ * shards have committed its write. The records are persisted through {@link PgMeta}. Ceph: ObjectModDesc, and the
+ * generations of ghobject_t.
  */
 public final class EcRollbackRecords {
-    /** The key of the stored version that {@link #settled} returns. */
+    /** The pgmeta omap key for the version up to which all shards have committed the PG's writes. */
     public static final Bytes SETTLED_KEY = Bytes.of("_settled");
 
     static final Bytes PREFIX = Bytes.of("rollback/");

@@ -81,7 +81,7 @@ public final class PgCounters extends ObjectStatSumDelta {
         estimated = true;
     }
 
-    /** Returns the counters in a PG's statistics. */
+    /** Extracts the object, byte and I/O counters from a PG's statistics. */
     public static PgCounters of(PgStats pgStats) {
         PgCounters c = new PgCounters();
         ObjectStats stats = pgStats.stats();

@@ -28,10 +28,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A placement group's log: its newest writes, oldest first, indexed by object and by request, and the results of
- * trimmed requests ("dups"). The {@link PgMeta}'s next transaction carries each change: an append writes one key, and a
- * trim moves the tail. The records of trimmed entries are kept as long as their requests are remembered, and are
- * removed in batches. A split stores the whole log anew, as a list of entries and a list of dups. Ceph: PGLog.
+ * A placement group's log: its newest writes, oldest first, indexed by object and by request. It also keeps the results
+ * of trimmed requests ("dups"), to detect resends. Ceph: PGLog.
+ *
+ * <p>Changes are persisted through {@link PgMeta}. An append writes one omap key, and a trim only moves the tail. The
+ * key of a trimmed entry stays as long as its dup is needed, and such keys are removed in batches. A PG split rewrites
+ * the whole log as one list of entries and one list of dups.
  */
 public final class PgLog {
     /**
@@ -180,7 +182,10 @@ public final class PgLog {
                 : new LoggedResult(dup.version(), dup.userVersion(), dup.returnCode(), dup.opReturns());
     }
 
-    /** Returns the result of one of the requests that an entry includes. */
+    /**
+     * Returns the result that a log entry records for a request, which is the entry's own request or one of its extra
+     * request ids.
+     */
     private static LoggedResult answer(PgLogEntry entry, ReqId request) {
         for (PgLogEntry.ExtraReqId extra : entry.extraReqIds()) {
             if (extra.reqId().equals(request)) {
@@ -460,7 +465,7 @@ public final class PgLog {
         mergeDups(other.dups());
     }
 
-    /** Sets the log's head to a version for which it may have no entry. */
+    /** Sets the log's head (last_update), even if the log has no entry with that version. */
     void head(EVersion version) {
         head = version;
     }
@@ -531,8 +536,8 @@ public final class PgLog {
     }
 
     /**
-     * Merges other PGs' logs into this one: the result has no entries, a version that none of them has passed, and all
-     * their dups. Ceph: PGLog::merge_from.
+     * Merges the logs of a PG merge's sources into this log. Afterwards this log has no entries, has the dups of all
+     * the logs, and has {@code lastUpdate} as its head and tail. Ceph: PGLog::merge_from.
      */
     public void mergeFrom(List<PgLog> sources, EVersion lastUpdate) {
         trim(head);

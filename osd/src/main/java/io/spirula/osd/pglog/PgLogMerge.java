@@ -97,8 +97,8 @@ public record PgLogMerge(PgLog log, MissingSet missing, ObjectId lastBackfill, O
     }
 
     /**
-     * Updates a peer's missing set as {@link #rewind} will on that peer when it drops its divergent entries. Returns
-     * the version to which the peer rewinds.
+     * On the primary: predicts which objects a peer will miss after it has dropped its divergent log entries, and adds
+     * them to {@code theirMissing}. Returns the version to which the peer will rewind its log.
      */
     public static EVersion peerAfterRewind(
             PgLog ours,

@@ -31,7 +31,8 @@ public final class HedgedReadPolicy {
     private static final int READS_FOR_ONE = 20;
     private static final int MOST_SAVED = 20 * READS_FOR_ONE;
     /**
-     * The multiple of the usual latency after which a hedged read may overdraw the budget, because the OSD may hang.
+     * The multiple of the usual latency after which a slow shard read is retried on other shards even if the budget for
+     * extra reads is used up. The slow OSD may be hanging.
      */
     private static final int OVERDUE = 4;
 
@@ -64,7 +65,10 @@ public final class HedgedReadPolicy {
         setTimer();
     }
 
-    /** Makes the timer fire no later than the oldest read becomes late. */
+    /**
+     * Sets the timer for the moment at which the oldest shard read in flight counts as late, unless it already fires
+     * earlier.
+     */
     private void setTimer() {
         PendingShardRead oldest = waiting.peek();
         if (oldest == null || timer != null && timerNanos - oldest.startedNanos() <= usual) {
@@ -108,8 +112,8 @@ public final class HedgedReadPolicy {
     }
 
     /**
-     * Takes {@code reads} extra shard reads from the hedging budget. Returns false, without any effect, if the budget
-     * is too small and the late read is not far overdue.
+     * Asks for permission to read {@code reads} extra shards in place of slow ones, and charges them to the budget for
+     * such reads. Returns false, and charges nothing, if the budget is too small and the slow read is not far overdue.
      */
     public boolean spend(int reads, long waitedNanos) {
         if (saved < reads * READS_FOR_ONE && waitedNanos < OVERDUE * usual) {

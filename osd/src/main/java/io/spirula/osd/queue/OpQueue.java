@@ -37,7 +37,10 @@ public final class OpQueue {
         return settings.mclock() ? new DmClockScheduler(settings) : new WeightedScheduler(settings);
     }
 
-    /** Applies changed shares. As in Ceph, a change of the scheduler itself takes effect after a restart. */
+    /**
+     * Applies changed weights and mClock parameters to the scheduler. As in Ceph, a change of osd_op_queue itself takes
+     * effect after a restart.
+     */
     private void configure(OpQueueSettings settings) {
         scheduler.configure(settings);
         runSoon();

@@ -45,7 +45,10 @@ public record OpQueueSettings(
         Map<WorkClass, Integer> weights,
         Map<WorkClass, MClockShare> shares,
         double perByte) {
-    /** Ceph: CEPH_MSG_PRIO_HIGH and CEPH_MSG_PRIO_LOW. */
+    /**
+     * The priorities for the values "high" and "low" of osd_op_queue_cut_off. Ceph: CEPH_MSG_PRIO_HIGH and
+     * CEPH_MSG_PRIO_LOW.
+     */
     private static final int CUT_OFF_HIGH = 196;
 
     private static final int CUT_OFF_LOW = 64;
@@ -92,8 +95,8 @@ public record OpQueueSettings(
     }
 
     /**
-     * Returns the shares of a profile. Source: the mClock config reference of pacific's manual, whose percentages are
-     * of the capacity.
+     * Returns the mClock reservation, weight and limit of each work class under osd_mclock_profile. Source: the mClock
+     * config reference of Ceph Pacific, which gives them as percentages of the OSD's capacity.
      */
     private static Map<WorkClass, MClockShare> shares(Config config, double capacity) {
         return switch (config.get(OSD_MCLOCK_PROFILE)) {

@@ -5,7 +5,7 @@ package io.spirula.osd.queue;
  * further work waits in the {@link OpQueue}, where it can still be reordered.
  */
 public final class StoreInFlightBytes {
-    /** The cost of each operation in addition to its bytes. */
+    /** The number of bytes that each read or write is charged in addition to its data. */
     static final long BASE = 32 << 10;
     /**
      * The default limit of bytes in flight: enough to keep the disks busy and to batch commits, but done within a

@@ -32,7 +32,7 @@ final class AdaptiveRecoveryLimit {
     private int requests;
     private int slow;
 
-    /** Notes the latency of a request that did not overlap recovery. */
+    /** Updates the baseline latency with a client request that ran while no recovery was active. */
     void undisturbed(long latencyNanos) {
         if (latencyNanos < USUAL_NANOS_MAX) {
             usualNanos += Long.signum(latencyNanos - usualNanos) * (usualNanos / STEPS + 1);

@@ -13,12 +13,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backfill of one target. Compares the primary's objects with the target's, in the objects' order, pushes those
- * that differ, and removes those that only the target has. Ceph: PrimaryLogPG::recover_backfill.
+ * The backfill of one target. Compares the primary's objects with the target's in object order, pushes those that
+ * differ, and removes those that only the target has. Ceph: PrimaryLogPG::recover_backfill.
  *
- * <p>All objects up to {@code position} are equal or being copied, and the target gets writes to them, after the push.
- * Objects after it do not change at the target, so its list of them stays valid. They may change at the primary, whose
- * list is therefore read again after each write.
+ * <p>Objects up to {@code position} are already equal or being pushed, and the target receives client writes to them.
+ * The target receives no writes to later objects, so its listing of them stays valid. The primary's own listing is read
+ * again after each write.
  */
 final class Backfill {
     /** The number of objects after which a target persists its position. */
@@ -139,9 +139,9 @@ final class Backfill {
     }
 
     /**
-     * A metadata read that is retried after a cache miss, because its result may be outdated once it has waited for the
-     * disk. The retry finds the data in the store's cache. Damaged blocks never enter the cache, so the third attempt
-     * blocks.
+     * Reads metadata for backfill without blocking the reactor. After a cache miss, the result is discarded because a
+     * write may have outdated it meanwhile, and the read is repeated from the now warm cache. Damaged blocks are never
+     * cached, so the third attempt blocks instead of retrying forever.
      */
     private final class RetriedLookup {
         private int misses;
@@ -178,7 +178,10 @@ final class Backfill {
         }
     }
 
-    /** Updates the list of the primary's objects. Returns false if it has to be read from the disk. */
+    /**
+     * Refreshes the listing of the primary's next objects to backfill. Returns false if the listing first has to be
+     * read from the disk; backfill resumes after that read.
+     */
     private boolean listOurs() {
         EVersion now = members.info().lastUpdate();
         if (listedAt.equals(now) && (nextMine < mine.size() || !hasMoreLocal)) {

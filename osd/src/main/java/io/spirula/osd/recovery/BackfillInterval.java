@@ -34,7 +34,10 @@ public record BackfillInterval(SortedMap<ObjectId, EVersion> objects, ObjectId e
         return new BackfillInterval(versions, more ? some.getLast() : ObjectId.MAX);
     }
 
-    /** Returns an object's version, or zero if it is damaged, so that it equals no other. */
+    /**
+     * Returns the version in a stored object's info. Returns zero, which matches no valid version, if the info is
+     * absent or damaged.
+     */
     public static EVersion of(ObjectStore store, CollectionId collection, ObjectId object) {
         try {
             Bytes info = store.attribute(collection, object, ObjectInfo.ATTRIBUTE);
@@ -47,9 +50,11 @@ public record BackfillInterval(SortedMap<ObjectId, EVersion> objects, ObjectId e
     }
 
     /**
-     * Returns the needed version of an object whose local copy is damaged: the newest version in the log, or else the
-     * one in the object's info. If both are unknown, returns a version that is older than all others and most likely
-     * unique, because missing objects are ordered by their versions.
+     * Returns the version to record as needed in the missing set for an object whose local copy is damaged. This is the
+     * newest version in the PG log, or else the version in the object's info.
+     *
+     * <p>If both are unknown, returns a placeholder in epoch 0. The placeholder is derived from the object's hash,
+     * because the missing set is indexed by version and so needs distinct versions.
      */
     public static EVersion needed(PgContext pg, ObjectId object) {
         PgLogEntry latest = pg.log().latest(object);
@@ -67,7 +72,11 @@ public record BackfillInterval(SortedMap<ObjectId, EVersion> objects, ObjectId e
                 .toBytes();
     }
 
-    /** Decodes versions from a message. Throws MalformedInput. */
+    /**
+     * Decodes the objects and their versions from a backfill scan reply.
+     *
+     * @throws MalformedInput if the encoding is invalid
+     */
     static SortedMap<ObjectId, EVersion> decode(Bytes encoded) {
         return new TreeMap<>(new Decoder(encoded).map(ObjectId.CODEC::decode, EVersion.CODEC::decode));
     }

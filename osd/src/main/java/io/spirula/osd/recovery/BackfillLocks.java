@@ -9,10 +9,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Locks on objects that are copied to OSDs whose absence does not hold up clients' writes: backfill targets and members
- * that are recovered asynchronously. A lock is granted after the writes that have begun, and later writes wait for its
- * release. Otherwise a copy could be read before a write and arrive at the target after it. Ceph:
- * ObjectContext::get_recovery_read.
+ * Locks objects while they are pushed to backfill targets and async recovery targets, for which client writes do not
+ * otherwise wait. A lock is granted after the writes in flight, and later writes wait for its release. Without it, a
+ * push could be read before a write and reach the target after that write. Ceph: ObjectContext::get_recovery_read.
  */
 final class BackfillLocks {
     private final PgContext pg;

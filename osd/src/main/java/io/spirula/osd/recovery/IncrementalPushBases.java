@@ -20,15 +20,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the {@link RecoveryBase} of a push at its sender, and checks it at its receiver. Each statement about equal
- * regions names the two versions for which it holds, and each side compares its own version with the store. So a stale
- * view of the other side costs a full instead of an incremental push, and never yields a wrong object. Ceph:
+ * Chooses and verifies the base of an incremental push: an object that the receiver already has, so that only the
+ * differences need to be sent ({@link RecoveryBase}). The sender chooses the base, and the receiver checks its version
+ * against its own store. So outdated knowledge at the sender can cause a full push, but never a wrong object. Ceph:
  * calc_head_subsets and calc_clone_subsets of ReplicatedBackend.
  */
 record IncrementalPushBases(ObjectStore store, CollectionId collection) {
     /**
-     * Returns the items of a receiver's missing set that {@link #choose} needs: those of the object and, for a clone,
-     * of its head and of the next older clone that is missing. The result is empty if the whole object is needed.
+     * Returns the part of a receiver's missing set that the sender needs to plan an incremental push: the item of the
+     * object and, for a clone, the items of its head and of the next older missing clone. The result is empty if the
+     * whole object must be pushed.
      */
     static PgMissing describe(MissingSet missing, ObjectId object) {
         PgMissing.Item item = missing.find(object);
@@ -51,8 +52,8 @@ record IncrementalPushBases(ObjectStore store, CollectionId collection) {
     }
 
     /**
-     * Chooses the receiver's object on which an incremental push sends the fewest bytes, or returns null if the whole
-     * object has to be sent. Reads the store.
+     * Chooses the base for an incremental push: the object at the receiver from which the fewest bytes differ. Returns
+     * null if the whole object has to be sent. Reads the store.
      *
      * @param info the info of the sender's copy
      * @param missing the result of {@link #describe} for the receiver
@@ -108,7 +109,8 @@ record IncrementalPushBases(ObjectStore store, CollectionId collection) {
     }
 
     /**
-     * Translates a {@link RecoveryBase} in the sender's store to the version that the receiver has. Returns null if the
+     * Adapts a candidate base for an incremental push to the version of that object which the receiver has. If the
+     * receiver has an older version, only the regions that are unchanged since then stay clean. Returns null if the
      * receiver has no usable version.
      */
     private static @Nullable RecoveryBase atReceiver(RecoveryBase here, PgMissing missing) {

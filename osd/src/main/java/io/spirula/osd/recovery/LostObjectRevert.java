@@ -27,8 +27,8 @@ record LostObjectRevert(PgContext pg, RecoveryDriver driver) {
 
     /**
      * Reverts an unfound object to the older version that this OSD has, once all replicas have committed the
-     * LOST_REVERT log entry. If it happened earlier and this OSD failed, the other members could undo the entry, and
-     * the older version would be lost.
+     * LOST_REVERT log entry. Reverting earlier would be unsafe: if this OSD then failed, the replicas could discard the
+     * entry as divergent, and the older version would be lost.
      */
     void begin(RecoveryPlan plan, ObjectId object, EVersion to) {
         PgMissing.Item item = pg.members().missing().find(object);

@@ -192,7 +192,10 @@ public final class PushBuilder {
             return new StoreException(StoreException.Kind.DAMAGED, object + " " + why);
         }
 
-        /** Returns whether the chunk has all of the object's data and does not match the digest in its info. */
+        /**
+         * Returns whether this chunk holds the object's entire data, and that data does not match the data digest in
+         * the object info.
+         */
         private boolean isNotWhatWasWritten() {
             return from.first()
                     && data.length == 1
@@ -223,8 +226,9 @@ public final class PushBuilder {
         }
 
         /**
-         * Chooses the extents of this chunk: as many bytes as the omap entries leave of the size limit, and at least a
-         * few once the omap is complete.
+         * Chooses the data extents to send in this chunk of a push. They fill the part of the size limit that the omap
+         * entries leave free. Once the omap is complete, up to 4 KiB are allowed in any case, so that the push makes
+         * progress.
          */
         private void findExtents(List<ObjectStore.Extent> all, ChunkLimits limits) {
             if (from.dataComplete()) {

@@ -62,8 +62,11 @@ final class PushReceiver {
     }
 
     /**
-     * Handles pushed objects. Writes their data to the disk before the transaction, so that clients' writes do not wait
-     * for the data. Throws MalformedInput, and stores nothing, if an object's data does not match its ranges.
+     * Handles a push message. Writes the objects' data to the disk before submitting their transaction, so that client
+     * writes do not queue behind that data.
+     *
+     * @throws io.spirula.common.encoding.MalformedInput if an object's data does not match its ranges; nothing is
+     *     stored then
      */
     void arrived(OsdPgPush message) {
         List<ObjectChange.Write> writes = new ArrayList<>();
@@ -87,8 +90,8 @@ final class PushReceiver {
     }
 
     /**
-     * Writes the pushed data ahead of its transaction ({@link ObjectStore#stage}), then passes {@code ready} the
-     * {@link RecoveryBase}s that this OSD has. {@code ready} does not run if the interval ends first.
+     * Writes the pushed data to the disk ahead of its transaction ({@link ObjectStore#stage}), and checks which bases
+     * of incremental pushes this OSD has. Passes both results to {@code ready}, unless the interval ends first.
      */
     private void stage(
             List<PushOp> pushes,

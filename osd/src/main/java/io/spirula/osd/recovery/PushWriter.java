@@ -119,8 +119,8 @@ public final class PushWriter {
     }
 
     /**
-     * Returns the changes that initialize the object {@code at} for a push: with the clean regions of its
-     * {@link RecoveryBase}, or empty if there is none.
+     * Returns the changes that prepare the object {@code at} to receive a push. For an incremental push, the object
+     * starts with the unchanged regions of its {@link RecoveryBase}; otherwise it starts empty.
      */
     private static List<ObjectChange> begin(PushOp push, ObjectId at) {
         RecoveryBase base = push.base();

@@ -323,9 +323,9 @@ public final class RecoveryDriver implements RecoveryThrottle.RecoveringPg {
     }
 
     /**
-     * Runs a task once a version may be pushed. A shard of an erasure-coded PG cannot roll back a write that it
-     * received by recovery, so the other shards must have committed it first. A PG with a pending merge serves no
-     * clients, and all its writes are from earlier intervals.
+     * Runs a task once an object version is safe to push. In an erasure-coded PG, this is when the other shards have
+     * committed the write, because a shard cannot roll back a write that it received by recovery. A PG that serves no
+     * clients, as before a merge, has no writes in flight and need not wait.
      */
     private void whenSettled(EVersion version, Runnable task) {
         if (members().isReplicated() || !pg.isServing() || version.equals(EVersion.MAX) || writes.isDurable(version)) {

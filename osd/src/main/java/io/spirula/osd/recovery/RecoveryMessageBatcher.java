@@ -20,10 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /**
- * Combines a PG's pulls and pushes into messages. The pulls and pushes that one reactor iteration produces for the same
- * peer share messages, up to osd_max_push_objects and osd_max_push_cost, and with it a transaction, a sync and a reply.
- * A pull or push for which a client waits is sent immediately, with a client's priority. Ceph: RPGHandle, PGBackend's
- * send_pushes.
+ * Batches a PG's pulls and pushes into messages, so that several objects share one transaction, sync and reply. A batch
+ * holds what one reactor iteration produces for one peer, up to osd_max_push_objects and osd_max_push_cost. A pull or
+ * push for which a client waits is sent immediately, with client priority. Ceph: RPGHandle, PGBackend's send_pushes.
  */
 final class RecoveryMessageBatcher {
     private final PgContext pg;

@@ -165,8 +165,9 @@ public final class RecoveryPlan {
     }
 
     /**
-     * Starts the recovery of an object, or defers it while a clone of the same head is being recovered, because either
-     * may be the other's {@link RecoveryBase}.
+     * Starts the recovery of an object, or defers it while a clone of the same head is being recovered. The wait lets
+     * one of the two serve as the {@linkplain io.spirula.common.pg.RecoveryBase base} for an incremental push of the
+     * other.
      */
     private void recoverOrDefer(ObjectId object, List<RecoveryStep> steps) {
         ObjectId head = object.withSnap(ObjectId.HEAD);

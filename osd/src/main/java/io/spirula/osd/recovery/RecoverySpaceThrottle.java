@@ -46,7 +46,9 @@ final class RecoverySpaceThrottle {
         return pg.osd().map().osd(osd).has(OsdState.FULL);
     }
 
-    /** Runs {@code store} once the pushed data fits, usually within this call. */
+    /**
+     * Runs {@code store} once this OSD has enough free space for the pushed data, which is usually within this call.
+     */
     void whenFree(OsdPgPush message, Runnable store) {
         whenFree(message.pushes(), store);
     }

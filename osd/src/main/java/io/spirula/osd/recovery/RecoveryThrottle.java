@@ -12,11 +12,10 @@ import org.jspecify.annotations.Nullable;
  * that an operator has prioritized goes first. Ceph: OSDService's recovery_ops_active, awaiting_throttle and
  * OSD::do_recovery.
  *
- * <p>Without clients, only osd_recovery_max_active limits recovery. While clients are served here, their latency limits
- * the data that is being copied ({@link AdaptiveRecoveryLimit}). At the lowest limit, recovery takes about half of the
- * time (see osd_recovery_pause_ratio). It then runs in rounds of as many objects as one message holds, and pauses after
- * each round for as long as the round took. That includes the whole way through both OSDs' processors and disks, so the
- * pauses grow with the load on either of them.
+ * <p>Without clients, only osd_recovery_max_active limits recovery. With clients, their latency also limits the bytes
+ * being copied ({@link AdaptiveRecoveryLimit}). At the lowest limit, recovery runs in rounds of as many objects as one
+ * message holds. After each round it pauses for about as long as the round took (see osd_recovery_pause_ratio). A round
+ * takes longer when the sender or the receiver is busy, so the pauses grow with the load on either OSD.
  */
 public final class RecoveryThrottle {
     /** A PG's recovery, as the throttle schedules it. */
@@ -33,16 +32,19 @@ public final class RecoveryThrottle {
 
     /** How long after the last client request the OSD still counts as having client load. */
     private static final Duration RECENTLY = Duration.ofSeconds(1);
-    /** The timeout after which an object that is still in flight no longer delays the next round of recovery. */
+    /**
+     * The time after which a round (a batch of objects recovered between two pauses) ends even if some objects are
+     * still in flight.
+     */
     private static final Duration ROUND_TIMEOUT = Duration.ofSeconds(2);
-    /** The time for which a peer's recovery message keeps this OSD busy, as an estimate. */
+    /** The time for which recovery is assumed to keep this OSD busy after a peer's recovery message arrives. */
     private static final long PEER_WORK_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** The size in bytes at which a round of throttled recovery is full, however few objects it has. */
+    /** The maximum size in bytes of a round, the batch of objects that throttled recovery copies between two pauses. */
     private static final long ROUND_BYTES = AdaptiveRecoveryLimit.LEAST_BYTES;
     /**
-     * The chunk size for large objects while recovery yields to clients. On the sender's and the receiver's reactor, a
-     * chunk takes as long as a few requests.
+     * The chunk size in bytes for pushing large objects while recovery is slowed down for clients. A chunk of this size
+     * occupies a reactor only as long as a few client requests do.
      */
     private static final int PIECE_BYTES = 512 << 10;
 
@@ -58,7 +60,10 @@ public final class RecoveryThrottle {
     private long workEndedNanos;
 
     private long started;
-    /** The number of objects in flight that have exceeded their round's timeout. */
+    /**
+     * The number of objects that are still in flight after {@link #ROUND_TIMEOUT}. They no longer delay the recovery of
+     * other objects.
+     */
     private int overdue;
 
     private boolean scheduled;
@@ -68,12 +73,16 @@ public final class RecoveryThrottle {
     private long lastClientNanos;
     private @Nullable Round round;
 
-    /** A batch of objects that are started together while recovery yields to clients. A pause follows each round. */
+    /**
+     * A batch of objects whose recovery starts together while recovery is slowed down for clients. A pause follows each
+     * batch.
+     */
     private static final class Round {
         private final long beganNanos;
         private final Reactor.Timer timeout;
         /**
-         * The nanoseconds of this round that pauses between chunks have accounted for already, including those pauses.
+         * The nanoseconds to leave out when the pause after this batch is computed. They cover the chunks that were
+         * already followed by a pause of their own, and those pauses.
          */
         private long settledNanos;
 
@@ -110,8 +119,8 @@ public final class RecoveryThrottle {
     }
 
     /**
-     * Records that another OSD's recovery message has arrived, so that client latencies measured now do not count as
-     * undisturbed.
+     * Records that a recovery message has arrived from another OSD, so that client latencies measured now are kept out
+     * of the baseline latency without recovery.
      */
     void peerRecovers() {
         if (active == 0) {
@@ -180,8 +189,10 @@ public final class RecoveryThrottle {
     }
 
     /**
-     * Runs the task that pushes an object's next chunk: immediately, or, while recovery yields to clients, after a
-     * pause proportional to the time since the last chunk was sent ({@code sinceNanos}).
+     * Runs the task that pushes an object's next chunk. If recovery is being slowed down for clients, the task runs
+     * after a pause proportional to the time that the previous chunk took.
+     *
+     * @param sinceNanos the time at which the previous chunk was sent
      */
     public void afterChunkPause(long sinceNanos, Runnable task) {
         long took = reactor.clock().nanoTime() - sinceNanos;

@@ -63,8 +63,8 @@ final class RecoveryWaitList {
     }
 
     /**
-     * Handles a pull from an OSD that has no good copy of an object. If no other source and no older version is left
-     * and the acting set is full, the object counts as damaged everywhere, and the waiting operations continue.
+     * Handles a pull that failed because the source has no good copy. If the acting set has its full size and no OSD
+     * has any usable version, marks the object as damaged on all OSDs and stops operations from waiting for it.
      */
     void sourceIsBad(ObjectId object, EVersion need) {
         if (pg.members().isFullSize()

@@ -65,7 +65,9 @@ public final class UnfoundListing {
     }
 
     /**
-     * Parses an object's id. Throws CommandException if it is malformed. Ceph: hobject_t::decode(json_spirit::Value).
+     * Parses an object id in JSON. Ceph: hobject_t::decode(json_spirit::Value).
+     *
+     * @throws CommandException if the text is malformed
      */
     private static ObjectId read(String text) {
         try {

@@ -300,7 +300,10 @@ final class ObjectCopyComparison {
         }
     }
 
-    /** Compares two copies' digests. Source: be_compare_scrub_objects, also for the next method. */
+    /**
+     * Compares a copy's data and omap digests with those of the authoritative copy and of its object info, and records
+     * the mismatches. Source, also for the next method: be_compare_scrub_objects.
+     */
     private void digests(Copy chosen, Copy copy, ScrubObject found, boolean digestIsWrong, StringJoiner complaint) {
         ScrubObject right = Objects.requireNonNull(chosen.found);
         ObjectInfo info = infoOf(chosen);
@@ -433,14 +436,14 @@ final class ObjectCopyComparison {
     }
 
     /**
-     * Returns the repair of an inconsistent object. Its good copies are valid by their store's checksums and their own
-     * info, with data that matches the digests and the size of the newest info, and of the version in the PG's log. If
-     * several contents pass all that, the majority decides, and then the primary's copy. Null if no copy passes.
+     * Decides how to repair an inconsistent object, or returns null if no copy is good. A good copy passes its store's
+     * checksums, agrees with its own object info, matches the digests and size in the newest info, and has the version
+     * in the PG log. If good copies differ, the majority wins, and the primary's copy breaks a tie.
      *
-     * <p>An object that is deleted according to the log, or that has an info nowhere and is missing on some OSD, is a
-     * leftover to be removed.
+     * <p>The repair removes the object as a leftover in two cases: the log says that it was deleted, or no copy has an
+     * info and some OSD lacks the object.
      *
-     * <p>If shards do not match each other, {@link EcShardRepair} finds out which of them is wrong.
+     * <p>If erasure-coded shards do not match each other, {@link EcShardRepair} finds the wrong one.
      */
     private ScrubFindings.@Nullable Repair repair(@Nullable Copy chosen) {
         PgLogEntry latest = scrub.latest().apply(object);

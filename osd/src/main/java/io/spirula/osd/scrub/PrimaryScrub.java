@@ -22,10 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The scrub of a PG, on its primary. Reserves the replicas, then compares the objects range by range. A range must not
- * change while it is examined: a write to it waits until the copies have been compared. As long as the scrub can be
- * preempted, the write goes first instead, and a new, smaller range is chosen. The scrub ends by itself or with the
- * interval. Source: osd/scrub_machine.cc, osd/pg_scrubber.cc.
+ * The scrub of a PG, on its primary. Reserves the replicas, then compares the objects range by range, until all are
+ * done or the interval ends.
+ *
+ * <p>A range must not change while it is compared. A client write to the range preempts the scrub, which then retries
+ * with a smaller range. Once osd_scrub_max_preemptions is used up, writes wait for the comparison instead. Source:
+ * osd/scrub_machine.cc, osd/pg_scrubber.cc.
  */
 final class PrimaryScrub {
     private static final Logger LOG = LoggerFactory.getLogger(PrimaryScrub.class);
@@ -211,7 +213,11 @@ final class PrimaryScrub {
         }
     }
 
-    /** Handles a replica's scrub map. Throws MalformedInput if it cannot be decoded. */
+    /**
+     * Handles a replica's scrub map.
+     *
+     * @throws io.spirula.common.encoding.MalformedInput if the map cannot be decoded
+     */
     void mapArrived(OsdRepScrubMap message) {
         switch (state) {
             case ScrubState.BuildMap s -> keep(message, s.maps(), s.awaited());
@@ -273,8 +279,9 @@ final class PrimaryScrub {
     // Interruptions
 
     /**
-     * Returns whether a write has to wait because its object is being scrubbed; it preempts the scrub instead while
-     * that is allowed. If it waits, {@code again} runs after the comparison, in the order of {@code sequence}.
+     * Returns whether a write has to wait because its object is being scrubbed. While preemptions are left, the write
+     * preempts the scrub and need not wait. For waiting writes, {@code again} runs after the comparison, in the order
+     * of {@code sequence}.
      */
     boolean mustWait(ObjectId object, long sequence, Runnable again) {
         if (!holds(object)) {

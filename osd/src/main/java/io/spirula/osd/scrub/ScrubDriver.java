@@ -89,8 +89,8 @@ public final class ScrubDriver {
     }
 
     /**
-     * Makes a scrub due: sets the time of the last scrub to {@code age} ago, or to the longest scrub interval ago if
-     * the age is zero. Returns that time. Source: PrimaryLogPG::do_command.
+     * Makes a scrub due by moving the PG's last scrub stamp back to {@code age} before now, and returns the new stamp.
+     * An age of zero stands for the maximum scrub interval. Source: PrimaryLogPG::do_command.
      */
     public Instant backdate(boolean deep, Duration age) {
         PgPool pool = pg.pool();
@@ -194,7 +194,10 @@ public final class ScrubDriver {
         proceed();
     }
 
-    /** Decides whether another scrub has to follow, to check or to make repairs. Source: PgScrubber::scrub_finish. */
+    /**
+     * Decides what follows a finished scrub: an automatic repair of its errors, or another scrub that verifies its
+     * repairs. Also records whether a repair has failed. Source: PgScrubber::scrub_finish.
+     */
     private void conclude(ScrubFlags plan, ScrubRun.Outcome found) {
         if (plan.repair()) {
             if (found.fixed() == found.errors()) {

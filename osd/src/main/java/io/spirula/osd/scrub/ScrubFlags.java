@@ -9,10 +9,10 @@ package io.spirula.osd.scrub;
  * @param checkRepair whether the scrub checks that an earlier repair has removed all errors
  */
 public record ScrubFlags(boolean required, boolean deep, boolean repair, boolean autoRepair, boolean checkRepair) {
-    /** The plan of the scrub after a repair, which counts the remaining errors. */
+    /** The flags of the scrub that follows a repair and counts the remaining errors. */
     public static final ScrubFlags CHECK_REPAIR = new ScrubFlags(true, true, false, false, true);
 
-    /** Returns the plan of a requested scrub. A repair is always deep. */
+    /** Returns the flags of a requested scrub. A repair is always deep. */
     public static ScrubFlags requested(boolean deep, boolean repair) {
         return new ScrubFlags(true, deep || repair, repair, false, false);
     }

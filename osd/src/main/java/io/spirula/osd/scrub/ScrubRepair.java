@@ -82,8 +82,9 @@ public final class ScrubRepair {
     }
 
     /**
-     * Marks this OSD's unreadable or wrong copy of an object as missing, so that recovery replaces it. Returns false if
-     * no OSD has a good copy and no member is absent. Ceph: rep_repair_primary_object.
+     * Marks this OSD's damaged copy of an object as missing, so that recovery replaces it. Returns false if no repair
+     * is possible: no OSD has a good copy, and the acting set has its full size, so no absent OSD could bring one.
+     * Ceph: rep_repair_primary_object.
      */
     public boolean repairLocalCopy(ObjectId object) {
         if (pg.members().isMissing(object)) {
@@ -149,8 +150,9 @@ public final class ScrubRepair {
     }
 
     /**
-     * Returns whether recovery replaced this OSD's copy of this version less than a minute ago, so that the new copy is
-     * bad as well. Must be called once for each time that the copy is found to be bad.
+     * Records that this OSD's copy of an object is bad, and returns whether the same version was already repaired less
+     * than a minute ago. In that case the source of the repair was bad too. Must be called once each time that the copy
+     * is found to be bad.
      */
     private boolean wasJustRepaired(ObjectId object, EVersion version) {
         RecentRepair now = new RecentRepair(version, pg.osd().clock().now());

@@ -79,8 +79,8 @@ public final class ScrubResultStore {
     }
 
     /**
-     * Returns the omap key prefix of an object's scrub result, which sorts as in Ceph: by the text of the snap id, then
-     * by name. The part that differs by locator key follows it. Source: hobject_t::to_str.
+     * Returns the start of the omap key under which an object's scrub result is stored; the caller appends the locator
+     * key. As in Ceph, these keys sort by the text of the snap id, then by name. Source: hobject_t::to_str.
      */
     private static Bytes position(Bytes first, Bytes namespace, Bytes name, long snap) {
         String id = snap == ObjectId.HEAD ? "head" : Long.toHexString(snap);

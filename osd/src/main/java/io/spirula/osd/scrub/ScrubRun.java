@@ -196,8 +196,9 @@ final class ScrubRun {
     }
 
     /**
-     * Compares the counted objects with the PG's statistics, unless these are being counted anew. A repairing scrub
-     * corrects the statistics. Returns the number of corrected errors. Source: PrimaryLogScrub::_scrub_finish.
+     * Compares the scrub's object counts with the PG's statistics, unless the statistics are marked invalid. A
+     * repairing scrub corrects a mismatch. Returns the number of corrected errors. Source:
+     * PrimaryLogScrub::_scrub_finish.
      */
     private int checkStatistics(ScrubFlags plan) {
         PgStats stats = pg.members().info().stats();

@@ -107,7 +107,9 @@ public record ScrubSchedule(
     }
 
     /**
-     * Returns a pseudorandom number from 0 to 1 for a PG and its last scrub. Each {@code question} has its own number.
+     * Returns a repeatable pseudorandom number from 0 to 1, derived from a PG and the time of its last scrub.
+     *
+     * @param question a salt, so that different scheduling decisions get independent numbers
      */
     private static double fraction(PgId pg, Instant last, int question) {
         long h = pg.pool() * 0x9e3779b97f4a7c15L + pg.seed() + last.getEpochSecond() * 31 + last.getNano() + question;

@@ -52,7 +52,7 @@ public final class SnapTrimmer {
     private Phase phase = Phase.IDLE;
     /** Whether the current pass over a snapshot's objects has skipped one, so that another pass is needed. */
     private boolean incomplete;
-    /** Whether the present pass has found an object whose snap set is damaged everywhere. */
+    /** Whether the current pass over a snapshot's objects has found one whose snap set is damaged on all OSDs. */
     private boolean foundDamage;
 
     private long begunNanos;

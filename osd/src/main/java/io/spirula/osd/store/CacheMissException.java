@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown by a read within an {@link NonBlockingAttempt} on a cache miss. The store catches it, reads the data on a
- * worker thread, and retries. It has no stack trace.
+ * Thrown when a read on the reactor needs data that is not in memory; see {@link NonBlockingAttempt}. The store catches
+ * it, reads the data on a worker thread, and retries the operation. It has no stack trace.
  */
 public final class CacheMissException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -32,7 +32,10 @@ public final class CacheMissException extends RuntimeException {
         this.missing = missing;
     }
 
-    /** Runs {@code read} for all items, and then throws one exception for all reads whose data is not in memory. */
+    /**
+     * Runs {@code read} for each item and combines the cache misses into one exception, so that all missing data is
+     * read from the disk in one batch.
+     */
     public static <T> void readAll(Iterable<T> items, Consumer<T> read) {
         List<RequiredRead> all = null;
         for (T item : items) {

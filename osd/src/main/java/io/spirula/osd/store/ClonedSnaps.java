@@ -40,7 +40,7 @@ public final class ClonedSnaps {
         }
     }
 
-    /** Returns the end of an encoded snap set, which has the size and the snapshots of each clone. */
+    /** Returns the part of an encoded SnapSet after the clone overlaps, which holds each clone's size and snapshots. */
     private static Bytes behindRanges(Bytes attribute) {
         Decoder in = new Decoder(attribute).skip(BEFORE_SNAPS);
         in.skip(8 * in.count(8)); // the snapshots

@@ -81,8 +81,8 @@ public record CollectionRange(CollectionId collection, int bits) {
     }
 
     /**
-     * Returns the hash ranges that the collection loses when its bits grow to {@code newBits}, as in a PG split. Each
-     * is the range of the PG that its objects would belong to.
+     * Returns the hash ranges that this collection gives up when its number of hash bits grows to {@code newBits}, as
+     * in a PG split. Each range is labeled with the child PG that would own it.
      */
     public List<CollectionRange> without(int newBits) {
         ShardPgId pg = collection.pg();

@@ -26,7 +26,7 @@ public record Compression(Mode mode, Algorithm algorithm, double requiredRatio) 
         FORCE
     }
 
-    /** Ceph: compression_algorithm. */
+    /** The algorithms with which a store can compress data. Ceph: compression_algorithm. */
     public enum Algorithm {
         LZ4(4),
         ZSTD(3);

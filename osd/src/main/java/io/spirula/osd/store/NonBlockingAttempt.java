@@ -7,9 +7,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt at a store operation on the reactor, which must not block on the disk. A cache miss throws
- * {@link CacheMissException} and aborts the attempt; a worker thread reads the data, and the operation restarts. A read
- * that was already done for an earlier attempt may block, so each attempt makes progress however small the caches are.
+ * One attempt to run a store operation on the reactor without blocking on the disk. A cache miss aborts the attempt
+ * with {@link CacheMissException}; a worker thread then reads the data, and the operation restarts.
+ *
+ * <p>If the same read misses the cache again, it may block. That guarantees progress, however small the caches are.
  */
 public final class NonBlockingAttempt {
     /** The first attempt, for which nothing has been read from the disk yet. */
@@ -47,7 +48,10 @@ public final class NonBlockingAttempt {
         return this;
     }
 
-    /** Returns the result of a read to the first caller, and null to later ones. The read still counts as done. */
+    /**
+     * Removes and returns the result of a worker thread's disk read. Later calls return null, but the read still counts
+     * as done.
+     */
     public @Nullable Object take(Object key) {
         return hasRead(key) ? found.put(key, null) : null;
     }

@@ -67,8 +67,8 @@ public sealed interface ObjectChange {
     }
 
     /**
-     * Replaces {@code target} by {@code object}, which exists under its old name no more. Removes {@code target} if
-     * {@code object} does not exist. Ceph: collection_move_rename.
+     * Renames {@code object} to {@code target}, replacing any existing target. Removes {@code target} if {@code object}
+     * does not exist. Ceph: collection_move_rename.
      */
     record Rename(ObjectId object, ObjectId target) implements ObjectChange {
         @Override

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 public interface ObjectStore extends AutoCloseable {
     /**
      * The omap key with which a store reports data loss that no read would reveal. In a pgmeta object, it means that
-     * objects of the collection or entries of this omap may be missing. In an object of the meta collection, it means
-     * that omap entries may be missing. The OSD removes the key if it has to deal with the loss.
+     * objects of the PG or entries of this omap may be lost. In an object of the meta collection, it means that omap
+     * entries may be lost. The key stays until the OSD removes it while handling the loss.
      */
     Bytes INCOMPLETE = Bytes.of("_incomplete");
 
@@ -164,8 +164,8 @@ public interface ObjectStore extends AutoCloseable {
     }
 
     /**
-     * Returns up to {@code max} omap entries with keys greater than {@code after}. Stops early, at a non-empty key,
-     * once their {@link #weight} reaches {@code maxBytes}.
+     * Returns up to {@code max} omap entries with keys greater than {@code after}. Stops early once their
+     * {@linkplain #weight heap size} reaches {@code maxBytes}, but never stops early at the empty key.
      */
     default SortedMap<Bytes, Bytes> omap(
             CollectionId collection, ObjectId object, @Nullable Bytes after, int max, long maxBytes) {
@@ -218,8 +218,8 @@ public interface ObjectStore extends AutoCloseable {
     List<ObjectId> withSnapshot(CollectionId collection, long snapshot, ObjectId from, int max);
 
     /**
-     * Returns the ranges of an object that were written and not zeroed since, in order and without overlap. If an
-     * object has many short holes, the shortest may be missing: they are part of ranges.
+     * Returns the ranges of an object that hold written data, in order and without overlap. If the object has many
+     * holes, the shortest ones may be reported as data.
      */
     List<Extent> extents(CollectionId collection, ObjectId object);
 
@@ -339,8 +339,8 @@ public interface ObjectStore extends AutoCloseable {
         }
 
         /**
-         * Returns whether the data may be delivered in a {@linkplain PooledBuffer#wrap pooled buffer}. Recovery allows
-         * that without being {@linkplain #isForClient for a client}: it reads from the disk, and bypasses the caches.
+         * Returns whether the store may deliver the data in a {@linkplain PooledBuffer#wrap pooled buffer}. This is
+         * separate from {@link #isForClient}, because recovery accepts pooled buffers but must bypass the caches.
          */
         default boolean mayLend() {
             return isForClient();

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * The keys and values that a change sets in an omap. They stay in Ceph's encoding of a map from the client's request to
- * the stores of all replicas, so a large batch costs no object and no comparison for each pair. The keys may be in any
- * order. Of two equal keys, the later one counts.
+ * The keys and values that a change sets in an omap, in Ceph's map encoding. They are passed undecoded from the
+ * client's request to the stores of all replicas, which saves allocating and sorting each pair of a large batch. The
+ * keys may be in any order. Of two equal keys, the later one counts.
  */
 public record OmapPairs(Bytes encoded) {
     public static OmapPairs of(Map<Bytes, Bytes> pairs) {
@@ -54,7 +54,7 @@ public record OmapPairs(Bytes encoded) {
         return keys;
     }
 
-    /** Returns the encoded keys and values. */
+    /** Returns the encoded keys and values, without the leading count of pairs. */
     public Bytes withoutCount() {
         return encoded.slice(Integer.BYTES, encoded.size() - Integer.BYTES);
     }

@@ -128,7 +128,7 @@ public final class TransactionBacklog {
         }
     }
 
-    /** Returns whether any transaction was applied. */
+    /** Applies the queued transactions that no longer have to wait, and returns whether there were any. */
     private boolean applyReady() {
         boolean progress = false;
         Set<CollectionId> held = new HashSet<>();

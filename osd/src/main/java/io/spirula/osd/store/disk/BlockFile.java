@@ -43,17 +43,19 @@ public interface BlockFile extends AutoCloseable {
     }
 
     /**
-     * Reads like {@link #read}, but through the operating system's cache, and without a change of the buffer's
-     * position. Returns false if that is not possible. Bytes that were written at the time of an earlier read may be
-     * outdated.
+     * Reads like {@link #read}, but through the page cache, and without changing the buffer's position. Returns false
+     * if that is not possible. The cache may hold stale bytes if an earlier cached read raced with a write.
      *
-     * @param wait whether to read bytes from the disk that the cache lacks
+     * @param wait whether to wait for the disk on a cache miss
      */
     default boolean readCached(long position, ByteBuffer target, boolean wait) {
         return false;
     }
 
-    /** Calls {@link PageCacheNotifier#await} for a page of this file. Returns false if that is not possible. */
+    /**
+     * Starts loading the page at {@code position} into the page cache, and runs {@code arrived} when the disk has
+     * answered; see {@link PageCacheNotifier#await}. Returns false if that is not possible.
+     */
     default boolean awaitCached(PageCacheNotifier waits, long position, Runnable arrived) {
         return false;
     }
@@ -70,7 +72,8 @@ public interface BlockFile extends AutoCloseable {
     default void allocateBehind(long end) throws IOException {}
 
     /**
-     * Appends one step of zeros if the file is shorter than {@code length}. Returns false if it is long enough already.
+     * Preallocates the file towards {@code length} bytes by appending a limited amount of zeros. Returns false if there
+     * is nothing to append.
      */
     default boolean growTowards(long length) throws IOException {
         return false;

@@ -89,7 +89,10 @@ public final class DataFiles implements BlockFile {
         return bytes;
     }
 
-    /** Returns the transfers by the index of their file, with positions within that file. */
+    /**
+     * Splits reads or writes of the data device at file boundaries, and groups them by file index. Positions in the
+     * result are relative to each file.
+     */
     private Map<Long, List<Transfer>> split(List<Transfer> transfers) {
         Map<Long, List<Transfer>> byFile = new TreeMap<>();
         for (Transfer one : transfers) {

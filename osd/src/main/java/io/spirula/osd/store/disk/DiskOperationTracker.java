@@ -5,7 +5,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
-/** The operations of the disk that are in progress on the store's threads. Any thread may call the methods. */
+/**
+ * Tracks the disk operations in flight on a store's threads, so that the OSD can detect a hanging disk. Any thread may
+ * call the methods.
+ */
 public final class DiskOperationTracker {
     /** One disk operation in flight. The thread that began it closes it when the disk has answered. */
     public final class Operation implements AutoCloseable {
@@ -20,7 +23,11 @@ public final class DiskOperationTracker {
     private final LongSupplier clock;
     private final Set<Operation> running = ConcurrentHashMap.newKeySet();
 
-    /** @param clock returns the time in nanoseconds, on any thread */
+    /**
+     * Creates a tracker with no operations in flight.
+     *
+     * @param clock returns the time in nanoseconds, on any thread
+     */
     public DiskOperationTracker(LongSupplier clock) {
         this.clock = clock;
     }

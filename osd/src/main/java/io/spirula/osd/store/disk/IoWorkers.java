@@ -7,16 +7,19 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that do a store's blocking disk I/O. In the simulator, they are events whose order the seed decides. Any
- * thread may call the methods.
+ * The threads that do a store's blocking disk I/O. The simulator replaces them with events, which run in an order that
+ * its random seed decides. Any thread may call the methods.
  */
 public interface IoWorkers {
-    /** The result of a {@linkplain #loop step} that has no work until the loop is woken. */
+    /** The value that a step of the {@linkplain #loop commit thread} returns to sleep until the thread is woken. */
     long IDLE = Long.MAX_VALUE;
 
-    /** A thread that repeats a step. */
+    /**
+     * A handle to the store's commit thread, with which the reactor wakes the thread when there are transactions to
+     * commit.
+     */
     interface CommitLoop {
-        /** Schedules the next step soon, even if it is not due. */
+        /** Wakes the commit thread, so that it checks for work before its sleep has ended. */
         void wake();
     }
 
@@ -30,9 +33,10 @@ public interface IoWorkers {
     void write(Runnable task);
 
     /**
-     * Starts the thread that commits.
+     * Starts the store's commit thread, which calls {@code step} repeatedly.
      *
-     * @param step returns the time in nanoseconds after which it has to run again at the latest, or {@link #IDLE}
+     * @param step does the pending commit work, and returns the longest time in nanoseconds to sleep before the next
+     *     call, or {@link #IDLE}
      */
     CommitLoop loop(LongSupplier step);
 
@@ -48,7 +52,10 @@ public interface IoWorkers {
 
     long nanoTime();
 
-    /** Returns a counter of the calling thread that changes whenever the thread reads from a disk. */
+    /**
+     * Returns a per-thread counter of disk reads. By comparing two values, a caller can tell whether its thread has
+     * read from a disk in between.
+     */
     long diskReads();
 
     /**
@@ -58,6 +65,6 @@ public interface IoWorkers {
     @Nullable
     PageCacheNotifier openWaits(Reactor reactor);
 
-    /** Ends the loop, and waits for all tasks. */
+    /** Stops the commit thread, and waits for all read and write tasks to finish. */
     void close();
 }

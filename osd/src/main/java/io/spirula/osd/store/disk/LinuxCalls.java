@@ -48,7 +48,7 @@ final class LinuxCalls {
         return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
     }
 
-    /** Makes a system call whose further arguments are 0. Returns -1 if it fails. */
+    /** Makes a Linux system call with up to four arguments, and returns its result, or -1 if it fails. */
     static long syscall(long number, long first, long second, long third, long fourth) {
         try {
             return (long) SYSCALL.invokeExact(number, first, second, third, fourth, 0L, 0L);

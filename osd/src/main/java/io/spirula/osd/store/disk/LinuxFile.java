@@ -13,9 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file with the system calls of Linux that the JDK does not offer: reads of the page cache that fail instead of
- * waiting for the disk, so that a reactor can try them, many transfers at a time, and control of its space. Any thread
- * may call the methods.
+ * A file that is accessed through Linux system calls which the JDK does not offer. These provide non-blocking reads of
+ * the page cache, batched asynchronous I/O, preallocation and hole punching. Any thread may call the methods.
  */
 public final class LinuxFile implements AutoCloseable {
     static final boolean AVAILABLE = System.getProperty("os.name").equals("Linux")
@@ -102,7 +101,10 @@ public final class LinuxFile implements AutoCloseable {
         return descriptor;
     }
 
-    /** Calls {@link LinuxAio#transfer} for this file. */
+    /**
+     * Submits several direct reads or writes of this file together, and waits for them. Returns those that failed or
+     * were not tried; see {@link LinuxAio#transfer}.
+     */
     List<BlockFile.Transfer> transfer(boolean writes, long start, List<BlockFile.Transfer> transfers) {
         return direct < 0 ? transfers : LinuxAio.transfer(direct, writes, start, transfers);
     }

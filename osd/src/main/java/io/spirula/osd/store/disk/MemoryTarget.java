@@ -46,9 +46,11 @@ public record MemoryTarget(long bytes) {
     }
 
     /**
-     * Saves the monitors' osd_memory_target in the OSD's data directory whenever it changes. Must be called before the
-     * monitors send their configuration. The saved value stands in for theirs until then, so that a removal while the
-     * OSD was down is seen as a change.
+     * Keeps the monitors' value of osd_memory_target saved in the OSD's data directory, for the next start. Must be
+     * called before the monitors send their configuration.
+     *
+     * <p>Until then, the saved value is installed as the monitors' value. If the option was removed while the OSD was
+     * down, their configuration then shows up as a change, and the saved value is cleared.
      */
     public static void follow(Config config, Path directory) {
         long noted = noted(directory);

@@ -28,7 +28,10 @@ public final class PageCacheNotifier implements AutoCloseable {
     private static final long OFF_SQES = 0x10000000L;
     private static final byte OP_READ = 22;
 
-    /** IORING_FEAT_SINGLE_MMAP, and IORING_FEAT_FAST_POLL, which came after IORING_OP_READ. */
+    /**
+     * The required io_uring features: IORING_FEAT_SINGLE_MMAP and IORING_FEAT_FAST_POLL. The latter shows that the
+     * kernel is recent enough to have IORING_OP_READ.
+     */
     private static final int FEATURES = 1 | 1 << 5;
 
     // The size of struct io_uring_params, and the offsets of its fields.

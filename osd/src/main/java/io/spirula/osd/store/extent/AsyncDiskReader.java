@@ -16,7 +16,6 @@ import io.spirula.osd.store.extent.OnodeCatalog.OnodeKey;
 import io.spirula.osd.store.journal.DeferredWriteBack;
 import io.spirula.osd.store.kv.ColumnFamily;
 import io.spirula.osd.store.kv.KeyValueDatabase;
-import io.spirula.osd.store.kv.NonBlockingDatabaseReader;
 import io.spirula.osd.store.kv.OmapPages;
 import io.spirula.osd.store.kv.OmapReadAhead;
 import java.util.ArrayList;
@@ -44,7 +43,8 @@ final class AsyncDiskReader {
     private final List<ReadAwaitingExtents> unplanned = new ArrayList<>();
 
     /**
-     * The reactor for which {@link #pageWaits} still has to be opened; null once the first small read has started that.
+     * The reactor for which a {@link PageCacheNotifier} will be opened on the first small read; null once the opening
+     * has begun.
      */
     private @Nullable Reactor withoutWaits;
 
@@ -54,7 +54,8 @@ final class AsyncDiskReader {
     /**
      * Creates the store's asynchronous reader.
      *
-     * @param planned runs when a read no longer {@linkplain #precedes precedes} transactions
+     * @param planned runs when a read has loaded its extent map, so that transactions which {@linkplain #precedes
+     *     waited for it} may proceed
      */
     AsyncDiskReader(StoreComponents store, IoWorkers workers, Reactor owner, Executor reactor, Runnable planned) {
         this.store = store;
@@ -87,9 +88,9 @@ final class AsyncDiskReader {
     }
 
     /**
-     * Performs, on a worker thread, the disk reads that aborted an attempt, and passes the results to {@code then} on
-     * the reactor. Drops them if the store has failed meanwhile, because only the failure handler may see a commit's
-     * error.
+     * Handles a cache miss: performs the missing disk reads on a worker thread, and passes their results to
+     * {@code then} on the reactor. If the store has failed meanwhile, the results are dropped, because a commit error
+     * must be reported only to the store's failure handler.
      */
     void read(CacheMissException e, Consumer<Map<Object, @Nullable Object>> then) {
         runReader(() -> {
@@ -103,8 +104,8 @@ final class AsyncDiskReader {
     }
 
     /**
-     * Visits an omap from a key on, like {@link NonBlockingDatabaseReader#each}. The database must have all its
-     * changes.
+     * Passes an omap's entries from the key {@code first} on to {@code visitor}, until it returns false. All submitted
+     * changes of the omap must have been applied to the database.
      */
     void visitOmap(ColumnFamily family, Onode onode, Bytes first, BiPredicate<Bytes, Bytes> visitor) {
         OmapPages pages = onode.pages;
@@ -132,7 +133,10 @@ final class AsyncDiskReader {
         listings.changes(object);
     }
 
-    /** Implements {@link ObjectStore#read} for an object that exists. */
+    /**
+     * Reads a byte range of an existing object, and passes the data to {@code done}. Implements
+     * {@link ObjectStore#read}.
+     */
     void read(OnodeKey ref, Onode onode, long offset, long length, ObjectStore.ReadCallback done) {
         ReadPlan plan;
         NonBlockingAttempt before = store.reads().enter(NonBlockingAttempt.FIRST);
@@ -215,7 +219,7 @@ final class AsyncDiskReader {
     }
 
     /**
-     * Reads the data of a plan: immediately if it is in memory, and otherwise asynchronously.
+     * Reads the data that a {@link ReadPlan} describes: immediately if it is in memory, and otherwise asynchronously.
      *
      * @param seen the result of {@link DeferredWriteBack#readBegins} at the time when the plan was made
      */
@@ -236,7 +240,10 @@ final class AsyncDiskReader {
         }
     }
 
-    /** Executes a small plan on the reactor once the page cache has its data. Returns false if that is not possible. */
+    /**
+     * Serves a small read without a worker thread: has the kernel load the data into the page cache, and then reads it
+     * on the reactor. Returns false if that is not possible.
+     */
     private boolean awaitPage(ReadPlan plan, long seen, ObjectStore.ReadCallback done) {
         if (pageWaits == null) {
             openPageWaits();

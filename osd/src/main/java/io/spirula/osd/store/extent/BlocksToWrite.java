@@ -46,7 +46,10 @@ record BlocksToWrite(int first, int end, List<Bytes> parts) {
         return new BlocksToWrite(from, to, some);
     }
 
-    /** Returns the CRC32C of each block. Most of them are known from the check of the message that had the data. */
+    /**
+     * Returns the CRC32C of each block. Most need not be computed, because the messenger computed them when it verified
+     * the incoming message.
+     */
     int[] sums() {
         int[] sums = new int[count()];
         int at = 0;
@@ -57,7 +60,10 @@ record BlocksToWrite(int first, int end, List<Bytes> parts) {
         return sums;
     }
 
-    /** Returns the data in the heap, where it does not keep a much larger message in memory. */
+    /**
+     * Returns the data as one heap buffer. Copies it if necessary, so that keeping the result does not keep a much
+     * larger message in memory.
+     */
     Bytes detached() {
         ByteBuffer only = parts.size() == 1 ? PooledBuffer.view(parts.getFirst()) : null;
         if (only != null && only.hasArray() && only.array().length <= 4L * only.remaining()) {

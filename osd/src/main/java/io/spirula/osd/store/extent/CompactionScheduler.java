@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the compactions that an administrator requests, and those that return the space of deleted keys. A database
- * compacts by itself only after many writes, which a full store does not get, and neither does a pool at its quota.
- * Only the reactor may call the methods.
+ * Runs the database compactions that an administrator requests, and those that reclaim the space of deleted keys. The
+ * latter are needed because the database compacts by itself only after many writes, and a full store or a pool at its
+ * quota gets few writes. Only the reactor may call the methods.
  */
 final class CompactionScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(CompactionScheduler.class);
@@ -59,7 +59,7 @@ final class CompactionScheduler {
         restEndNanos = workers.nanoTime();
     }
 
-    /** Implements {@link ObjectStore#compact}. */
+    /** Starts a compaction of the whole database, unless one is running. Implements {@link ObjectStore#compact}. */
     boolean compact(Consumer<@Nullable StoreException> done) {
         if (isCompacting) {
             return false;
@@ -129,7 +129,10 @@ final class CompactionScheduler {
         db.collectGarbage(isNearlyFull);
     }
 
-    /** Runs a task on another thread, once the database has all transactions that were submitted. */
+    /**
+     * Runs a compaction on a worker thread, once all submitted transactions have been applied to the database.
+     * {@code done} gets its error, or null, on the reactor.
+     */
     private void run(Runnable task, Consumer<@Nullable StoreException> done) {
         long newest = committer.nextNumber() - 1;
         workers.read(() -> {

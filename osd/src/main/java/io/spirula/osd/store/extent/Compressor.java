@@ -11,7 +11,7 @@ import net.jpountz.lz4.LZ4Factory;
 
 /** Compresses and decompresses the data of extents, with the libraries of lz4 and zstd. Any thread may call it. */
 final class Compressor {
-    /** Ceph: compressor_zstd_level. */
+    /** The zstd compression level. Ceph: compressor_zstd_level. */
     private static final int ZSTD_LEVEL = 1;
 
     /**

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the data of objects as all submitted transactions have left it. Only the reactor may call the methods. They
- * throw {@link CacheMissException} within an attempt, and {@link StoreException} if an extent map is damaged.
+ * Reads objects' extent maps to locate their data, including the effects of all submitted transactions. Only the
+ * reactor may call the methods. They throw {@link CacheMissException} on a cache miss in a
+ * {@link io.spirula.osd.store.NonBlockingAttempt}, and {@link StoreException} if an extent map is damaged.
  */
 final class ExtentMapReader {
     private static final int BLOCK = BlockFile.BLOCK;
@@ -77,7 +78,7 @@ final class ExtentMapReader {
         return unwritten.within(address, blocks);
     }
 
-    /** Implements {@link ObjectStore#extents}. */
+    /** Returns the byte ranges of an object that hold written data. Implements {@link ObjectStore#extents}. */
     List<ObjectStore.Extent> written(Onode onode) {
         int blocks = (int) Math.ceilDiv(onode.size, BLOCK);
         List<ObjectStore.Extent> all = new ArrayList<>();

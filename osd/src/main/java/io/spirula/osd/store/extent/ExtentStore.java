@@ -69,7 +69,10 @@ public final class ExtentStore implements ObjectStore {
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final int MAX_SHARES = 10_000;
 
-    /** Thrown by a look-up that needs an object which a transaction in the backlog changes. */
+    /**
+     * The exception that makes a read retry later, because a transaction that changes its object still waits in the
+     * {@link TransactionBacklog}.
+     */
     private final CacheMissException behindBacklog = new CacheMissException(List.of());
 
     private final StoreDevices devices;
@@ -89,7 +92,10 @@ public final class ExtentStore implements ObjectStore {
     private final AsyncDiskReader diskReads;
     private final TransactionSubmitter submitter;
 
-    /** The calls of {@link #share} that have not ended. They run in order, because each may build on the one before. */
+    /**
+     * The unfinished {@link #share} requests, which deduplicate the blocks of two objects. They run in order, because a
+     * request may depend on the result of the previous one.
+     */
     private final ArrayDeque<Function<TransactionWriter, TransactionWriter.BuildResult>> shares = new ArrayDeque<>();
 
     private Reactor.@Nullable Timer timer;
@@ -497,7 +503,12 @@ public final class ExtentStore implements ObjectStore {
         return single == null ? null : Bytes.wrap(single);
     }
 
-    /** Waits until the database has an object's whole omap. Throws StoreException if the omap is known as damaged. */
+    /**
+     * Waits until all submitted changes of an object's omap have been applied to the database, so that the omap can be
+     * read.
+     *
+     * @throws StoreException if the omap is marked as damaged
+     */
     private void prepareOmap(ObjectId object, Onode onode) {
         if (onode.isOmapDamaged) {
             throw StoreException.damaged("the omap of " + object + " has lost pairs to damage");
@@ -520,7 +531,10 @@ public final class ExtentStore implements ObjectStore {
         return all;
     }
 
-    /** Returns a collection's range once no transaction of the backlog changes it, or null if it does not exist. */
+    /**
+     * Returns a collection's hash range for a listing, or null if the collection does not exist. First waits until no
+     * queued transaction changes the collection.
+     */
     private @Nullable CollectionRange rangeToList(CollectionId collection) {
         if (exists(collection) && submitter.backlog.changes(collection)) {
             awaitBacklog();

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, Compression compression) {
     /**
-     * The number of blocks in an aligned unit of 64 KiB. An overwrite moves only whole units to free blocks, so no
-     * object falls into smaller pieces. Units are also compressed one by one.
+     * The number of blocks in an aligned 64 KiB unit, the granularity of compression and of copy-on-write. An overwrite
+     * relocates only whole units, so that objects do not fragment into smaller pieces.
      */
     static final int UNIT = 16;
 
@@ -30,8 +30,8 @@ record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, Comp
     private static final int DIRECT_BLOCKS = 8;
 
     /**
-     * The maximum number of neighboring extents next to which a small write looks for a free block. Each try may need a
-     * read.
+     * The maximum number of nearby extents that a small write tries to continue on the device when it allocates a
+     * block. Each try may need a database read.
      */
     private static final int MAX_NEIGHBORS = 3;
 
@@ -135,9 +135,10 @@ record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, Comp
     }
 
     /**
-     * Allocates up to {@code wanted} blocks for a small write. Prefers the device block that continues a neighboring
-     * extent, and then, for a large object, one in a new {@linkplain BlockAllocator#takeHome free run} that later
-     * neighbors can fill. So an image that is written in small pieces can still be read with few requests.
+     * Allocates up to {@code wanted} blocks for a small write, so that an object written in small pieces still ends up
+     * mostly contiguous. The first choice is the device block that continues a nearby extent. For a large object, the
+     * second choice is a block in a new {@linkplain BlockAllocator#takeHome aligned free run}, which later writes
+     * nearby can fill.
      */
     private BlockRange allocateNear(int block, int wanted) {
         long[] candidates = changes.shard(onode, block / SHARD).extents().stream()
@@ -251,7 +252,7 @@ record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, Comp
         map(BlockExtent.lost(extent.first(), extent.blocks()));
     }
 
-    /** Adds a reference to each block of the object, for a clone that has a copy of its onode. */
+    /** Increments the reference count of each block of the object, because a new clone shares these blocks. */
     void shareWith(Onode clone) {
         List<Integer> indexes = onode.shardsWithin(0, Integer.MAX_VALUE);
         for (BlockExtent extent : changes.load(onode, indexes)) {
@@ -263,9 +264,9 @@ record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, Comp
     }
 
     /**
-     * Replaces this object's blocks by references to those of {@code source} where the data is equal, and returns
-     * whether any were replaced. Verifies the source's blocks first, because they may have damage that was repaired in
-     * this object.
+     * Deduplicates this object against {@code source}: where both hold the same data, this object drops its own blocks
+     * and shares the source's. Returns whether any block was replaced. The source's blocks are verified first, so that
+     * damage in them cannot replace good data.
      */
     boolean useBlocksOf(Onode source, IntervalSet equal) {
         List<BlockExtent> intact = new ArrayList<>();
@@ -282,7 +283,10 @@ record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, Comp
         return !intact.isEmpty();
     }
 
-    /** Returns the extents of {@code source} whose data this object duplicates in other device blocks. */
+    /**
+     * Returns the extents of {@code source} that this object could share. For each of them, this object stores the same
+     * data a second time, at another device address.
+     */
     private List<BlockExtent> copiesIn(Onode source, IntervalSet equal) {
         List<BlockExtent> copies = new ArrayList<>();
         long size = Math.max(source.size, onode.size);
@@ -303,8 +307,10 @@ record ExtentWriter(TransactionDataChanges changes, Onode onode, long pool, Comp
     }
 
     /**
-     * Returns whether this object duplicates another object's block, or compressed extent, at a different device
-     * address.
+     * Returns whether this object stores a second copy of {@code other}: the same data at the same object offset, but
+     * at another device address.
+     *
+     * @param other one block or one compressed extent of another object
      */
     private boolean isCopy(BlockExtent other, IntervalSet equal, long size) {
         BlockExtent found = at(other.first());

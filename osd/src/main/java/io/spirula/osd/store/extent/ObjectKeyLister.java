@@ -16,16 +16,19 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the keys of a collection's onodes or {@link SnapshotIndex} entries. Millions of tombstones, or leftovers of a
- * removed collection, may lie between two live keys. So the reactor lists only what it finds quickly in memory, and a
- * worker thread scans the rest in windows. A window also receives the changes of later transactions, so it stays
- * current until its look-up has ended.
+ * Lists the database keys of a collection's onodes or {@link SnapshotIndex} entries without stalling the reactor.
+ * Millions of tombstones, or leftovers of a removed collection, may lie between two live keys. So the reactor lists
+ * only what it finds quickly in memory, and a worker thread scans the rest, one key range (a window) at a time. Changes
+ * from later transactions are recorded in the window, so that its result stays current.
  */
 final class ObjectKeyLister {
     /** The number of removed objects' keys after which the reactor leaves a listing to another thread. */
     private static final int MAX_SKIPPED = 256;
 
-    /** The number of keys that are scanned for one window. A longer scan would look like a disk that hangs. */
+    /**
+     * The maximum number of keys that a worker thread scans in one task. A longer scan would be mistaken for a hanging
+     * disk.
+     */
     private static final int MAX_SCANNED = 50_000;
 
     /** Selects the keys of a family that belong to existing objects. Any thread may use it. */
@@ -120,7 +123,10 @@ final class ObjectKeyLister {
         throw new CacheMissException(window, () -> window.scan = scanDisk(window, newest, max));
     }
 
-    /** Returns up to {@code max} of a window's scanned keys, updated with the changes of later transactions. */
+    /**
+     * Returns up to {@code max} of the keys that a worker thread has scanned, corrected for the keys that transactions
+     * have created or deleted since the scan began.
+     */
     private static ScanResult current(
             ScanWindow window, List<Bytes> scanned, Bytes reached, Bytes from, Bytes limit, long max) {
         Bytes end = reached.compareTo(limit) < 0 ? reached : limit;
@@ -151,7 +157,10 @@ final class ObjectKeyLister {
         }
     }
 
-    /** Scans a window's keys on a worker thread, once the database has the given transaction. */
+    /**
+     * Scans a key range for existing objects on a worker thread, once the given transaction has been applied to the
+     * database.
+     */
     private ScanResult scanDisk(ScanWindow window, long transaction, long max) {
         List<Bytes> keys = new ArrayList<>();
         int[] scanned = {0};
@@ -207,7 +216,10 @@ final class ObjectKeyLister {
         });
     }
 
-    /** Releases the scan windows of a finished look-up. Must be called with the last attempt of each look-up. */
+    /**
+     * Stops tracking changes for the key ranges that were scanned for an
+     * {@link io.spirula.osd.store.ObjectStore#lookUp}. Must be called with the last attempt of each look-up.
+     */
     void ended(NonBlockingAttempt attempt) {
         if (attempt != NonBlockingAttempt.FIRST) {
             open.removeIf(attempt::hasRead);

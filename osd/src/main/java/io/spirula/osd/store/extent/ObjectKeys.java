@@ -53,7 +53,11 @@ public final class ObjectKeys {
         return (byte) (key[0] ^ 0x80);
     }
 
-    /** Returns the object of a key. Throws MalformedInput if the bytes are not an object's key. */
+    /**
+     * Decodes the object id in a database key.
+     *
+     * @throws io.spirula.common.encoding.MalformedInput if the bytes are not an object's key
+     */
     static ObjectId object(byte[] key) {
         try {
             ByteBuffer in = ByteBuffer.wrap(key, 1, key.length - 1);

@@ -45,8 +45,10 @@ public record OfflineObjectScanner(KeyValueDatabase db) {
     }
 
     /**
-     * Collects the key prefixes that {@code which} selects from all readable onodes, and passes them to {@code action}
-     * in {@linkplain SortedObjectNumbers#inParts sorted, memory-bounded ranges}.
+     * Collects object numbers (the prefixes of omap and extent keys) from all readable onodes, and passes them to
+     * {@code action} in {@linkplain SortedObjectNumbers#inParts sorted batches} of at most {@code memoryBytes}.
+     *
+     * @param which selects the numbers to collect from an onode
      */
     public void numbers(Function<Onode, LongStream> which, long memoryBytes, Consumer<SortedObjectNumbers> action) {
         SortedObjectNumbers.inParts(

@@ -42,7 +42,9 @@ public final class OmapWriter {
     private final Set<Long> changedOmaps = new HashSet<>(2);
     private boolean changesClients;
 
-    /** The changes of omaps' pages, by the number of the pages. */
+    /**
+     * This transaction's changes to {@linkplain OmapPages packed omap pages}, by the key prefix of each omap's pages.
+     */
     private final Map<Long, OmapPageChanges> pageChanges = new HashMap<>(0);
     /** For each object, how many clones or renames in this transaction may still copy its omap. */
     private final Map<ObjectId, Integer> cloned;
@@ -211,8 +213,8 @@ public final class OmapWriter {
     }
 
     /**
-     * Changes the pages of an existing object's omap, and returns whether any has changed. If a page cannot be read,
-     * the omap counts as damaged.
+     * Applies {@code change} to the {@linkplain OmapPages packed pages} of an existing object's omap, and returns
+     * whether any page has changed. If a page cannot be read, the omap counts as damaged.
      */
     private boolean changePages(OnodeKey ref, Consumer<OmapPageChanges> change) {
         Onode onode = Objects.requireNonNull(records.change(ref));

@@ -109,7 +109,10 @@ public final class Onode {
         return firstNumber(pool) + (1L << SERIAL_BITS) - 1;
     }
 
-    /** Returns the part of an object's number that increases with each new object. */
+    /**
+     * Returns the serial part of an object number: the low bits, without the pool, which give the order in which
+     * objects were created.
+     */
     static long serial(long number) {
         return number & (1L << SERIAL_BITS) - 1;
     }
@@ -159,7 +162,10 @@ public final class Onode {
         return holes;
     }
 
-    /** Sets the holes within blocks. Drops the shortest ones if there are too many: these count as data then. */
+    /**
+     * Sets the object's holes: the unwritten byte ranges within its allocated blocks. If there are too many, the
+     * shortest are dropped and count as written zeros.
+     */
     void holes(IntervalSet all) {
         IntervalSet some = all;
         while (some.ranges().size() > MAX_HOLES) {

@@ -220,15 +220,16 @@ public final class OnodeCatalog {
     }
 
     /**
-     * Makes the next new object reserve numbers again, because the batch with the last reservation may never be
-     * written.
+     * Discards the reserved range of object numbers, so that the next new object reserves a new one. Needed when the
+     * batch that recorded the reservation may never be written.
      */
     void forgetReservation() {
         reserved = nextObject;
     }
 
     /**
-     * Returns the first {@linkplain Onode#serial serial number} that is not reserved. All objects have smaller ones.
+     * Returns an upper bound, exclusive, on the {@linkplain Onode#serial serial numbers} of all objects: the first one
+     * that has not been reserved for allocation.
      */
     long firstUnreserved() {
         return reserved;
@@ -318,8 +319,10 @@ public final class OnodeCatalog {
     }
 
     /**
-     * Returns whether an object is a pgmeta object, which holds a PG's log. Temporary and rollback objects have no name
-     * either, but a key. They count as clients' objects, because a rename to one does not move the omap.
+     * Returns whether an object is a pgmeta object, which has neither a name nor a locator key.
+     *
+     * <p>Temporary and rollback objects have no name either, but do have a key. They must be stored like client
+     * objects, because a rename between the two kinds leaves the omap where it is.
      */
     static boolean isPgMeta(ObjectId object) {
         return object.name().isEmpty() && object.key().isEmpty();

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sources of a range of an object's bytes: data in memory, and ranges of the data device with their checksums.
- * Bytes without a source are zeros. The reactor builds a plan, and any thread may execute it. Executions throw
- * {@link StoreException} if data is damaged.
+ * The plan for reading a byte range of an object: which parts are in memory, and which must be read from the data
+ * device and verified against checksums. All other bytes are zeros. The reactor builds a plan, and any thread may
+ * execute it. Execution throws {@link StoreException} if data is damaged.
  */
 final class ReadPlan {
     private static final Logger LOG = LoggerFactory.getLogger(ReadPlan.class);
@@ -206,7 +206,10 @@ final class ReadPlan {
         return known == null ? Bytes.wrap(out) : Bytes.wrap(out, known);
     }
 
-    /** Adds the data in memory to the result. Returns the result's {@linkplain Bytes#sums checksums}, if known. */
+    /**
+     * Copies the parts of the read that are already in memory into {@code out}. Returns the {@linkplain Bytes#sums
+     * block checksums} of the whole result, or null if they are not known.
+     */
     private int @Nullable [] addFromMemory(ByteBuffer out) {
         for (InMemoryRange one : inMemory) {
             copy(one.offset, PooledBuffer.view(one.data), out);
@@ -223,7 +226,11 @@ final class ReadPlan {
         return shorter;
     }
 
-    /** Copies the part of data that is in the range to the result. */
+    /**
+     * Copies the part of {@code data} that lies within the requested range into {@code out}.
+     *
+     * @param position the offset of {@code data} in the object
+     */
     private void copy(long position, ByteBuffer data, ByteBuffer out) {
         long from = Math.max(offset, position);
         long to = Math.min(offset + length, position + data.remaining());

@@ -76,12 +76,18 @@ public final class RefcountRebuilder {
         this.corrects = corrects;
     }
 
-    /** Passes a line for each stored count that is wrong to {@code differences}. */
+    /**
+     * Compares the stored reference counts with the recomputed ones, and reports each mismatch as a line to
+     * {@code differences}.
+     */
     static void compare(KeyValueDatabase db, int regionPages, long memoryBytes, Consumer<String> differences) {
         new RefcountRebuilder(db, regionPages, memoryBytes, differences, false).run();
     }
 
-    /** Like {@link #compare}, and stores the right counts. Each region changes atomically. Does not flush. */
+    /**
+     * Reports wrong reference counts like {@link #compare}, and stores the correct ones. Each allocator region is
+     * updated atomically. Does not flush the database.
+     */
     public static void correct(KeyValueDatabase db, int regionPages, long memoryBytes, Consumer<String> differences) {
         new RefcountRebuilder(db, regionPages, memoryBytes, differences, true).run();
     }

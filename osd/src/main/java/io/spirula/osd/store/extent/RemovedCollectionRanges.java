@@ -9,9 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ranges of removed collections whose objects still have onodes in the database. Objects are numbered in the order
- * of their creation. So an onode in such a range belongs to a removed object if its number is below the range's limit,
- * and otherwise to an object of a newer collection.
+ * The hash ranges of removed collections whose onodes have not yet been deleted from the database. A new collection may
+ * reuse such a range. To tell old onodes from new ones, each range records a limit: the next object number at the time
+ * of the removal. Onodes with lower numbers belong to removed objects.
  */
 public final class RemovedCollectionRanges {
     private final LinkedHashMap<CollectionRange, Long> limits = new LinkedHashMap<>();

@@ -36,8 +36,8 @@ final class RemovedOnodeScanner {
     /** The key at which the next search starts. */
     private byte[] next = ObjectKeys.FIRST;
     /**
-     * Whether the database had all onodes of the removed collection when the current pass started. If not, an onode may
-     * since have been written to a part that was already searched.
+     * Whether all onodes of the removed collection had been applied to the database when the current scan started. If
+     * not, another scan is needed, because an onode may have been written behind the scan's position.
      */
     private boolean complete;
 
@@ -91,8 +91,9 @@ final class RemovedOnodeScanner {
     }
 
     /**
-     * Returns whether to delete an onode. A damaged onode is deleted if no collection has its key in its range. An
-     * onode is kept if the database does not have its latest version yet.
+     * Returns whether an onode is a leftover of a removed collection and can be deleted. A damaged onode qualifies if
+     * no existing collection covers its object. An onode does not qualify while a newer version of it is waiting to be
+     * applied to the database.
      */
     private boolean isRemoved(OnodeKey ref, byte[] record) {
         return !pending.has(ref)

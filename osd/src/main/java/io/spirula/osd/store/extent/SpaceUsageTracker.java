@@ -34,8 +34,8 @@ final class SpaceUsageTracker {
     private static final int BLOCK = BlockFile.BLOCK;
 
     /**
-     * Freed blocks stay allocated in the data files, where rewriting them is cheaper, up to the file system's free
-     * space divided by this number.
+     * Limits the freed space that the data files keep instead of discarding it: at most the file system's free space
+     * divided by this number. Kept blocks are cheaper to write again.
      */
     private static final int KEPT_DIVISOR = 8;
 
@@ -154,7 +154,10 @@ final class SpaceUsageTracker {
         return space.metadataAvailable() < 0 ? usable : Math.min(usable, space.metadataAvailable());
     }
 
-    /** Notes the bytes that a transaction writes. */
+    /**
+     * Charges a submitted transaction's bytes against the free space, and measures the free space again if much has
+     * been written since the last measurement.
+     */
     void submitted(long dataBytes, long metadataBytes, boolean isLarge) {
         unmeasuredBytes += dataBytes + metadataBytes;
         unmeasuredMetadata += metadataBytes;

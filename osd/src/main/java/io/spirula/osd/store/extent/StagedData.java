@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Data that was written to the data device ahead of the transaction that will refer to it. A write matches it by the
- * identity of its buffer and by its offset, not by equal contents.
+ * Data that was written to the data device ahead of the transaction that will refer to it. To use the staged blocks, a
+ * write in that transaction must have the same buffer instance and offset; equal contents are not enough.
  */
 final class StagedData implements ObjectStore.StagedWrites {
     /**

@@ -18,15 +18,19 @@ record StoreComponents(
         JournalCommitter committer,
         DeferredWriteBack writeBack) {
     /**
-     * Waits until the database has all submitted changes of the omap with the key prefix {@code number}. Within an
-     * attempt, throws {@code CacheMissException} instead of blocking.
+     * Waits until all submitted changes of the omap with the key prefix {@code number} have been applied to the
+     * database. In a {@link io.spirula.osd.store.NonBlockingAttempt}, throws {@code CacheMissException} instead of
+     * blocking.
      */
     void settleOmap(long number) {
         long change = pending.omapChange(number);
         awaitApplied(change, change);
     }
 
-    /** Waits like {@link #settleOmap} until the database has all changes that were submitted. */
+    /**
+     * Waits until all submitted changes have been applied to the database. In a
+     * {@link io.spirula.osd.store.NonBlockingAttempt}, throws {@code CacheMissException} instead of blocking.
+     */
     void settleAll() {
         awaitApplied(UnappliedOnodes.class, pending.newest());
     }

@@ -24,12 +24,15 @@ public interface StoreDevices extends AutoCloseable {
 
     JournalFiles journal();
 
-    /** Returns a random number that no client can guess. */
+    /**
+     * Returns a random identifier for journal records. Clients must not be able to guess it, or their data could be
+     * mistaken for a record.
+     */
     long newIdentifier();
 
     /**
-     * Measures the space, and keeps the reserve that lets a full store start, delete and compact. May wait for the
-     * disks. One thread at a time calls it.
+     * Measures the store's used and available disk space, and maintains the reserve that lets a full store start,
+     * delete and compact. May block on the disks. Only one thread at a time may call this.
      *
      * @throws StoreException if the space cannot be measured
      */

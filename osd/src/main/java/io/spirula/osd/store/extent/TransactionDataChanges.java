@@ -34,7 +34,8 @@ final class TransactionDataChanges {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionDataChanges.class);
 
     /**
-     * The maximum number of a transaction's writes that a worker thread compresses. Each one restarts the transaction.
+     * The maximum number of writes per transaction that are compressed on a worker thread. It is limited because the
+     * transaction has to be built again after each such hand-off.
      */
     private static final int MAX_COMPRESSED_ELSEWHERE = 8;
 
@@ -185,8 +186,8 @@ final class TransactionDataChanges {
     }
 
     /**
-     * Returns the result of {@link Compressor#compress} for each 64 KiB unit of a write. A write of several units is
-     * compressed on a worker thread.
+     * Compresses each 64 KiB unit of a write, and returns the results. An empty result means that the unit is to be
+     * stored uncompressed. A write of several units is compressed on a worker thread.
      */
     List<Bytes> compress(Compression how, List<BlocksToWrite> units) {
         record Compressed(List<Bytes> units) {}
@@ -246,7 +247,10 @@ final class TransactionDataChanges {
         }
     }
 
-    /** Adds the changes to the transaction's batch, and makes them visible. */
+    /**
+     * Adds the changed extent maps, reference counts and pool usage to the database batch, and makes them visible to
+     * later transactions. Returns the device writes and the freed blocks.
+     */
     BlockChanges commit(KeyValueBatch batch, long number) {
         for (Map.Entry<ExtentMapShard.Key, ExtentMapShard> one : shards.entrySet()) {
             if (one.getValue().isEmpty()) {

@@ -19,9 +19,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the transactions of an {@link ExtentStore}. If a transaction needs data that is not in memory, or memory or
- * space that earlier ones still take, it goes to the {@link TransactionBacklog}, so that the reactor does not wait for
- * the disk.
+ * Applies the transactions of an {@link ExtentStore} without blocking the reactor. A transaction waits in the
+ * {@link TransactionBacklog} if it needs data from the disk, or if earlier transactions still hold the memory or disk
+ * space that it needs.
  */
 final class TransactionSubmitter {
     /** The maximum number of bytes of direct writes in flight. */
@@ -218,8 +218,10 @@ final class TransactionSubmitter {
     }
 
     /**
-     * Builds and submits an internal change of the store, such as the deletion of removed objects. Throws
-     * {@code CacheMissException} within an attempt, without any effect. Any other error fails the store.
+     * Builds and submits an internal change of the store, such as the deletion of removed objects. Any error other than
+     * a cache miss fails the store.
+     *
+     * @throws CacheMissException without any effect, on a cache miss in a {@link NonBlockingAttempt}
      */
     void submitOwn(
             Function<TransactionWriter, TransactionWriter.BuildResult> build, Runnable done, ApplyUrgency visible) {

@@ -34,8 +34,8 @@ final class TransactionWriter {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionWriter.class);
 
     /**
-     * The size in bytes of attributes above which an object is not made to share blocks with another, because recovery
-     * would rewrite the large onodes of all its clones together.
+     * The size in bytes of an object's attributes above which its blocks are not deduplicated. Deduplication rewrites
+     * the onode, and after recovery it would do so for all of an object's large clone onodes at once.
      */
     private static final int SHARING_ATTRIBUTE_BYTES_MAX = 8 << 10;
 
@@ -394,7 +394,10 @@ final class TransactionWriter {
         }
     }
 
-    /** Notes that an object shares its blocks, if it has any. Returns its onode. */
+    /**
+     * Marks an object's onode as having blocks that may be shared with a clone, unless it has no blocks. Returns the
+     * resulting onode.
+     */
     private Onode markCloned(OnodeKey ref, Onode onode) {
         if (onode.isCloned || onode.blocks == 0) {
             return onode;
@@ -405,8 +408,8 @@ final class TransactionWriter {
     }
 
     /**
-     * Stores the object's onode under another key. Its blocks and omap pairs stay, because their keys begin with its
-     * number.
+     * Renames an object by storing its onode under the target's key. Its extents and omap entries need not move,
+     * because they are keyed by the object's number and not by its name.
      */
     private void rename(OnodeKey source, OnodeKey target) {
         if (source.equals(target)) {

@@ -11,9 +11,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The onodes of submitted transactions that have not been applied to the database yet. Reads look here first. Omap
- * entries are not kept: a read of a changed omap waits until the database has the change. Clients' reads seldom wait,
- * because they start only after the changes that they would see are durable.
+ * The onodes of submitted transactions that have not been applied to the database yet. Reads look here first.
+ *
+ * <p>Omap entries are not kept here, so a read of a changed omap waits until the change is applied. Client reads seldom
+ * have to wait, because the OSD starts them only after earlier writes to the object are durable.
  */
 public final class UnappliedOnodes {
     /**
@@ -85,8 +86,8 @@ public final class UnappliedOnodes {
     }
 
     /**
-     * Returns the number of objects from {@code first} (inclusive) to {@code end} (exclusive) that were removed and
-     * that the database may still list.
+     * Returns how many objects from {@code first} (inclusive) to {@code end} (exclusive) have been removed, but may
+     * still appear in a database listing because the removal is not applied yet.
      */
     int gone(int shard, ObjectId first, ObjectId end) {
         int count = 0;
@@ -120,8 +121,10 @@ public final class UnappliedOnodes {
     }
 
     /**
-     * Returns whether the database still lacks the onode of an object in {@code range} with a number below
-     * {@code limit}.
+     * Returns whether an object of a removed collection has an onode that is not yet applied to the database.
+     *
+     * @param range the removed collection's hash range
+     * @param limit the first {@linkplain Onode#serial serial number} assigned after the removal
      */
     boolean hasBelow(CollectionRange range, long limit) {
         return objects.entrySet().stream()

@@ -1,12 +1,12 @@
 package io.spirula.osd.store.journal;
 
 /**
- * Decides how long a group commit waits for more transactions. A commit costs as much CPU time as several small
- * transactions, and the replies to one commit share their packets.
+ * Decides how long a group commit waits for more transactions. Waiting pays off because a commit costs as much CPU time
+ * as several small transactions, and the replies to one commit share network packets.
  *
- * <p>The transactions of a commit, together with those that arrive during it, tell how many the clients have in flight.
- * The next commit waits for most of that number. So a client with one or two writes at a time never waits. Only one
- * thread at a time may use an instance.
+ * <p>The number of writes that clients have in flight is estimated as the transactions in a commit plus those that
+ * arrive during it. The next commit waits until most of that number are queued. So a client with one or two writes in
+ * flight never waits. Only one thread at a time may use an instance.
  */
 public final class CommitPacing {
     /** The share of the transactions in flight for which a commit waits. Waiting for all would idle the clients. */
@@ -17,7 +17,10 @@ public final class CommitPacing {
     /** The size of a group commit, in transactions, beyond which waiting for more saves little. */
     private static final int ENOUGH = 16;
 
-    /** A wait lasts at most as long as this many commits, so that it stays short on a fast disk. */
+    /**
+     * The longest wait for more transactions, as a multiple of the duration of a commit. This keeps the wait short on a
+     * fast disk.
+     */
     private static final int WAIT_FACTOR = 4;
 
     /** The weight of the latest commit in the exponential moving averages. */
@@ -28,7 +31,11 @@ public final class CommitPacing {
     private double commitNanos;
     private long lastEndNanos;
 
-    /** @param maxDelayNanos the longest time from the end of one commit to the start of the next; 0 for no waiting */
+    /**
+     * Creates the pacing for one store's group commits.
+     *
+     * @param maxDelayNanos the longest time from the end of one commit to the start of the next; 0 for no waiting
+     */
     public CommitPacing(long maxDelayNanos) {
         this.maxDelayNanos = maxDelayNanos;
     }

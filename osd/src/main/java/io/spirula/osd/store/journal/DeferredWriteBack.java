@@ -68,7 +68,10 @@ public final class DeferredWriteBack {
      */
     private final DeferredWriteTable ready = new DeferredWriteTable();
 
-    /** The number of reads in progress, by the number of the last transaction that they see. */
+    /**
+     * The number of reads in flight, grouped by the sequence number of the last transaction that was submitted before
+     * they began.
+     */
     private final TreeMap<Long, Integer> reads = new TreeMap<>();
 
     // The numbers of the last transaction that was submitted, is durable, has settled, and has to be written soon.
@@ -145,7 +148,10 @@ public final class DeferredWriteBack {
         return unsettledBlocks + ready.size() + writingBlocks >= maxBlocks;
     }
 
-    /** Returns whether any transaction still waits for its commit or for older reads. It may free blocks afterwards. */
+    /**
+     * Returns whether any transaction is still waiting to become durable, or for older reads to end. The blocks that
+     * such a transaction frees cannot be reused yet.
+     */
     public boolean hasUnsettled() {
         return settled < submitted;
     }
@@ -190,8 +196,8 @@ public final class DeferredWriteBack {
     }
 
     /**
-     * Registers a read in flight. Later transactions neither overwrite nor reuse device blocks until the result is
-     * passed to {@link #readEnded}.
+     * Registers a read in flight, and returns a token for {@link #readEnded}. Until that call, later transactions
+     * neither overwrite nor reuse device blocks that the read may need.
      */
     public long readBegins() {
         reads.merge(submitted, 1, Integer::sum);
@@ -216,8 +222,9 @@ public final class DeferredWriteBack {
     }
 
     /**
-     * Releases the deferred writes and freed blocks that no crash or read can need any more, and starts a write-back if
-     * one is due. Does nothing during a write-back, so no block is freed while it is being written.
+     * Makes progress on durable transactions: releases their freed blocks and deferred writes once no older read needs
+     * the old contents, and starts a write-back if one is due. Does nothing during a write-back, so that no block is
+     * freed while it is being written.
      */
     private void proceed() {
         if (writingBlocks > 0 || stopped) {
@@ -237,8 +244,8 @@ public final class DeferredWriteBack {
     }
 
     /**
-     * Releases the deferred writes and freed blocks of the durable transactions that no older read precedes. Returns
-     * whether blocks were freed.
+     * Processes the durable transactions for which all older reads have ended: queues their deferred writes for
+     * write-back, and makes their freed blocks reusable. Returns whether any blocks were freed.
      */
     private boolean settle() {
         settled = Math.max(settled, reads.isEmpty() ? durable : Math.min(durable, reads.firstKey()));

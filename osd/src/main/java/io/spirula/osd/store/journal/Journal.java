@@ -10,14 +10,15 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * A write-ahead log in two files that are overwritten in turn. A sync of overwritten blocks changes no metadata of the
- * file system, so it costs half as much as the sync of a file that grows. One thread at a time may use a journal.
+ * A write-ahead log in two files that are overwritten in turn. Overwriting changes no file system metadata, so a sync
+ * costs half as much as for a growing file. One thread at a time may use a journal.
  *
- * <p>Each record begins a block of its own, and is durable before the next one is written. So a power failure can tear
- * only the last record. The log ends at the first block that does not begin the record with the next sequence number.
- * Old contents of the files are never taken for a record: earlier records have lower numbers, and other data, including
- * that of clients, lacks the journal's random identifier. Each start takes a new identifier, because it uses numbers
- * again that records behind a damaged one may have.
+ * <p>Each record starts at a block boundary, and is durable before the next one is written. So a power failure can tear
+ * only the last record. The log ends at the first block that does not start the record with the next sequence number.
+ *
+ * <p>Old file contents are never mistaken for a record: earlier records have lower numbers, and other data lacks the
+ * journal's random identifier. The identifier changes at each start, because sequence numbers are reused after a
+ * damaged record, and old records with those numbers may still be in the files.
  */
 public final class Journal {
     /** The bytes before a record's data: identifier, sequence number, length of the data, and CRC32C. */
@@ -92,7 +93,10 @@ public final class Journal {
         }
     }
 
-    /** Replays the records of one file. Returns whether it has any at {@code from}. */
+    /**
+     * Passes the records of one journal file to {@code reader}, starting at {@code from}. Returns whether there was at
+     * least one.
+     */
     private boolean replay(Position from, Consumer<Bytes> reader) throws IOException {
         Input in = new Input(files.get(from.file), from.offset);
         Position at = from;
@@ -117,8 +121,9 @@ public final class Journal {
     }
 
     /**
-     * Returns the number of the last record that is known to have been durable. It lies past the end of the replay if
-     * the header of a later record follows there, because a power failure tears only the last record.
+     * Returns the sequence number of the last record that is known to have been durable. Searches past the end of the
+     * replay for record headers: each header proves that the record before it was durable. A result beyond the last
+     * replayed record therefore means that the journal has lost records.
      */
     long lastKnownDurable() {
         long last = end.sequence;

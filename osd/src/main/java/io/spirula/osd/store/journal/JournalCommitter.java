@@ -27,8 +27,8 @@ public final class JournalCommitter {
     private static final int RECORD_BYTES = 1 << 20;
 
     /**
-     * For group commit pacing, each this many bytes count as one more transaction, because large transactions gain
-     * nothing from waiting.
+     * The number of bytes for which a transaction counts as one more in the size of a group commit. Large transactions
+     * thus fill a group sooner, because they gain nothing from waiting.
      */
     private static final int WEIGHT_BYTES = 128 << 10;
 
@@ -47,8 +47,9 @@ public final class JournalCommitter {
     private static final int FULL = AWAKE - 1;
 
     /**
-     * The number of keys in a commit group from which {@link ApplyUrgency#SOON} completions run before the database
-     * write. Inserting that many keys takes longer than a second hand-off to the reactor.
+     * The number of keys in a group commit from which the completions of {@link ApplyUrgency#SOON} transactions are
+     * sent to the reactor before the database write, instead of after it. Inserting that many keys takes longer than
+     * the extra hand-off.
      */
     private static final int MANY_KEYS = 512;
 
@@ -100,7 +101,10 @@ public final class JournalCommitter {
 
         ApplyUrgency visible = ApplyUrgency.LATER;
 
-        /** The number of transactions, of which large ones count several times. */
+        /**
+         * The size of this group commit for pacing: its number of transactions, plus one for each {@link #WEIGHT_BYTES}
+         * of their size.
+         */
         int weight;
 
         CommitGroup(JournalRecord record) {
@@ -134,7 +138,10 @@ public final class JournalCommitter {
     private final AtomicLong wanted = new AtomicLong();
     private volatile long writtenBack;
 
-    /** The bytes of direct writes that the store must still receive before it preallocates its journal. */
+    /**
+     * The bytes of direct writes that must still be committed before the journal files are preallocated. A store that
+     * gets little data thus never spends time and space on preallocation.
+     */
     private long bytesUntilPreallocation;
 
     private boolean isPreallocated;
@@ -143,7 +150,11 @@ public final class JournalCommitter {
     private volatile boolean isOverfull;
     private final AtomicReference<@Nullable StoreException> failure = new AtomicReference<>();
 
-    /** @param maxUnappliedBytes the length of the metadata that is applied to the database in one batch */
+    /**
+     * Creates the committer and starts its thread.
+     *
+     * @param maxUnappliedBytes the length of the metadata that is applied to the database in one batch
+     */
     public JournalCommitter(
             JournalWriter journal,
             BlockIo io,

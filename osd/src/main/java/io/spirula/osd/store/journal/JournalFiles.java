@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The files of a store's journal, and its sync mark.
+ * The two files of a store's journal, together with the separately stored sequence number of its last durable record.
  *
  * @param name names the store in errors
  * @param files the two files
@@ -20,7 +20,7 @@ public record JournalFiles(String name, List<BlockFile> files, long fileBytes, S
      * @param sequence the number that the mark had when the store was opened
      */
     public record SyncedSequenceMark(long sequence, Writer writer) {
-        /** Stores a new sequence number in the sync mark, without syncing it. */
+        /** Persists the sequence number of the last durable journal record, without syncing it. */
         public interface Writer {
             void note(long sequence) throws IOException;
         }

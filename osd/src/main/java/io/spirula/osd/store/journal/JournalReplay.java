@@ -137,7 +137,10 @@ public final class JournalReplay implements JournalRecord.Reader {
                 .toList();
     }
 
-    /** Leaves the deferred writes in memory, for a store that is read-only. The result must never be used to write. */
+    /**
+     * Finishes the replay of a read-only store: keeps the deferred writes in memory for reads, instead of writing them
+     * to the device. The returned journal writer must never be used to write.
+     */
     public JournalWriter keepIn(DeferredWriteBack writeBack) {
         writeBack.keep(unwritten());
         return new JournalWriter(files, journal, db);

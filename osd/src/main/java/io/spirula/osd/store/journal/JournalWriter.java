@@ -34,7 +34,7 @@ public final class JournalWriter {
     /** The sequence number of the last record in the inactive one of the two journal files. */
     private long lastInOtherFile;
 
-    /** Whether the database flush has started after which the inactive journal file can be reused. */
+    /** Whether the database flush that makes the inactive journal file reusable has been started. */
     private boolean isOtherFileFlushing = true;
 
     JournalWriter(JournalFiles files, Journal journal, KeyValueDatabase db) {

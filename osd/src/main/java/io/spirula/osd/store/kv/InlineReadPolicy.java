@@ -37,6 +37,8 @@ public final class InlineReadPolicy {
     private long reactorsDiskReads;
 
     /**
+     * Creates the policy for one store's database reads.
+     *
      * @param clock returns the time in nanoseconds, on any thread
      * @param diskReads returns a counter of the calling thread that changes when the thread reads from a disk
      */
@@ -75,9 +77,9 @@ public final class InlineReadPolicy {
     }
 
     /**
-     * Adds the wait of a completed database read to the average, and returns the part of it that is attributed to the
-     * disk. That is the minimum of the last four waits, because on a busy machine a thread also waits for a CPU. Called
-     * on the reactor.
+     * Records how long a database read has waited, and returns the estimated time that it waited for the disk. The
+     * estimate is the minimum of the last four waits, which filters out waits for a CPU on a busy machine. Called on
+     * the reactor.
      */
     public long waited(long nanos) {
         long forDisk = nanos;
@@ -92,8 +94,8 @@ public final class InlineReadPolicy {
     }
 
     /**
-     * Returns whether the reactor has read from a disk since the last call. A slow read that has not was interrupted by
-     * other work on the processor.
+     * Returns whether the reactor's thread has read from a disk since the last call. If it has not, a slow database
+     * read was waiting for a CPU rather than for the disk.
      */
     private boolean hasReadDisk() {
         long before = reactorsDiskReads;

@@ -181,8 +181,9 @@ public final class KeyValueBatch {
     }
 
     /**
-     * Removes the puts and deletes that a later one of the same key supersedes. Each small write rewrites its onode,
-     * and an insertion costs the database more than this search. Omap keys are left alone, because they seldom repeat.
+     * Removes the puts and deletes that a later record for the same key supersedes. This pays off because each small
+     * write rewrites its onode, and a database insertion costs more than the search. Omap keys are not checked, because
+     * they seldom repeat.
      */
     public void dropOverwritten() {
         record Span(int start, int end) {}

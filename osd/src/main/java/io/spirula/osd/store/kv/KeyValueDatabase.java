@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An ordered key-value database without a write-ahead log of its own. A write is visible immediately, and durable after
- * a flush. A crash leaves the state after some write, in all column families alike, but not before the last completed
- * flush.
+ * a flush. A crash may lose the newest writes, but never one before the last completed flush, and all column families
+ * return to the same write.
  *
  * <p>Any thread may read. One thread at a time may write. All methods report errors as {@link StoreException}.
  */
 public interface KeyValueDatabase {
-    /** Stands for a value that is not in memory. Compared by identity. */
+    /** The result of {@link #findInMemory} on a cache miss. It must be compared by identity. */
     @SuppressWarnings("MutablePublicArray") // It has no elements.
     byte[] ON_DISK = {};
 

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the database on the reactor. Within an {@link NonBlockingAttempt}, a cache miss throws
- * {@link CacheMissException} instead of blocking on the disk. Outside of one, reads block.
+ * Reads the database on the reactor. Within a {@link NonBlockingAttempt}, a cache miss throws
+ * {@link CacheMissException} instead of blocking on the disk. Outside of an attempt, reads block.
  */
 public final class NonBlockingDatabaseReader {
     /** Identifies a database read by its column family and its key, or the first key of its range. */
@@ -43,8 +43,8 @@ public final class NonBlockingDatabaseReader {
     }
 
     /**
-     * Sets the current attempt, or allows blocking reads if {@code now} is null. Returns the previous attempt, which
-     * the caller restores afterwards.
+     * Makes the following reads part of the given {@link NonBlockingAttempt}, or lets them block if {@code now} is
+     * null. Returns the previous attempt, which the caller restores afterwards.
      */
     public @Nullable NonBlockingAttempt enter(@Nullable NonBlockingAttempt now) {
         NonBlockingAttempt before = attempt;
@@ -147,7 +147,8 @@ public final class NonBlockingDatabaseReader {
     }
 
     /**
-     * Throws {@code CacheMissException} unless another thread has run {@code load}, which fills the database's cache.
+     * Has a worker thread run {@code load} to fill the database's cache, by throwing {@code CacheMissException}.
+     * Returns normally when the operation is retried after that load.
      */
     private void requireLoaded(NonBlockingAttempt now, ColumnFamily family, byte[] key, Runnable load) {
         ReadKey where = new ReadKey(family, Bytes.wrap(key));
@@ -173,7 +174,10 @@ public final class NonBlockingDatabaseReader {
         return (first, end, visitor) -> each(ColumnFamily.OMAP, first, end, 1, visitor);
     }
 
-    /** Returns the result of {@code read}. Within an attempt, another thread runs {@code read}. */
+    /**
+     * Runs a slow read and returns its result. In a {@link NonBlockingAttempt}, the first call throws
+     * {@link CacheMissException} to move the read to a worker thread, and the retry gets the result.
+     */
     public @Nullable Object fromDisk(Object key, Supplier<@Nullable Object> read) {
         return attempt == null ? read.get() : attempt.fromDisk(key, read);
     }

@@ -15,9 +15,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transaction's changes of an omap's {@linkplain OmapPages pages}. A large batch whose keys follow all existing
- * pages becomes new pages, which needs no read. Any other change first unpacks the affected pages into individual
- * entries. So each entry is written at most twice, and pages leave no garbage.
+ * One transaction's changes to an omap's {@linkplain OmapPages pages}, the database values that each pack many entries.
+ * A large batch whose keys sort after all existing pages is stored as new pages, which needs no read. Any other change
+ * first unpacks the affected pages into individual entries. So each entry is written at most twice, and pages leave no
+ * garbage.
  */
 public final class OmapPageChanges {
     /** The target size of an omap page in bytes. */
@@ -27,8 +28,8 @@ public final class OmapPageChanges {
     private static final int MIN_PAIRS = 64;
 
     /**
-     * The maximum number of pages of one omap. One request can unpack them all, which must not need more memory than
-     * the largest write does.
+     * The maximum number of packed pages in one omap. A single request may unpack all of them, and the limit keeps its
+     * memory use within that of the largest write.
      */
     private static final int MAX_PAGES = 8192;
 
@@ -52,14 +53,17 @@ public final class OmapPageChanges {
     private final ColumnFamily family;
     private final long singles;
 
-    /** The pages before the transaction, which the database has. */
+    /** The omap's packed pages as they are stored in the database, before this transaction's changes. */
     private final OmapPages stored;
 
     private final TreeMap<Bytes, Page> added = new TreeMap<>();
     private final Set<Bytes> unpacked = new HashSet<>(0);
     private final List<Range> removed = new ArrayList<>(0);
 
-    /** A key range that is known to be outside all pages. It saves most look-ups for keys in ascending order. */
+    /**
+     * A key range that is known to overlap no omap page. Caching it saves most page look-ups when keys are changed in
+     * ascending order.
+     */
     private Range free = new Range(Bytes.EMPTY, Bytes.EMPTY);
 
     private OmapPages pages;
@@ -79,7 +83,7 @@ public final class OmapPageChanges {
         stored = pages;
     }
 
-    /** Returns the pages after the changes so far. */
+    /** Returns the omap's packed pages, including this transaction's changes so far. */
     public OmapPages pages() {
         return pages;
     }
@@ -90,8 +94,8 @@ public final class OmapPageChanges {
     }
 
     /**
-     * Stores omap entries as new pages. Does nothing unless their keys ascend and follow all keys that pages have ever
-     * had, and the omap stays within its page limit.
+     * Packs omap entries into new pages, if possible. Does nothing unless the keys are in ascending order, sort after
+     * every key that was ever in a page, and fit within the omap's page limit.
      */
     public void append(OmapPairs pairs) {
         List<Page> cut = cut(pairs.withoutCount());

@@ -27,8 +27,8 @@ public record OmapPages(long number, int count, Bytes last) {
     public static final OmapPages NONE = new OmapPages(0, 0, Bytes.EMPTY);
 
     /**
-     * The maximum number of omap pages that a long listing reads with one database seek. A seek costs more than several
-     * pages do.
+     * The maximum number of omap pages that a long listing reads with one database seek. Reading ahead pays off because
+     * a seek costs more than reading several pages.
      */
     private static final int MAX_PAGES_PER_SEEK = 12;
 

@@ -28,7 +28,10 @@ public final class OmapReadAhead {
     private record Pair(Bytes key, Bytes value) {}
 
     private static final class Listing {
-        /** The first key that the next page may have. Some clients begin it with the last key of the page before. */
+        /**
+         * The smallest key that the client's next listing request may ask for. Some clients start a request at the last
+         * key of the previous reply.
+         */
         private final Bytes next;
 
         /** The greatest start key for which a request counts as the continuation of this listing. */
@@ -105,8 +108,8 @@ public final class OmapReadAhead {
     }
 
     /**
-     * Wraps the visitor of an omap listing, to count its entries and record the key at which it stops. That key is the
-     * last of its page, or the first of the next one.
+     * Wraps the visitor of an omap listing, to count the entries and to record the key at which the visitor stops. The
+     * client's next request is expected to start at or just after that key.
      */
     private static final class TrackingVisitor implements BiPredicate<Bytes, Bytes> {
         private final BiPredicate<Bytes, Bytes> visitor;

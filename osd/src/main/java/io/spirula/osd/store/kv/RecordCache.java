@@ -6,8 +6,8 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An LRU cache of decoded database values. A dirty value is pinned until its transaction has been applied to the
- * database, so a miss can always be read from there. Only one thread may use the cache.
+ * An LRU cache of decoded database values. A changed value is pinned until its transaction has been applied to the
+ * database, so the database always has the current value on a cache miss. Only one thread may use the cache.
  */
 public final class RecordCache<K, V> {
     /**

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collections and their objects in memory. It applies the changes of a transaction in the simplest way, and so defines
- * what they mean.
+ * The collections and objects of a {@link MemoryStore}. Applies transactions in the simplest possible way, and so
+ * serves as the reference for their semantics.
  */
 public final class MemoryCollections {
     private CollectionRanges ranges = new CollectionRanges();

@@ -66,8 +66,9 @@ public final class MemoryObject {
     }
 
     /**
-     * Simulates lost data writes: returns a copy with this object's metadata and the data of {@code earlier}. The data
-     * has the wrong size or, if it fits into one block, a wrong checksum.
+     * Simulates lost data writes: returns a copy with this object's metadata and the data of {@code earlier}. A reader
+     * can detect the loss if the sizes differ. If they are equal and the data fits into one block, that block gets a
+     * wrong checksum.
      */
     MemoryObject withLostData(MemoryObject earlier) {
         MemoryObject copy = withDataOf(earlier);

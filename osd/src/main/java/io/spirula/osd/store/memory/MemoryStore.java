@@ -169,8 +169,8 @@ public final class MemoryStore implements ObjectStore {
     }
 
     /**
-     * Decides when submitted transactions become durable. It gets a task for each, which commits the transaction, and
-     * runs these tasks on the reactor in the given order.
+     * Decides when the transactions of a {@link MemoryStore} become durable. It receives one commit task per
+     * transaction, and must run the tasks on the reactor in the order received.
      */
     public interface CommitScheduler extends Consumer<Runnable> {}
 
@@ -208,6 +208,8 @@ public final class MemoryStore implements ObjectStore {
     }
 
     /**
+     * Creates a store on a simulated disk, with no simulated cache misses.
+     *
      * @param reads runs the completions of reads and of staged writes on the reactor, immediately or after the time
      *     that a disk would take
      */
@@ -216,8 +218,10 @@ public final class MemoryStore implements ObjectStore {
     }
 
     /**
-     * @param isCold called for each read of a look-up and for each transaction. Returns whether it needs data that is
-     *     not in memory, and so waits until {@code reads} runs it again
+     * Creates a store on a simulated disk that also simulates cache misses.
+     *
+     * @param isCold decides for each metadata read and each transaction whether it misses the cache. If it does, the
+     *     operation waits until {@code reads} runs it again
      */
     public MemoryStore(Disk disk, CommitScheduler syncer, Executor reads, BooleanSupplier isCold) {
         this.isCold = isCold;
@@ -360,7 +364,10 @@ public final class MemoryStore implements ObjectStore {
         };
     }
 
-    /** Commits a submitted transaction, in an order that the caller decides. The store's syncer must run no tasks. */
+    /**
+     * Commits one submitted transaction, so that a test can choose the order of commits. The store's
+     * {@link CommitScheduler} must not run any commits itself.
+     */
     public void commit(Transaction transaction) {
         UncommittedTransaction one = pending.stream()
                 .filter(p -> p.transaction == transaction)

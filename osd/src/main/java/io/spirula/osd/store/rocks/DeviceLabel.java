@@ -23,8 +23,8 @@ final class DeviceLabel {
     private static final long LEAST = 16 << 20;
 
     /**
-     * The signature of BlueStore's devices, with which the label begins, so that blkid recognizes an OSD's device and
-     * mkfs does not take it for empty. wipefs erases it up to the line break.
+     * BlueStore's device signature. The label begins with it, so that blkid recognizes an OSD's device and mkfs does
+     * not treat the device as empty. wipefs erases the signature up to the line break.
      */
     private static final Bytes SIGNATURE = Bytes.of("bluestore block device");
 
@@ -72,7 +72,11 @@ final class DeviceLabel {
         claim(device).close(); // The members of some RAIDs have their marks at the end.
     }
 
-    /** Claims a block device exclusively until the result is closed. Throws StoreException if it is in use. */
+    /**
+     * Claims a block device exclusively until the result is closed.
+     *
+     * @throws StoreException if the device is in use
+     */
     static Closeable claim(Path device) {
         Closeable claim = LinuxFile.claim(device);
         if (claim == null) {
@@ -88,7 +92,11 @@ final class DeviceLabel {
         }
     }
 
-    /** Throws StoreException unless the device has the label of the store with this id. */
+    /**
+     * Checks that a data device belongs to the store with this id.
+     *
+     * @throws StoreException if the device does not have that store's label
+     */
     static void require(Path link, String id) throws IOException {
         if (!read(link).startsWith(of(id))) {
             throw new StoreException(

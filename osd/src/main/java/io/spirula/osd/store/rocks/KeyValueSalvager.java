@@ -59,8 +59,10 @@ final class KeyValueSalvager {
     }
 
     /**
-     * Passes all readable pairs to {@code receiver}, mostly in order, and some more than once. Returns the ranges of
-     * damaged table files. Throws StoreException for errors other than damage.
+     * Passes all readable pairs to {@code receiver}, mostly in order, and some more than once. Returns the key ranges
+     * in which pairs may have been lost.
+     *
+     * @throws StoreException for errors other than damage
      */
     static List<LostKeyRange> each(RocksDatabase db, ColumnFamily family, BiConsumer<byte[], byte[]> receiver) {
         try (ReadOptions options = new ReadOptions().setFillCache(false)) {
@@ -118,8 +120,8 @@ final class KeyValueSalvager {
     }
 
     /**
-     * Finds pairs in a range that an iterator cannot read, because it needs all files. A read of one key needs only the
-     * files down to the one with its newest value.
+     * Salvages the pairs in a key range where iteration fails. An iterator needs all overlapping SST files to be
+     * intact. A read of a single key may still succeed, because it stops at the file with the key's newest value.
      */
     private void rescue(byte[] first, byte[] end) {
         if (family == ColumnFamily.OBJECTS && rescueRecords(first, end)) {
@@ -193,7 +195,11 @@ final class KeyValueSalvager {
         }
     }
 
-    /** Returns whether an iterator has not met damage. Throws StoreException for other errors. */
+    /**
+     * Returns whether an iterator is free of corruption errors.
+     *
+     * @throws StoreException if it has failed for another reason
+     */
     static boolean isSound(AbstractRocksIterator<?> at) {
         try {
             at.status();

@@ -28,9 +28,11 @@ import org.rocksdb.SstFileReader;
 import org.rocksdb.SstFileReaderIterator;
 
 /**
- * Salvages the onodes in a key range where RocksDB reports a corrupt block. A block has one checksum for all its keys
- * and values, but each onode also has its own. The block's keys are trusted if one of its onodes has a wrong checksum,
- * which explains the corruption, and if the file's bloom filter contains them.
+ * Salvages the onodes in a key range where RocksDB reports a corrupt SST block. The block has one checksum for all its
+ * keys and values, but each onode also has its own checksum, so intact onodes can be identified.
+ *
+ * <p>The block's keys are trusted under two conditions: an onode with a wrong checksum explains the corruption, and the
+ * file's bloom filter contains the keys.
  */
 final class OnodeSalvager implements AutoCloseable {
     /** An SST file, and its block that was read last. */
@@ -56,7 +58,12 @@ final class OnodeSalvager implements AutoCloseable {
             }
         }
 
-        /** Moves to the block with a key. Throws MalformedInput if the block has damage that no onode explains. */
+        /**
+         * Moves to the SST block that would contain {@code key}.
+         *
+         * @throws MalformedInput if the block is corrupt although all its onodes have correct checksums, which means
+         *     that a key is damaged
+         */
         void seek(Bytes key) throws IOException {
             if (!block.isEmpty() && block.getLast().key().compareTo(key) >= 0) {
                 return;
@@ -190,7 +197,10 @@ final class OnodeSalvager implements AutoCloseable {
     /** The newest value of a key in the files; empty for a deletion. */
     private record NewestValue(Bytes value, boolean isInDamagedBlock) {}
 
-    /** Returns whether RocksDB looks for a key in a damaged block, which it does only if the filter has the key. */
+    /**
+     * Returns whether a RocksDB read of a key fails on a corrupt block. RocksDB reads a block only if the bloom filter
+     * contains the key, so a failure also confirms that the key is intact.
+     */
     private boolean isUnreadable(byte[] key) {
         try {
             db.findQuietly(ColumnFamily.OBJECTS, key, files);

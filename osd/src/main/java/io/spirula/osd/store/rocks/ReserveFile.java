@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file that reserves the disk space that a store needs to start. If another program fills the file system, the store
- * deletes the file, and can still start and delete objects. The store's own writes stop long before.
+ * A placeholder file that reserves the disk space that a store needs to start. If another program fills the file
+ * system, the store deletes this file, and so can still start and delete objects. The store stops its own writes long
+ * before it would need that space.
  */
 final class ReserveFile {
     private static final Logger LOG = LoggerFactory.getLogger(ReserveFile.class);

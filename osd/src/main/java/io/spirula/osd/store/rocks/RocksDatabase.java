@@ -284,12 +284,13 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     }
 
     /**
-     * Holds back compactions that may need more than {@code bytes} of disk space, because one that runs out of space
-     * stops all writes. Flushes have no limit: RocksDB checks only compactions against the difference of its two space
-     * settings.
+     * Holds back compactions that may need more than {@code bytes} of disk space, because a compaction that runs out of
+     * space stops all writes. Flushes are not limited: RocksDB checks only compactions against the difference of its
+     * two space settings.
      *
-     * <p>While a compaction may not fit, writes do not wait for it, because only deletions can free space. Write stalls
-     * are enabled again when the compactions have caught up. One thread at a time may call this.
+     * <p>While the largest compaction may not fit, RocksDB's write stalls are disabled, because they would block the
+     * deletions that free space. They are enabled again when compaction has caught up. One thread at a time may call
+     * this.
      *
      * @param largestBytes the space that the largest compaction may need
      */
@@ -392,8 +393,8 @@ final class RocksDatabase implements KeyValueDatabase, AutoCloseable {
     }
 
     /**
-     * Returns the largest number of bytes that any column family has above its last level. The next compaction may
-     * rewrite them all, and RocksDB runs no smaller one before it.
+     * Estimates the size of the largest pending compaction: the most bytes that one column family has in levels other
+     * than the last. The next compaction may rewrite all of these bytes, and RocksDB will not run a smaller one first.
      */
     long uncompactedBytes() {
         Map<Bytes, Long> byFamily = new HashMap<>();

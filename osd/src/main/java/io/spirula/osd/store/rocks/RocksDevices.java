@@ -192,7 +192,10 @@ final class RocksDevices implements StoreDevices {
                 .sum();
     }
 
-    /** Returns the space that a start may need, which flushes all metadata in the journal. */
+    /**
+     * Returns the disk space in bytes that opening the store may need, when it flushes all journaled metadata to the
+     * database.
+     */
     private long startBytes() {
         return START_BYTES + Math.min(options.journalBytes(), journalBytes() + START_BYTES - 1 & -START_BYTES);
     }

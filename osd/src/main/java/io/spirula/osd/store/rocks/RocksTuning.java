@@ -145,9 +145,9 @@ final class RocksTuning {
     }
 
     /**
-     * Returns options with which a memtable remembers where each object's last key with the same first byte was
-     * inserted. Placement groups append to their logs and to their records for rollback, so the next key needs no
-     * search. RocksDB's Java API has no method for this option.
+     * Returns column family options with memtable insert hints, which speed up appends to PG logs and rollback records.
+     * The memtable remembers the last insert position for each key prefix (object number and first byte of the name),
+     * so the next key needs no search. RocksDB's Java API has no method for this option.
      */
     private static ColumnFamilyOptions withInsertHints(ColumnFamily family) {
         if (family != ColumnFamily.PGLOG) {

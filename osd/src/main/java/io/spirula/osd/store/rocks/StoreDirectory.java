@@ -73,7 +73,10 @@ final class StoreDirectory implements AutoCloseable {
         return Files.exists(path.resolve(FORMAT_FILE));
     }
 
-    /** Implements {@link RocksStore#create}. A creation that was interrupted may be repeated. */
+    /**
+     * Creates the files of an empty store, for {@link RocksStore#create}. A creation that was interrupted may be
+     * repeated.
+     */
     static void create(Path path, @Nullable Path device, @Nullable Path database) {
         try {
             if (exists(path)) {
@@ -212,7 +215,11 @@ final class StoreDirectory implements AutoCloseable {
         return new StoreDirectory(path, id, metadata, locked(lock, isWritable, "the store in " + path));
     }
 
-    /** Locks a file and returns it. Closes it and throws StoreException if it is locked already. */
+    /**
+     * Locks a file and returns it.
+     *
+     * @throws StoreException if the file is locked already; the file is closed then
+     */
     static FileChannel locked(FileChannel file, boolean isExclusive, String name) throws IOException {
         boolean isLocked = false;
         try {

@@ -37,12 +37,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces a store's damaged database by a copy of all that is readable in it. RocksDB cannot remove a damaged block
- * from its files, and accepts no more writes once a compaction has met one.
+ * Replaces a store's damaged database by a copy of everything that is still readable. This is needed because RocksDB
+ * cannot remove a corrupt block from its files, and accepts no more writes once a compaction has met one.
  *
- * <p>Nothing disappears unnoticed. An object that lacks a block or a part of its omap is damaged for its readers, as it
- * was before. A collection that may lack objects, and an internal object of the OSD that may lack omap entries, get the
- * key {@link ObjectStore#INCOMPLETE}. The references to blocks are counted anew.
+ * <p>No loss goes unnoticed. Reads of an object that has lost a block or part of its omap keep failing. The key
+ * {@link ObjectStore#INCOMPLETE} marks collections that may have lost objects, and internal objects of the OSD that may
+ * have lost omap entries. The block reference counts are recomputed.
  */
 public final class StoreRebuild {
     private static final Logger LOG = LoggerFactory.getLogger(StoreRebuild.class);
@@ -155,8 +155,8 @@ public final class StoreRebuild {
     }
 
     /**
-     * Rewrites the onodes of the OSD's internal objects (meta and pgmeta) from their object numbers, which is all that
-     * they contain.
+     * Recreates the onodes of the OSD's internal objects (meta and pgmeta). These objects have only an omap, so their
+     * separately stored object numbers are enough to rebuild the onodes.
      */
     private void rewriteOwnRecords() {
         catalog.own().forEach((ref, number) -> {

@@ -47,8 +47,8 @@ final class StoreThreads implements IoWorkers {
     }
 
     /**
-     * A task queue whose executor starts another thread if no thread is idle. At the largest number of threads, the
-     * executor passes the task to {@link #keep}, which queues it.
+     * A task queue that makes a ThreadPoolExecutor start new threads before it queues tasks. It accepts a task only if
+     * a thread is idle. When the pool is at its maximum size, the rejected task goes to {@link #keep}, which queues it.
      */
     private static final class HandOffQueue extends LinkedTransferQueue<Runnable> {
         private static final long serialVersionUID = 1;

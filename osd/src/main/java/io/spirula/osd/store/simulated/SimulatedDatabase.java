@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory key-value database that guarantees no more than its interface does. It flushes at random times, delays
- * asynchronous flushes, loses unflushed writes in a crash, and simulates cache misses. Only one thread may use it.
+ * An in-memory key-value database for the simulator, which behaves as badly as its interface allows. It flushes at
+ * random times, delays asynchronous flushes, loses unflushed writes in a crash, and simulates cache misses. Only one
+ * thread may use it.
  */
 public final class SimulatedDatabase implements KeyValueDatabase {
     /** The average number of writes between spontaneous flushes. */
@@ -60,6 +61,8 @@ public final class SimulatedDatabase implements KeyValueDatabase {
     private int flushing;
 
     /**
+     * Creates an empty database.
+     *
      * @param isCold returns whether the next pair that is read has to come from the disk
      * @param hasFailed returns whether the disk has failed, so that flushes fail, too
      */

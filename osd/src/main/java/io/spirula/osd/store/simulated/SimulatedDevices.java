@@ -12,8 +12,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * The devices of a store in the simulator. They outlive the stores that are opened on them, one at a time. Data and
- * journal are files on one {@link SimulatedDisk}. Regions are small, so that a few megabytes have several.
+ * The data device, journal and database of a store in the simulator. They survive restarts of the store. Data and
+ * journal are files on one {@link SimulatedDisk}. Allocator regions are kept small, so that a store of a few megabytes
+ * has several.
  */
 public final class SimulatedDevices implements StoreDevices {
     private static final int REGION_PAGES = 1;

@@ -168,7 +168,10 @@ public final class SimulatedDisk {
             }
         }
 
-        /** Makes the next reads fail, or return wrong bytes if they are not {@code reported}. */
+        /**
+         * Injects errors into the next {@code count} reads. The reads fail if {@code reported} is true, and otherwise
+         * silently return wrong bytes.
+         */
         public void misread(int count, boolean reported) {
             synchronized (SimulatedDisk.this) {
                 badReads = count;
@@ -190,7 +193,11 @@ public final class SimulatedDisk {
             put(block, contents);
         }
 
-        /** Counts an operation, and returns whether it is the first one that fails. Throws for later ones. */
+        /**
+         * Counts an operation towards the injected failure, and returns whether the failure begins with this operation.
+         *
+         * @throws IOException if the failure has already begun
+         */
         private boolean fails() throws IOException {
             if (--operationsLeft < -1) {
                 throw new IOException(fault.message);

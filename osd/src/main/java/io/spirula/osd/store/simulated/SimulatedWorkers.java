@@ -38,7 +38,11 @@ public final class SimulatedWorkers implements IoWorkers {
     private boolean isEnded;
     private long diskReads;
 
-    /** @param delay returns the time until the next task has waited for the disk */
+    /**
+     * Creates simulated store threads that run on {@code reactor}.
+     *
+     * @param delay supplies the simulated disk latency of each task
+     */
     public SimulatedWorkers(Reactor reactor, Supplier<Duration> delay) {
         this.reactor = reactor;
         this.delay = delay;
@@ -129,8 +133,8 @@ public final class SimulatedWorkers implements IoWorkers {
     }
 
     /**
-     * Reports a disk read on every call. Simulated reads take no time, so the store sooner or later reads on its
-     * reactor.
+     * Returns a counter that changes on every call, as if each database read had gone to the disk. Simulated reads take
+     * no time, so the store still concludes sooner or later that it can read on its reactor.
      */
     @Override
     public long diskReads() {

@@ -14,11 +14,12 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys and values of the family {@link ColumnFamily#SPACE}. Pages and regions without a used block have no key.
+ * Encodes the block allocator's records in the column family {@link ColumnFamily#SPACE}: pages of block reference
+ * counts, and summaries of regions (runs of pages). Pages and regions without a used block have no record.
  *
  * <pre>
  * 'p', page    a {@link RefcountPage}
- * 'r', region  u32 used blocks, u16 at least the length of its longest free run, u8 whether it has homes
+ * 'r', region  u32 used blocks, u16 at least the length of its longest free run, u8 whether it is for small writes
  * </pre>
  */
 public final class AllocatorRecords {

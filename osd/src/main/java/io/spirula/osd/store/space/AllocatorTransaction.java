@@ -170,7 +170,10 @@ public final class AllocatorTransaction {
         return freed;
     }
 
-    /** Keeps the allocated blocks reserved after {@link #abort}, for a later {@link #adopt} or release. */
+    /**
+     * Keeps this transaction's allocated blocks reserved even after {@link #abort}, because they hold staged data. A
+     * later transaction {@linkplain #adopt takes them over}, or they are released.
+     */
     public void keepTaken() {
         taken.clear();
     }

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlockAllocator {
     /**
-     * The number of blocks in a home: an aligned free run that is set aside for the small writes to one part of an
-     * object. See {@link #takeHome}.
+     * The length in blocks of a home: an aligned run of free blocks that is set aside so that small writes to one part
+     * of an object end up contiguous. See {@link #takeHome}.
      */
     public static final int HOME_BLOCKS = 64;
 
@@ -122,8 +122,8 @@ public final class BlockAllocator {
     }
 
     /**
-     * Marks the first {@code count} blocks as candidates for discard, because an earlier run may have left them
-     * allocated in the file system.
+     * Marks the first {@code count} blocks as candidates for discard. Before the last restart, the store may have freed
+     * blocks without returning their space to the file system.
      */
     public void assumeUndiscarded(long count) {
         undiscarded.set(0, (int) Math.min(Math.ceilDiv(count, PAGE), firstPage(regions.count())));
@@ -252,7 +252,10 @@ public final class BlockAllocator {
         }
     }
 
-    /** Returns the first of a page's runs of available blocks that {@code suits} accepts, or null if there is none. */
+    /**
+     * Returns the first range of allocatable blocks in a reference count page that {@code suits} accepts, or null if
+     * there is none. A block is allocatable if it has no references and is not reserved.
+     */
     private @Nullable BlockRange available(long page, RefcountPage counts, Predicate<BlockRange> suits) {
         BitSet held = withheld.get(page);
         for (int run = 0; run < counts.runs(); run++) {
@@ -284,11 +287,11 @@ public final class BlockAllocator {
     }
 
     /**
-     * Reserves one block of a new home: an aligned run of {@link #HOME_BLOCKS} free blocks, whose other blocks stay
-     * free for neighboring writes to the same object. Homes have their own regions, which other allocations use last.
-     * Returns null if there is no such run.
+     * Reserves one block for a small write, within a new aligned run of {@link #HOME_BLOCKS} free blocks (a "home").
+     * The rest of the run stays free for neighboring writes to the same object. Such runs come from dedicated regions
+     * of the device, which other allocations use last. Returns null if no run is free.
      *
-     * @param offset the index of the block within the home
+     * @param offset the index of the block within the run
      */
     @Nullable
     BlockRange takeHome(int offset) {

@@ -3,8 +3,9 @@ package io.spirula.osd.store.space;
 import io.spirula.osd.store.StoreException;
 
 /**
- * Thrown if the stored reference counts cannot be read, or contradict an object. Unlike the damage of an object, this
- * fails the store, because it could otherwise give one block to two objects. A rebuild counts the references anew.
+ * Thrown if the stored block reference counts cannot be read, or contradict an object's extents. This fails the whole
+ * store, because the allocator could otherwise give one block to two objects. A rebuild of the store recomputes the
+ * counts.
  */
 public final class DamagedRefcountsException extends RuntimeException {
     private static final long serialVersionUID = 1;

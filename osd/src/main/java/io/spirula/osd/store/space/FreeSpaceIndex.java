@@ -4,8 +4,9 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * The summaries of all regions of the device, and an index of them by the length of their longest free run. This is all
- * that a store keeps in memory, and reads at its start, for its free space: about 30 bytes for each GiB.
+ * The block allocator's in-memory index of free space. It holds a summary of each region (a fixed-size part of the data
+ * device), and finds regions by the length of their longest free run. The store keeps nothing else in memory
+ * permanently for its free space, and loads nothing else at start: about 30 bytes per GiB.
  */
 final class FreeSpaceIndex {
     /** The maximum length in blocks of a free run that an allocation searches for. */
@@ -14,8 +15,8 @@ final class FreeSpaceIndex {
     private static final int CLASSES = Integer.numberOfTrailingZeros(LONGEST_SOUGHT) + 1;
 
     /**
-     * The number of regions whose free runs are too short that a search skips before it moves to the next larger size
-     * class.
+     * The maximum number of unsuitable regions that a search for free blocks skips. After that, the search considers
+     * only regions in the next larger size class, whose free runs are certain to be long enough.
      */
     private static final int MAX_PASSED = 32;
 
@@ -93,7 +94,10 @@ final class FreeSpaceIndex {
         return region;
     }
 
-    /** Returns the first region without a used block, or -1 unless more than an eighth of all are unused. */
+    /**
+     * Returns the first completely free region, to be set aside for small writes. Returns -1 if free regions are
+     * scarce: an eighth of all regions or fewer, or only one.
+     */
     int spare() {
         return empty.cardinality() > Math.max(1, count() / 8) ? empty.nextSetBit(0) : -1;
     }
