@@ -59,7 +59,10 @@ public abstract sealed class AbstractCrushMap permits CrushMap, CrushEditor {
         this.tunables = tunables;
     }
 
-    /** Sets an item's name without validating it, which the names of shadow buckets ({@code bucket~class}) require. */
+    /**
+     * Sets the name of a device or bucket without validating it. Shadow buckets need this, because their names
+     * ({@code bucket~class}) contain a character that is otherwise invalid.
+     */
     void putName(int item, String name) {
         removeName(item);
         itemNames.put(item, name);
@@ -196,7 +199,10 @@ public abstract sealed class AbstractCrushMap permits CrushMap, CrushEditor {
         return rules.stream().anyMatch(r -> r != null && r.ruleset() == ruleset);
     }
 
-    /** Returns the first rule that has a ruleset and a pool type and allows a pool size, or -1 if there is none. */
+    /**
+     * Returns the number of the first rule that belongs to {@code ruleset}, is for pools of this {@code type}, and
+     * allows the pool size {@code size}. Returns -1 if there is none.
+     */
     public final int findRule(int ruleset, int type, int size) {
         for (int i = 0; i < rules.size(); i++) {
             Rule rule = rules.get(i);

@@ -121,8 +121,8 @@ public abstract sealed class Bucket permits UniformBucket, ListBucket, TreeBucke
     abstract Bucket withItemWeight(int item, int weight, int strawCalcVersion);
 
     /**
-     * Returns a copy of this bucket with updated weights: those of the child buckets come from {@code child}, and its
-     * own is their sum.
+     * Returns a copy of this bucket with recomputed weights. Each child bucket gets the weight of the bucket that
+     * {@code child} returns for its id, and the copy's own weight is the sum of its items' weights.
      */
     abstract Bucket reweighted(IntFunction<Bucket> child, int strawCalcVersion);
 

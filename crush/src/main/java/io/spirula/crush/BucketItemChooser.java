@@ -64,8 +64,8 @@ final class BucketItemChooser {
     }
 
     /**
-     * Returns the item with the greatest ln(random) / weight. The quotients must equal Ceph's integer quotients. A
-     * multiplication with the weight's inverse, plus a margin, rules out most items without a division.
+     * Chooses an item of a straw2 bucket: the item with the greatest ln(random) / weight, computed by integer division
+     * as in Ceph. To save divisions, a floating-point estimate first rules out the items that cannot win.
      */
     private int straw2(int b, int r, FlatCrushMap.Straw2Weights straws) {
         int[] weights = straws.weights();

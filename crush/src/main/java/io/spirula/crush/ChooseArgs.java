@@ -36,8 +36,8 @@ public final class ChooseArgs {
     }
 
     /**
-     * Returns the number of replica positions with separate weights, taken from the first bucket with a weight set, or
-     * 1 if no bucket has one.
+     * Returns the number of replica positions for which these choose_args have separate weights. The first bucket with
+     * a weight set decides; the result is 1 if no bucket has one.
      */
     public int positions() {
         for (ChooseArg arg : byIndex.values()) {

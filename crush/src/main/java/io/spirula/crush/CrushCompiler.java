@@ -98,8 +98,8 @@ public final class CrushCompiler {
     }
 
     /**
-     * Reorders bucket definitions so that each comes after those of its child buckets. A bucket that is used before its
-     * definition is swapped with the bucket that uses it. Ceph: adjust_bucket_item_place.
+     * Reorders the bucket definitions of a map's text so that every bucket is defined after its children. If a child is
+     * defined after its parent, the two definitions are swapped. Ceph: adjust_bucket_item_place.
      */
     private static void orderBuckets(List<CrushStatement> statements) {
         List<String> names = new ArrayList<>();
@@ -336,8 +336,9 @@ public final class CrushCompiler {
     }
 
     /**
-     * Returns the result of a lookup by name or id, or throws {@link CrushCompileException} with the message if it is
-     * null.
+     * Checks that a name or id in the map's text is defined, and returns what its lookup has found.
+     *
+     * @throws CrushCompileException with {@code message} if {@code value} is null
      */
     private static <T> T defined(@Nullable T value, String message) {
         if (value == null) {

@@ -135,7 +135,7 @@ public final class CrushEditor extends AbstractCrushMap {
         return entries.contains(null) ? entries.indexOf(null) : entries.size();
     }
 
-    /** Returns a bucket without items that has the algorithm, the type and the hash of another one. */
+    /** Returns an empty bucket with the given id, and with the algorithm, bucket type and hash of {@code like}. */
     Bucket emptyLike(Bucket like, int id) {
         int[] none = {};
         return Bucket.make(like.algorithm(), id, like.type(), like.hash(), none, none, tunables.strawCalcVersion());
@@ -412,7 +412,10 @@ public final class CrushEditor extends AbstractCrushMap {
         return addSimpleRule(new SimpleRule(name, root, type, deviceClass, mode, ruleType));
     }
 
-    /** Adds a rule under the first number that is unused both as a number and as a ruleset, and returns it. */
+    /**
+     * Adds a rule that spreads replicas or shards over failure domains, and returns its number. That is the lowest
+     * number that is in use neither as a rule number nor as a ruleset.
+     */
     public int addSimpleRule(SimpleRule simple) {
         return simple.addTo(this);
     }

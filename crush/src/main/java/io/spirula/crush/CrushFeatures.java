@@ -83,8 +83,9 @@ public final class CrushFeatures {
     }
 
     /**
-     * Describes an unknown tunable, rule type, step or bucket hash on which a rule depends, so that a newer Ceph
-     * release may compute other placements. Returns null if there is none.
+     * Checks whether a rule depends on a tunable, rule type, step or bucket hash that this implementation does not
+     * know. A newer Ceph release may compute different placements for such a rule. Returns a description of the unknown
+     * feature, or null if there is none.
      */
     public static @Nullable String unknown(AbstractCrushMap map, int ruleNumber) {
         if (map.hasUnknownFields) {

@@ -41,7 +41,8 @@ public final class CrushReclassifier {
     }
 
     /**
-     * A device class and the default parent for buckets that match a pattern ({@code PREFIX%} or {@code %SUFFIX}).
+     * The CLASS and DEFAULT_PARENT arguments of one {@code --reclassify-bucket} option of crushtool. They apply to the
+     * buckets whose names match the option's pattern.
      *
      * @param name the name of the device class
      * @param parent the bucket that contains the buckets which the conversion creates
@@ -102,7 +103,10 @@ public final class CrushReclassifier {
         }
     }
 
-    /** Moves a bucket to a new id. An empty bucket keeps the old id and becomes the device class's shadow bucket. */
+    /**
+     * Moves a bucket to a new id, and returns that id. An empty bucket takes the old id, and becomes the moved bucket's
+     * shadow bucket for the device class.
+     */
     private int moveAside(Bucket bucket, String className) {
         int id = bucket.id();
         String name = Objects.requireNonNullElse(map.itemName(id), "");
@@ -127,8 +131,9 @@ public final class CrushReclassifier {
     }
 
     /**
-     * Moves the items of all buckets that match a pattern to the buckets without the prefix or suffix, and makes the
-     * matching buckets their shadow buckets.
+     * Carries out {@code --reclassify-bucket}. A bucket that matches a pattern, such as {@code host1-ssd} for
+     * {@code %-ssd}, gives its items to the base bucket ({@code host1}), and becomes a shadow bucket of that base
+     * bucket.
      */
     public void buckets(SortedMap<String, DeviceClassAndParent> patterns) {
         patterns.forEach(this::match);

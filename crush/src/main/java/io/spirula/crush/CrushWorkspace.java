@@ -131,7 +131,10 @@ public final class CrushWorkspace {
         }
     }
 
-    /** Executes a choose step: replaces each item that was taken by the items chosen below it. Returns their number. */
+    /**
+     * Executes a choose step of a CRUSH rule: replaces each bucket that the previous step has selected by the items
+     * chosen below that bucket. Returns the number of chosen items.
+     */
     private int choose(RuleStep step, int takenCount, int size) {
         boolean firstn = step.op() == RuleStep.CHOOSE_FIRSTN || step.op() == RuleStep.CHOOSELEAF_FIRSTN;
         boolean toLeaf = step.op() == RuleStep.CHOOSELEAF_FIRSTN || step.op() == RuleStep.CHOOSELEAF_INDEP;

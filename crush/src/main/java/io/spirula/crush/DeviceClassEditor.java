@@ -172,8 +172,9 @@ record DeviceClassEditor(CrushEditor map) {
         }
 
         /**
-         * Copies a bucket with the devices of one class, the buckets below it first. Returns the shadow bucket's id.
-         * Ceph: device_class_clone.
+         * Builds the shadow bucket of {@code original} for a device class, after those of its child buckets, and
+         * returns its id. A shadow bucket is a copy that contains only the devices of that class. Ceph:
+         * device_class_clone.
          */
         int copy(int original, int classId) {
             String name = Errno.ECHILD.require(map.itemName(original), "bucket " + original + " has no name");

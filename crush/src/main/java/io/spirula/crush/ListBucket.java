@@ -67,7 +67,10 @@ public final class ListBucket extends Bucket {
         return with(weight() + difference, items, replaced(itemWeights, position, weight), sums);
     }
 
-    /** Returns a reweighted copy with unchanged {@link #sumWeights}, as Ceph does. */
+    /**
+     * Returns a copy with the current weights of the child buckets. As in Ceph, the running sums in {@link #sumWeights}
+     * are not updated.
+     */
     @Override
     Bucket reweighted(IntFunction<Bucket> child, int strawCalcVersion) {
         int[] weights = childWeights(itemWeights, child);

@@ -159,8 +159,8 @@ final class MsrRuleExecutor {
     }
 
     /**
-     * Executes a choosemsr step and the following ones once, for the unfilled result positions between {@code from} and
-     * {@code to}. Returns the number of devices found.
+     * Tries once to find devices for the unfilled result positions from {@code from} to {@code to}, by executing one
+     * choosemsr step and the steps after it. Returns the number of devices found.
      *
      * @param width the number of devices that the steps ask for, which can be more than there are positions
      */
@@ -221,8 +221,9 @@ final class MsrRuleExecutor {
     }
 
     /**
-     * Chooses an item of the step's bucket type that does not collide with the item of another stride (range of result
-     * positions). Returns {@link #UNDEFINED} if all tries collide.
+     * Chooses a bucket or device for the result positions from {@code start} to {@code end} (one stride of a choosemsr
+     * step). Avoids the items that the step's other strides use. Returns {@link #UNDEFINED} if every try hits such an
+     * item.
      *
      * @param index the number of the stride among those between {@code from} and {@code to}
      */
@@ -238,7 +239,10 @@ final class MsrRuleExecutor {
         return UNDEFINED;
     }
 
-    /** Chooses an item of a type below a bucket. Returns {@link #UNDEFINED} if the descent misses the type. */
+    /**
+     * Descends from a bucket, choosing one child at each level, and returns the first item of the given bucket type.
+     * Returns {@link #UNDEFINED} if the descent meets no item of that type.
+     */
     private int descend(int bucket, int type, int r, int index) {
         int in = bucket;
         for (int depth = 0; depth <= flat.bucketCount && flat.exists(in) && flat.size[in] > 0; depth++) {
@@ -264,8 +268,8 @@ final class MsrRuleExecutor {
     }
 
     /**
-     * Adds an item to the range {@code start} to {@code end} of the array. Returns false if the range already contains
-     * it or is full.
+     * Stores an item in the first free slot of {@code items} between {@code start} and {@code end}. Returns false if
+     * that range already contains the item or has no free slot.
      */
     private static boolean add(int[] items, int start, int end, int item) {
         for (int i = start; i < end && items[i] != item; i++) {

@@ -39,8 +39,8 @@ public final class RuleConstraints {
     private record TakeEmitBlock(
             List<ChooseStep> levels, int count, @Nullable Set<Integer> below) {
         /**
-         * Returns the devices, from position {@code from} on, that this take..emit block could have chosen. There are
-         * fewer than {@code count} if CRUSH found fewer devices.
+         * Returns the consecutive devices, from position {@code from} on, that this part of the CRUSH rule (from take
+         * to emit) could have chosen. The result has at most {@code count} devices.
          */
         List<Integer> chosen(List<Integer> devices, int from) {
             int to = from;
@@ -127,8 +127,8 @@ public final class RuleConstraints {
     }
 
     /**
-     * Adds the devices with a non-zero weight below a {@code take} item to {@code weighted}. Adds all devices if all
-     * weights are zero, because CRUSH then chooses among all of them.
+     * Adds the devices that CRUSH can choose below the bucket of a {@code take} step to {@code weighted}. Those are the
+     * devices with a non-zero weight, or all devices if every weight is zero.
      */
     private void addWeighted(int take) {
         Set<Integer> found = devices(take, false);

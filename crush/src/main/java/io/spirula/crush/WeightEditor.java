@@ -8,8 +8,9 @@ import java.util.SortedMap;
 /** Changes the weights of items in an edited map, and updates the weights of the buckets above them. */
 record WeightEditor(CrushEditor map) {
     /**
-     * Converts a weight to fixed point. Throws {@link CrushEditException} if it is out of range. Ceph:
-     * validate_weightf.
+     * Converts a weight to fixed point. Ceph: validate_weightf.
+     *
+     * @throws CrushEditException if it is out of range
      */
     static int fixed(float weight) {
         float scaled = weight * 0x10000;

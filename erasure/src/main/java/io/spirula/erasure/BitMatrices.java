@@ -3,9 +3,9 @@ package io.spirula.erasure;
 import java.util.function.IntBinaryOperator;
 
 /**
- * The bit matrices that compute the packets of coding chunks: w rows for each coding chunk, w columns for each data
- * chunk. The first coding chunk is the XOR of the data chunks in all matrices but {@link #of}. Source: liberation.c of
- * jerasure.
+ * Creates the coding bit matrices of jerasure's XOR-based techniques, such as liberation. A matrix has w rows for each
+ * coding chunk and w columns for each data chunk. Except with {@link #of}, the first coding chunk is the XOR of the
+ * data chunks. Source: liberation.c of jerasure.
  */
 final class BitMatrices {
     private static final GaloisField BITS = new GaloisField(1);
@@ -77,7 +77,10 @@ final class BitMatrices {
         return matrix;
     }
 
-    /** Returns a matrix whose first coding chunk is the XOR of the data. The others are zero. */
+    /**
+     * Returns a bit matrix that computes the first coding chunk as the XOR of the data chunks. The rows of the other
+     * coding chunks are zero.
+     */
     private static GaloisMatrix parity(int dataChunks, int codingChunks, int w) {
         return GaloisMatrix.of(BITS, codingChunks * w, dataChunks * w, (r, c) -> r == c % w ? 1 : 0);
     }

@@ -6,7 +6,7 @@ import java.util.stream.IntStream;
 
 /** The matrices of jerasure's techniques {@code cauchy_orig} and {@code cauchy_good}. Source: cauchy.c of jerasure. */
 final class CauchyMatrices {
-    /** The largest field for which jerasure has a table of the elements that need the fewest XORs. */
+    /** The largest word size w for which jerasure has a table of the elements of GF(2^w) that need the fewest XORs. */
     private static final int LARGEST_TABLE = 11;
 
     private CauchyMatrices() {}

@@ -19,8 +19,8 @@ interface ChunkArithmetic {
     }
 
     /**
-     * Returns the number of elements of a chunk that are coded together. The matrices have that many rows and columns
-     * for each chunk.
+     * Returns the number of matrix rows and columns for each chunk: w for the bit matrix techniques, which code w
+     * packets together, and 1 for codes that work on words.
      */
     default int elementsPerChunk() {
         return 1;
@@ -31,7 +31,7 @@ interface ChunkArithmetic {
         return WORDS_PIECE;
     }
 
-    /** Prepares the multiplication by a matrix. */
+    /** Returns a reusable multiplier that applies {@code matrix} to chunks. */
     MatrixMultiplier by(GaloisMatrix matrix);
 
     /**

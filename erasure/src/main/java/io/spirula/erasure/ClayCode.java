@@ -11,10 +11,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A coupled-layer code ("clay"), which restores a single chunk from a part of each of d others. Each plane of the
- * {@link ClayNodeGrid} has a simple code for its uncoupled sub-chunks. The chunks store the coupled sub-chunks: two
- * coupled and two uncoupled ones together are a code of four chunks, of which any two determine the others. Source:
- * ErasureCodeClay.cc.
+ * Ceph's Clay (coupled-layer) erasure code, which repairs one lost chunk by reading only a part of each of d other
+ * chunks. Source: ErasureCodeClay.cc.
+ *
+ * <p>Chunks consist of sub-chunks, which are stored in coupled form; see {@link ClayNodeGrid}.
+ *
+ * @param planeCode the scalar MDS code for the uncoupled sub-chunks of one plane
+ * @param pairCode the (2, 2) code that relates a pair of coupled sub-chunks to their uncoupled forms; any two of the
+ *     four determine the others
  */
 record ClayCode(ClayNodeGrid grid, ErasureCode planeCode, ErasureCode pairCode) implements ErasureCode {
 

@@ -76,7 +76,8 @@ final class ClayDecoder {
     }
 
     /**
-     * Repairs one lost node from a part of each helper chunk: the sub-chunks of {@link ClayNodeGrid#planesMarking}.
+     * Repairs the one lost chunk of a Clay code. Uses only those sub-chunks of the helper chunks that
+     * {@link ClayNodeGrid#planesMarking} selects.
      *
      * @param unread nodes whose chunks were not read
      */
@@ -125,7 +126,10 @@ final class ClayDecoder {
         return to;
     }
 
-    /** Computes the uncoupled sub-chunks of a plane: first of the known nodes, and from them those of the others. */
+    /**
+     * Decodes one plane of a Clay code, that is, the sub-chunks with the same index in all chunks. Uncouples the
+     * sub-chunks of the known nodes, and then decodes those of the {@code unknown} nodes with the scalar MDS code.
+     */
     private void decodePlane(int plane, Set<Integer> unknown) {
         byte[][] chunks = new byte[grid.nodes()][];
         Set<Integer> known = new TreeSet<>();

@@ -5,12 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The grid of a coupled-layer code. Its nodes are the chunks: first the data chunks, then virtual chunks of zeros that
- * fill the grid, then the coding chunks. Node n is in column n % width of row n / width. The sub-chunks of the same
- * number form a plane; the digits of a plane's number to the base {@code width} mark one node of each row.
+ * Arranges the chunks of a Clay code as nodes in a grid, which determines how their sub-chunks are coupled in pairs.
+ * The data chunks come first, then virtual chunks of zeros that fill the grid, then the coding chunks. Node n is in
+ * column n % width of row n / width.
  *
- * <p>A marked node's sub-chunk is not coupled. Any other one is coupled with that of the marked node of its row, in the
- * plane that marks it instead.
+ * <p>The sub-chunks with the same index form a plane. Written in base {@code width}, that index has one digit for each
+ * row, and the digit marks one node of the row. A marked node's sub-chunk is not coupled. The sub-chunk of any other
+ * node n is coupled with a sub-chunk of the marked node in n's row: the one in the plane whose digit for that row marks
+ * n.
  */
 record ClayNodeGrid(int dataChunks, int codingChunks, int width, int rows) {
     /**

@@ -24,7 +24,9 @@ final class CodingMatrices {
         return coding;
     }
 
-    /** Returns the matrix with the powers of 0, 1, 2, ... as rows, but for the last row, which is 0, ..., 0, 1. */
+    /**
+     * Returns the extended Vandermonde matrix: row r holds the powers of r, except that the last row is 0, ..., 0, 1.
+     */
     private static GaloisMatrix extendedVandermonde(GaloisField field, int rows, int columns) {
         GaloisMatrix matrix = new GaloisMatrix(field, rows, columns);
         for (int r = 0; r < rows - 1; r++) {

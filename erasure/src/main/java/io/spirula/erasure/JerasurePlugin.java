@@ -30,7 +30,7 @@ record JerasurePlugin(ProfileParser profile, String technique) {
         };
     }
 
-    /** Creates a code whose chunks consist of words of 8, 16 or 32 bits. */
+    /** Creates one of jerasure's Reed-Solomon codes, which work on words of 8, 16 or 32 bits. */
     private ErasureCode words(String name, int defaultM, String shownDefault) {
         CodeParameters counts = counts(7, defaultM, 8);
         int w = counts.w;

@@ -38,7 +38,10 @@ final class LenientJson {
         return new LenientJson(text).value();
     }
 
-    /** Returns json_spirit's number of a value's type. */
+    /**
+     * Returns the number by which the json_spirit library identifies a value's JSON type, from 0 for an object to 6 for
+     * null.
+     */
     static int type(@Nullable Object value) {
         return switch (value) {
             case Map<?, ?> _ -> 0;

@@ -22,7 +22,10 @@ class LinearCode implements ErasureCode {
     private final GaloisMatrix rows;
 
     private final MatrixMultiplier coding;
-    /** For each data chunk, the multiplication by its column of the coding matrix. */
+    /**
+     * For each data chunk, a multiplier that computes the chunk's contribution to the coding chunks, from its column of
+     * the coding matrix.
+     */
     private final MatrixMultiplier[] columns;
 
     private final ChunkArithmetic arithmetic;

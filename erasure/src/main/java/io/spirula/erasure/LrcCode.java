@@ -147,7 +147,10 @@ record LrcCode(List<Integer> dataPositions, int chunks, List<Layer> layers) impl
         encode(all, length);
     }
 
-    /** Restores all lost chunks of a layer, also those that only other layers need. */
+    /**
+     * Decodes all lost chunks of one layer, including those that the caller does not want but that other layers need as
+     * input.
+     */
     private static void restore(Layer layer, byte[][] chunks, Set<Integer> lost, int length) {
         Set<Integer> wanted = new TreeSet<>();
         Set<Integer> available = new TreeSet<>();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * ErasureCodeLrc.cc.
  */
 final class LrcPlugin {
-    /** The value of k, m and l if they are not set. */
+    /** Stands for the profile setting k, m or l if it is not set. */
     private static final int NONE = -1;
 
     private LrcPlugin() {}

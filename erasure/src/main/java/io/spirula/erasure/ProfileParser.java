@@ -31,7 +31,10 @@ final class ProfileParser {
         return values.get(name);
     }
 
-    /** Returns the setting {@code technique}. Unlike others, it is not set to its default if it is empty. */
+    /**
+     * Returns the profile's {@code technique}, or {@code fallback} if the setting is missing. Unlike with other
+     * settings, an empty value is kept.
+     */
     String technique(String fallback) {
         values.putIfAbsent("technique", fallback);
         return values.getOrDefault("technique", fallback);
@@ -86,7 +89,11 @@ final class ProfileParser {
         return errors.toString();
     }
 
-    /** Throws {@link InvalidProfileException} if any validation errors were recorded. */
+    /**
+     * Rejects the profile if its validation has recorded any errors.
+     *
+     * @throws InvalidProfileException with all of those errors
+     */
     void check() {
         if (!errors.isEmpty()) {
             throw new InvalidProfileException(EINVAL, errors.substring(0, errors.length() - 1));

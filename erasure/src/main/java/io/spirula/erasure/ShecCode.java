@@ -40,10 +40,10 @@ final class ShecCode extends LinearCode {
     }
 
     /**
-     * Searches all subsets of the available coding chunks for the cheapest way to decode. A subset of n coding chunks
-     * can decode n data chunks.
+     * Finds the fewest chunks to read in order to restore the {@code needed} chunks, by trying every subset of the
+     * available coding chunks.
      *
-     * @return the chunks to read for the set that needs the fewest, or null if no set restores the needed data chunks
+     * @return the chunks to read, or null if the available chunks do not suffice
      */
     private @Nullable Set<Integer> smallestSources(Set<Integer> needed, Set<Integer> available) {
         Set<Integer> smallest = null;

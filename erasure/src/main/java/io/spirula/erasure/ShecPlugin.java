@@ -82,8 +82,9 @@ final class ShecPlugin {
         }
 
         /**
-         * Returns the total number of chunks read to repair each of these coding chunks. Lowers each data chunk's
-         * repair cost in {@code dataCosts} if one of them offers a cheaper repair.
+         * Returns the total number of chunks that must be read to repair each coding chunk of this set. Also lowers the
+         * entries of {@code dataCosts}, the reads needed to repair each data chunk, where this set offers a cheaper
+         * repair.
          */
         int cost(int[] dataCosts) {
             int cost = 0;
@@ -99,8 +100,8 @@ final class ShecPlugin {
     }
 
     /**
-     * Splits the coding chunks into two groups of shingles, so that the recovery of a chunk needs the fewest others on
-     * average. Returns the first group.
+     * Splits the m coding chunks of a SHEC code into two sets, such that repairing a chunk needs the fewest reads on
+     * average. Returns the first set; the second has the remaining coding chunks.
      */
     private static Shingles cheapestFirstGroup(int k, int m, int c) {
         Shingles best = new Shingles(k, 0, 0);

@@ -16,7 +16,8 @@ public final class CrushSourceText {
 
     private final StringBuilder joined = new StringBuilder();
     /**
-     * The line number at each position of the joined text where a line begins. The last of several empty lines counts.
+     * Maps each offset in the joined text at which a source line begins to that line's number. If empty lines make
+     * several lines begin at one offset, the last line is recorded.
      */
     private final NavigableMap<Integer, Integer> lineAt = new TreeMap<>();
 

@@ -8,7 +8,10 @@ import io.spirula.mds.state.RankContext;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** The services that keep the caches of clients coherent. */
+/**
+ * Bundles the services of a rank that keep the clients' caches coherent: capabilities, dentry leases, snap realms and
+ * file locks.
+ */
 public record CacheCoherence(
         CapIssuer caps, CapMessageHandler updates, DentryLeases leases, SnapRealms realms, FileLocks locks) {
     /**

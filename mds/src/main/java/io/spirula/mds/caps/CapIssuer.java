@@ -35,7 +35,7 @@ public final class CapIssuer {
 
     private static final int DATA_ACCESS = FILE_READ | ANY_FILE_WRITE;
 
-    /** A directory whose tree is write-frozen while its snapshot is being taken. */
+    /** A directory of which a snapshot is being taken. Clients get no write caps below it meanwhile. */
     public record SnapshotFreeze(Inode directory, boolean isSubvolume) {}
 
     private final RankContext fs;
@@ -48,8 +48,8 @@ public final class CapIssuer {
     private final Map<Inode, Integer> frozen = new HashMap<>();
 
     /**
-     * The number of snapshots in progress of directories that are not subvolumes, so that hard links may lead out of
-     * them.
+     * The number of snapshots in progress whose directory is not a subvolume. While there are any, a file elsewhere may
+     * have to lose its write caps too, because it may have a hard link in such a directory.
      */
     private int freezesOutsideSubvolumes;
 
@@ -89,8 +89,9 @@ public final class CapIssuer {
     }
 
     /**
-     * Makes clients get an OSD map before they use new capabilities: one that blocklists a client, or in which a client
-     * has cancelled its writes to a full pool. The barrier is never ahead of this daemon's map.
+     * Raises the OSD epoch barrier: the OSD map epoch that clients must have before they use new capabilities. This is
+     * needed after a client was blocklisted, or has cancelled its writes to a full pool. The barrier never exceeds the
+     * epoch of this daemon's own OSD map.
      */
     public void raiseEpochBarrier(int epoch) {
         epochBarrier =
@@ -243,7 +244,10 @@ public final class CapIssuer {
         inode.wakeWaiters(fs.reactor());
     }
 
-    /** Makes the purge queue write a file's inline data to the pool, if no client can read or change it any more. */
+    /**
+     * Marks a file's inline data to be moved to the data pool by the purge queue. Does nothing while a client has caps
+     * to read or write the data.
+     */
     private void moveInlineData(Inode file) {
         if (!file.mustWaitForData()
                 && fs.subtrees().serves(file)
@@ -263,10 +267,12 @@ public final class CapIssuer {
     }
 
     /**
-     * Treats the revocation of read caps from a stale client as complete, and returns whether it did. The client does
-     * not use its caps after its session has timed out, and gets the revocation before the reply to its next renewal.
-     * The next MDS has to {@linkplain #resume repeat} the revocation after a failover, so a session's first such
-     * revocation completes only in a later call, once the expiry is journaled.
+     * Completes the revocation of read caps without an acknowledgement if the client's session has timed out, and
+     * returns whether it has. That is safe because such a client stops using its caps, and gets the revocation before
+     * its session is renewed.
+     *
+     * <p>After a failover, the next MDS must {@linkplain #resume repeat} the revocation, so the session's expiry is
+     * journaled first. Until that record is durable, the revocation stays pending, and a later call completes it.
      */
     public boolean dropIfExpired(Cap cap) {
         long silence = fs.nanoTime() - cap.session.renewedAtNanos();
@@ -326,7 +332,10 @@ public final class CapIssuer {
         }
     }
 
-    /** Sends a client the attributes of an inode that it has changed, and that the reply does not describe. */
+    /**
+     * Sends a client the current attributes of an inode, if it caches them under Fs. Used when the client's request has
+     * changed an inode that the reply does not include.
+     */
     public void refresh(MdsSession session, Inode inode) {
         Cap cap = session.capOn(inode.ino);
         if (active && cap != null && (cap.issued() & FILE_SHARED) != 0) {
@@ -335,8 +344,8 @@ public final class CapIssuer {
     }
 
     /**
-     * Refreshes or invalidates a client's cache of an inode that its request has changed, if the reply does not
-     * describe the change.
+     * Updates a client's cache of an inode that its request has changed but that the reply does not include. Revokes Fs
+     * and Fx if the client caches a directory's entries, and otherwise sends the current attributes.
      */
     public void correct(MdsSession session, long ino) {
         Cap cap = session.capOn(ino);
@@ -369,9 +378,9 @@ public final class CapIssuer {
     }
 
     /**
-     * Revokes all caps on an inode that is about to be exported. A client whose caps have expired may still use them,
-     * and the next MDS could not revoke them again. Such a client is therefore granted one bit whose revocation it has
-     * to acknowledge.
+     * Revokes all caps on an inode that is about to be exported to another rank. A client whose session has timed out
+     * may have lost its caps without acknowledging that, and may still use them. To get an acknowledgement before the
+     * export, such a client is granted Ls, which is then revoked.
      */
     public void revokeForExport(Inode inode) {
         for (Cap cap : inode.caps()) {

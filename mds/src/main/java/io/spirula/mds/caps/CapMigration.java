@@ -13,8 +13,9 @@ import java.util.Deque;
 /** Tells clients that their capabilities have migrated between ranks. A migrating capability has only the PIN bit. */
 public record CapMigration(RankContext fs, CacheCoherence coherence) {
     /**
-     * Removes the inodes from a list that no client and no data operation uses any more. Returns true if the list is
-     * then empty; otherwise {@code retry} runs after the next event on a busy inode.
+     * Waits until inodes that are frozen for a migration are idle: no client holds more than PIN, and no operation on
+     * their objects is in flight. Removes idle inodes from {@code frozen}, and returns true if none is left. Otherwise
+     * {@code retry} runs when a busy inode's state changes.
      */
     public static boolean awaitIdle(Deque<Inode> frozen, Runnable retry) {
         for (; !frozen.isEmpty(); frozen.removeLast()) {
@@ -30,8 +31,9 @@ public record CapMigration(RankContext fs, CacheCoherence coherence) {
     }
 
     /**
-     * Imports a client's capability on a frozen inode from another rank. The new capability has one bit that is revoked
-     * immediately; the client's acknowledgement confirms the import, and says whether the file is still open.
+     * Sends a client the IMPORT message for a capability that has migrated from another rank. The message grants Ls,
+     * which is revoked at once so that the client has to answer. The answer confirms the import, and says whether the
+     * file is still open.
      */
     public void adopt(Cap cap, int formerRank, long formerId) {
         cap.issueInReply(CapBits.PIN | CapBits.LINK_SHARED);
@@ -45,8 +47,9 @@ public record CapMigration(RankContext fs, CacheCoherence coherence) {
     }
 
     /**
-     * Makes a client open a session with another rank. Clients do so only when a capability is exported there, so this
-     * method exports one and imports it back. The inode is busy until the client has answered.
+     * Makes a client open a session with another rank. Clients open one only when a capability is exported to that
+     * rank, so this method announces the export of {@code cap} and immediately imports it back. The inode cannot
+     * migrate until the client has answered.
      */
     public void introduce(Cap cap, int rank) {
         var move = new ClientCaps.CapPeer(rank, cap.id, 0, Bytes.EMPTY);

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 
-/** A summary of an inode's capabilities, with which each one is compared to all others in constant time. */
+/**
+ * A summary of all clients' capabilities on one inode. With it, one client's capability is checked for conflicts with
+ * all others in constant time.
+ */
 final class CapSummary {
     /**
      * The cap bits that at least one client has ({@code once}), and the bits that at least two have ({@code twice}).

@@ -8,16 +8,17 @@ import io.spirula.mds.state.RankContext;
 import java.util.stream.Stream;
 
 /**
- * Maintains each client's max_size, the offset up to which it may write a file. A client learns its max_size only when
- * the value cannot be lost, so the objects of a failed client can always be found. Ceph: client_ranges.
+ * Maintains each client's max_size, the offset up to which it may write a file. A client is told its max_size only when
+ * the value would survive an MDS failover. So if the client dies, the MDS knows how far to probe for the file's
+ * objects. Ceph: client_ranges.
  */
 public record ClientWriteRanges(RankContext fs) {
     private static final long MAX_STEP_BYTES = 1L << 30;
     private static final long LARGE_BYTES = 1024;
 
     /**
-     * Returns the initial max_size range of a new file's creator. It is part of the create request, which the client
-     * would replay.
+     * Returns the first max_size of the client that creates a file. It need not be journaled before the reply, because
+     * the client would replay the create after a failover, and get the same value.
      */
     public static Inode.ClientWriteRange initial(MdsSession creator, FileLayout layout) {
         return new Inode.ClientWriteRange(creator.id, layout.periodBytes());
@@ -47,8 +48,8 @@ public record ClientWriteRanges(RankContext fs) {
     }
 
     /**
-     * Returns whether journaling a large inode must wait because the journal is behind. One client message can dirty
-     * all files of that client.
+     * Returns whether a change of a file's max_size must wait: the inode's record is large, and the journal is behind.
+     * Without this wait, one client message could make the MDS journal all files of that client at once.
      */
     boolean mustWait(Inode file) {
         return file.extraBytes() > LARGE_BYTES && fs.journal().isBehind();

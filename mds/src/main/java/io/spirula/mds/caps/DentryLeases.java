@@ -104,7 +104,10 @@ public final class DentryLeases {
         return last == null;
     }
 
-    /** Revokes the leases on a name that does not change, without waiting. */
+    /**
+     * Revokes all clients' leases on a dentry without waiting for their release. For dentries that clients may have
+     * cached wrongly, although the dentry itself is not being changed.
+     */
     public void invalidate(Inode.Link name) {
         LeasedDentry leased = names.get(name);
         if (leased != null) {

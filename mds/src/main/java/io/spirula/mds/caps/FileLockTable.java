@@ -21,7 +21,10 @@ final class FileLockTable {
                 .orElse(null);
     }
 
-    /** Locks or unlocks a range. It replaces the owner's locks in the range, and merges with neighbours of its type. */
+    /**
+     * Locks or unlocks a byte range. The change replaces the same owner's locks within the range, and is merged with
+     * that owner's adjacent locks of the same type.
+     */
     void set(FileLock change) {
         long start = change.start();
         long end = end(change);
@@ -48,7 +51,10 @@ final class FileLockTable {
         held.add(lock);
     }
 
-    /** Returns whether an unlocking would cut a lock in two. */
+    /**
+     * Returns whether changing a byte range would split one of the same owner's locks in two, because the range lies
+     * strictly inside it.
+     */
     boolean isSplitBy(FileLock change) {
         return held.stream()
                 .anyMatch(lock -> sameOwner(lock, change) && lock.start() < change.start() && end(change) < end(lock));

@@ -62,7 +62,10 @@ public final class FileLocks {
     private final long perKey;
     private final LongFunction<CephxKeyUsage> accountOf;
 
-    /** The number of file locks that a client holds, and the account of its cephx key. */
+    /**
+     * The number of file locks that a client holds, with the resource usage of its cephx key, against whose limit the
+     * locks count.
+     */
     private static final class ClientLockCount {
         final CephxKeyUsage account;
         int locks;
@@ -130,8 +133,9 @@ public final class FileLocks {
     }
 
     /**
-     * Records a lock that a client reports after a failover. It may conflict with the lock of a client that has missed
-     * the reply to its unlocking, and that will repeat it.
+     * Records a lock that a client reports after a failover, without checking for conflicts. A conflict is possible but
+     * temporary: another client may still report a lock because it missed the reply to its unlock request, and will
+     * resend that request.
      */
     public void restore(long ino, int rule, FileLock lock) {
         if (lock.type() != FileLock.UNLOCK) {
@@ -218,8 +222,8 @@ public final class FileLocks {
     }
 
     /**
-     * Grants the locks that no longer conflict to the waiters of one file. Granting a shared lock may downgrade an
-     * exclusive one, so the waiters that it blocked are retried.
+     * Retries the blocked lock requests of one file, and grants those that no longer conflict. A granted shared lock
+     * may replace its owner's exclusive lock, so the requests that the exclusive lock blocked are then tried again.
      */
     private void wake(List<Waiter> waiting) {
         Deque<LockAttempt> candidates = new ArrayDeque<>();
@@ -257,7 +261,10 @@ public final class FileLocks {
         return conflict(waiter.key.ino, waiter.key.rule, waiter.lock);
     }
 
-    /** Returns whether the owner of {@code from} waits, directly or through others, for the owner of {@code to}. */
+    /**
+     * Detects fcntl deadlocks: returns whether the owner of the lock {@code from} waits for the owner of {@code to},
+     * directly or through a chain of up to {@code depth} waiters.
+     */
     private boolean waitsFor(FileLock from, FileLock to, int depth) {
         FileLock next = waiters.stream()
                 .filter(waiter ->

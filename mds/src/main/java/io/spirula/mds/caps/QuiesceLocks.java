@@ -14,11 +14,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directories below which nothing may change, because they are members of quiesce sets. Clients lose their write
- * caps there, and requests for changes wait. The ancestors of such a directory cannot be renamed meanwhile.
+ * Tracks the quiesced directories, below which nothing may change. Clients lose their write caps there, requests for
+ * changes wait, and the directory's ancestors cannot be renamed.
  *
- * <p>An inode lies only below the directory of its primary link. So a quiesce lock also covers every hard-linked file
- * in its scope: the enclosing subvolume, which no link leaves, or else the whole file system.
+ * <p>The MDS finds an inode's ancestors only by its primary link, so it cannot tell whether another hard link lies in a
+ * quiesced directory. A quiesce lock therefore covers every hard-linked file in its scope. The scope is the enclosing
+ * subvolume, which hard links cannot leave, or else the whole file system.
  */
 public final class QuiesceLocks {
     /** The lock that blocks all changes below one quiesced directory. Ceph: quiescelock. */
@@ -74,8 +75,8 @@ public final class QuiesceLocks {
     }
 
     /**
-     * Takes a quiesce lock on a directory. This rank must be authoritative for the lock's whole scope. The caller
-     * re-evaluates the caps of the covered inodes.
+     * Takes a quiesce lock on a directory. This rank must be authoritative for the lock's whole {@linkplain #scopeOf
+     * scope}. The caller must then re-evaluate the caps of the inodes that the lock covers.
      *
      * @param violated is called if a client changes an inode although the directory is quiesced
      */

@@ -38,7 +38,10 @@ public final class SnapRealms {
         this.sessions = sessions;
     }
 
-    /** Returns the nearest directory with a quota, from an inode upwards, or else the root; null if it is deleted. */
+    /**
+     * Returns the directory whose snap realm an inode belongs to: the nearest directory with a quota, from the inode
+     * upwards, or else the root. Returns null for a deleted inode.
+     */
     private static @Nullable Inode nearest(@Nullable Inode inode) {
         return Inode.nearest(inode, at -> at.isRoot() || at.attributes().quota().isSet());
     }
@@ -49,7 +52,10 @@ public final class SnapRealms {
         return realm == null ? FilePath.ROOT_INO : realm.ino;
     }
 
-    /** Returns the realms above an inode, or the root's for null, in the encoding that a client expects. */
+    /**
+     * Returns the encoded snap trace of an inode: its snap realm and that realm's ancestors, in the format that the
+     * client supports. A null inode stands for the root.
+     */
     public Bytes encodedTrace(MdsSession session, @Nullable Inode inode) {
         boolean isDated = (session.features() & ClientSession.NEW_SNAPREALM_INFO) != 0;
         long seq = fs.snapshots().seq();

@@ -41,8 +41,8 @@ final class BeaconSender implements Rank.Beacon {
     }
 
     /**
-     * Handles an MDS map. Repeats a state request that the monitors have ignored because the daemon had not seen this
-     * map.
+     * Handles a new MDS map. If the map does not show the state that this daemon has asked for, sends the beacon again:
+     * the monitors ignore a state request from a daemon with an outdated map.
      */
     void mapIs(int epoch, MdsState state, boolean isNewState) {
         epochSeen = epoch;

@@ -85,7 +85,10 @@ final class MgrReporter {
         connection.send(report());
     }
 
-    /** Returns the counters that are single numbers in the order of their names, and declares the new ones. */
+    /**
+     * Builds the next report to the manager. It has the values of the plain counters and gauges, sorted by name, and
+     * declares those that the manager does not know yet.
+     */
     private MgrReport report() {
         List<PerfCounterType> types = new ArrayList<>();
         Map<String, Long> values = new TreeMap<>();

@@ -59,8 +59,9 @@ final class ObjecterRadosIo implements RadosIo {
     }
 
     /**
-     * Reads an object, ordered after the earlier writes. In a full pool, OSDs treat such a read like a write: without
-     * FULL_FORCE, it would overtake a write that waits for space, or be dropped and never be resent.
+     * Reads an object, ordered after earlier writes to it (RWORDERED). In a full pool, OSDs hold back or drop such a
+     * read as if it were a write, so it carries FULL_FORCE like the MDS's writes. Otherwise it could be reordered with
+     * them, or never be answered.
      */
     @Override
     public void read(ObjectLocation object, ObjectOp op, Consumer<OsdReply> then) {

@@ -13,11 +13,14 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The lossy connections to other ranks. Either side may have opened the one on which both send. */
+/**
+ * This MDS's connections to the daemons of other ranks. Messages may be lost. Two ranks share one connection, whichever
+ * of them has opened it.
+ */
 final class RankConnections {
     /**
-     * The time without a message from a rank after which the connection to it is replaced, so that messages do not pile
-     * up in it.
+     * If another rank has sent nothing for this long, the connection to it is replaced, so that undelivered messages do
+     * not pile up in a dead connection.
      */
     private static final long IDLE_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 

@@ -55,7 +55,10 @@ public final class ChangedFileRanges {
         ends.put(start, end);
     }
 
-    /** Adds the changes of one object. A clone's overlap has the bytes that it shares with the next one. */
+    /**
+     * Adds the ranges in which one RADOS object of the file differs between the two snapshots. They are derived from
+     * the clone overlaps in the object's LIST_SNAPS response.
+     */
     public void add(long object, ListSnapsResponse listed) {
         List<ListSnapsResponse.Clone> clones = listed.clones();
         int first = indexAt(listed, older);

@@ -98,8 +98,8 @@ public final class DataScan {
     }
 
     /**
-     * Finds the highest inode number in the names of objects and in backtraces, as if all were of rank 0. {@code then}
-     * gets 0 or an errno.
+     * Scans the data pools for the highest inode number in object names and backtraces. Numbers of other ranks are
+     * first mapped to the same offset in rank 0's range. {@code then} gets 0 or an errno.
      */
     public void findHighest(IntConsumer then) {
         ObjectVisitor visitor = (object, ino, number, done) -> {
@@ -179,8 +179,8 @@ public final class DataScan {
     }
 
     /**
-     * Reads a file's layout, size and backtrace. If the inode has objects in several pools or namespaces, the largest
-     * set wins.
+     * Reads a file's layout, size and backtrace from its RADOS objects. If objects with this inode number lie in
+     * several pools or namespaces, the one with the largest file size is used.
      */
     private void examine(long ino, ScannedFile file, LongPredicate wanted, Runnable then) {
         ObjectLocation first = FileObjectOps.locate(ino, file.layout, 0);

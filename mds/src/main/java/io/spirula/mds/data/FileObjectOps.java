@@ -42,7 +42,7 @@ record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inod
         remove(inode, Math.max(1, inode.attributes().layout().objectCount(inode.extentBytes())), then);
     }
 
-    /** Removes the first objects of a file. */
+    /** Removes a file's RADOS objects with the indexes 0 to {@code count} - 1. */
     void remove(Inode inode, long count, Runnable then) {
         SnapContext kept = inode.isInSnapshots() ? snapshots.context() : new SnapContext(snapshots.seq(), List.of());
         BiConsumer<Long, Runnable> delete = (object, done) -> pools.write(
@@ -84,8 +84,8 @@ record FileObjectOps(RadosIo pools, SnapshotTable snapshots, ObjIntConsumer<Inod
     }
 
     /**
-     * Writes a file's inline data to its first object. The write carries the file's last truncation, which clients
-     * would otherwise apply again.
+     * Writes a file's inline data to its first RADOS object. The write carries the file's current truncate_seq.
+     * Otherwise a client's next write would make the OSD apply the last truncation again, and cut off this data.
      */
     void writeInlineData(Inode inode, Runnable then) {
         Bytes data = inode.attributes().inline().data();

@@ -21,11 +21,11 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Corrects the inodes that are older than their objects, because a journal was lost. Such an inode has too small a
- * size, and the OSDs cut off all writes that carry its outdated truncate_seq. Neither clients nor the purge queue may
- * work meanwhile.
+ * Repairs the inodes that are out of date because a journal was lost. Such an inode may have too small a size, or an
+ * old truncate_seq, with which the OSDs would cut off the clients' writes. Neither clients nor the purge queue may work
+ * during the repair.
  *
- * <p>One pass over the data pools finds these files, and a second one measures them, so other files take no memory.
+ * <p>One pass over the data pools finds these files, and a second pass measures them, so intact files take no memory.
  */
 public final class FileSizeRepair {
     private static final int MAX_INODES_IN_FLIGHT = 64;
@@ -148,9 +148,10 @@ public final class FileSizeRepair {
     }
 
     /**
-     * Sets the size and truncate_seq of an outdated inode from its objects.
+     * Sets the size and truncate_seq of an outdated inode to the values that its RADOS objects show.
      *
-     * @param cached null if a directory above the file is lost, whose repair will count the new size
+     * @param cached the inode in the cache; null if an ancestor directory is lost, in which case the repair of that
+     *     directory adds the new size to the recursive statistics
      */
     private void update(ObservedFileState found, @Nullable Inode cached) {
         Inode file = Objects.requireNonNullElse(cached, found.inode);

@@ -74,7 +74,10 @@ public final class PurgeQueue {
         objects = new FileObjectOps(fs.pools(), fs.snapshots(), this::postpone);
     }
 
-    /** Loads the stored queue, once the clients have reported their open files. Is called again after an import. */
+    /**
+     * Loads the stored purge queue and starts processing it. Called once the clients have reported their open files,
+     * and again after each subtree import.
+     */
     public void start() {
         started = true;
         fs.tables().readAll(OmapTable.of(OmapTable.Kind.PURGE_QUEUE), listed -> {
@@ -186,14 +189,18 @@ public final class PurgeQueue {
     }
 
     /**
-     * Returns the journal batch that must be durable before an operation. It includes the snapshot table, because the
-     * OSDs must not learn a snapshot id that may be allocated again.
+     * Returns the journal batch that must be durable before an inode's RADOS objects are changed. It covers the last
+     * change of the inode and that of the snapshot table. Otherwise the OSDs could learn a snapshot id that a failover
+     * loses, and that is then allocated again.
      */
     private long neededBatch(Inode inode) {
         return Math.max(inode.changedIn(), fs.snapshots().changedIn());
     }
 
-    /** Starts the operation, or queues the inode again if it has changed or grown during its wait for the journal. */
+    /**
+     * Starts the pending operation on an inode's objects, such as a purge. Queues the inode again instead if its newest
+     * change is not durable yet, or if the {@link PurgeThrottle} does not admit it.
+     */
     private void workOrYield(Inode inode) {
         Runnable done = () -> {
             vacate(inode.ino);
@@ -250,7 +257,10 @@ public final class PurgeQueue {
         postponed.add(inode.ino);
     }
 
-    /** Returns the callback of an operation, which records the result only if all calls to the OSDs have succeeded. */
+    /**
+     * Returns the completion callback for an operation on an inode's objects. The callback runs {@code record} only if
+     * all OSD requests have succeeded, and then runs {@code done} in any case.
+     */
     private Runnable ifSucceeded(Inode inode, Runnable done, Runnable record) {
         return () -> {
             if (!postponed.contains(inode.ino)) {
@@ -343,7 +353,10 @@ public final class PurgeQueue {
         });
     }
 
-    /** Removes the object with the backtrace of an empty file that is about to get another pool or namespace. */
+    /**
+     * Prepares an empty file for a layout with another pool or namespace: removes its first object, which holds only
+     * the backtrace, and marks the backtrace to be written again.
+     */
     public void leavePool(Inode inode) {
         if (inode.hasObjects()) {
             inode.beginDataOperation(); // The file must not return to this pool and get data before the removal.

@@ -12,9 +12,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges the items of the {@link PurgeQueue} to the cephx keys that have caused them, and limits how many large ones
- * run concurrently. Large items queue in lanes, one for each key, kind and size class, so that a key's huge files delay
- * neither other keys nor its own smaller files.
+ * Charges the items of the {@link PurgeQueue} to the cephx keys that have caused them, and limits how many operations
+ * on large files run concurrently. Those wait in separate queues (lanes) by cephx key, kind of operation and size
+ * class. So one key's huge files delay neither other keys nor its own smaller files.
  */
 final class PurgeThrottle {
     private static final int ITEM_BYTES = 256;
@@ -52,8 +52,8 @@ final class PurgeThrottle {
     }
 
     /**
-     * Returns whether an inode's operation may start now. If not, the inode waits in its lane until {@link #leave}
-     * returns its number.
+     * Returns whether the purge queue may start its operation on an inode now. A large file may have to wait for others
+     * of the same cephx key; {@link #leave} returns its inode number when its turn has come.
      */
     boolean admit(Inode inode) {
         Lane lane = laneOf.get(inode.ino);
@@ -86,7 +86,10 @@ final class PurgeThrottle {
                         : layout.firstObjectAt(inode.attributes().size().bytes()));
     }
 
-    /** Frees an inode's slot in its lane. Returns the number of the waiting inode that gets the slot, or 0. */
+    /**
+     * Records that the purge queue's operation on an inode has ended. Returns the number of a waiting inode whose
+     * operation may start in its place, or 0.
+     */
     long leave(long ino) {
         Lane lane = laneOf.get(ino);
         if (lane == null || !lane.admitted.remove(ino)) {

@@ -7,9 +7,9 @@ import io.spirula.common.encoding.EscapedUtf8;
 import java.time.Instant;
 
 /**
- * A change of the namespace or of attributes.
+ * Describes a change of the namespace or of attributes, for {@link FsHook} plugins and for the file system's event log.
  *
- * @param seq the position in the file system's events; 0 before the change, and if its directory keeps no events
+ * @param seq the position in the event log; 0 before the change, and if the change is not logged
  * @param operation Ceph's name of the request, such as {@code create} or {@code rename}
  * @param source the old path of a rename, or the existing path of a link; otherwise empty
  * @param client the name with which the client has authenticated

@@ -8,7 +8,7 @@ import java.util.function.IntConsumer;
  * they must not block.
  */
 public interface FsHook {
-    /** Returns the name by which directories select the hook. */
+    /** Returns the name by which a directory's {@code ceph.dir.hooks} xattr enables this plugin. */
     String name();
 
     /**
@@ -22,8 +22,8 @@ public interface FsHook {
     }
 
     /**
-     * Called when a change is durable. There is no call if the server fails before it: code that must not miss a change
-     * reads the file system's events instead.
+     * Called when a change is durable. The call is lost if the MDS fails first, so code that must see every change
+     * reads the event log instead, which the xattr {@code ceph.dir.events} enables.
      */
     default void committed(FsEvent change) {}
 }

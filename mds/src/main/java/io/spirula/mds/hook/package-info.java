@@ -1,2 +1,5 @@
-/** The interface for code that takes part in changes of a file system. docs/use/cephfs-hooks.md describes its use. */
+/**
+ * The interface for MDS plugins (hooks) that may veto and observe changes of a file system. docs/use/cephfs-hooks.md
+ * describes its use.
+ */
 package io.spirula.mds.hook;

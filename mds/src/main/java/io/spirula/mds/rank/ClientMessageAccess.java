@@ -61,10 +61,11 @@ public enum ClientMessageAccess {
     }
 
     /**
-     * Returns the dirty cap bits of a flush that the client is permitted to apply. An open file stays writable when it
-     * is renamed.
+     * Returns those dirty cap bits of a cap flush that the client has permission to write. Write permission stays with
+     * the cap, so it survives a rename of the open file.
      *
-     * @param knowsHeldBits false during a recovery, when a flush may be older than the client's reconnect
+     * @param knowsHeldBits whether the MDS knows which caps the client held when it sent the flush; false during a
+     *     recovery
      */
     static int flushable(MdsSession session, ClientCaps flush, boolean knowsHeldBits) {
         Cap cap = session.capOn(flush.cap().ino());

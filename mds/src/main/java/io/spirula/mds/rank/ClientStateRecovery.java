@@ -28,10 +28,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores the capabilities, locks and unsafe requests that clients had at the previous daemon. It first gathers their
- * reports, then installs the capabilities, and then carries out the requests again that were answered but not durable.
- * Such requests of different clients never depend on each other, because a client sees another one's change only when
- * it is durable.
+ * Restores the capabilities, file locks and unsafe requests that clients had at the previous MDS daemon. It gathers the
+ * clients' reconnect messages, installs the capabilities, and then replays the requests that were answered but not
+ * durable. The order between clients does not matter, because a client sees another client's change only once it is
+ * durable.
  */
 final class ClientStateRecovery {
     private record CapToRestore(MdsSession session, ClientReconnect.ReconnectedCap held) {}
@@ -82,8 +82,8 @@ final class ClientStateRecovery {
     }
 
     /**
-     * Returns whether a request is the replay of a change. Other requests are deferred until the rank is active and its
-     * memory limits apply.
+     * Returns whether a request is a client's replay of a change, which the recovery executes. Other requests are
+     * deferred until the rank is active.
      */
     static boolean takes(ClientRequest request) {
         MdsOp op = request.op();
@@ -103,8 +103,8 @@ final class ClientStateRecovery {
     }
 
     /**
-     * Replays one unsafe request. If it creates an inode, the cap on that inode is restored immediately, because later
-     * requests may delete it.
+     * Replays one unsafe request. If the request creates an inode, the client's cap on it is restored immediately,
+     * because a later replayed request may unlink that inode.
      */
     private void repeat(ReplayedRequest replay, Runnable done) {
         server.handle(replay.session, replay.request, () -> {
@@ -119,8 +119,9 @@ final class ClientStateRecovery {
     }
 
     /**
-     * Restores the reconnected caps on an inode. A denied cap is retried once, because a replayed request or another
-     * loaded inode may yet permit it.
+     * Restores the caps that reconnecting clients have reported for an inode. A cap for which the client lacks
+     * permission is tried once more later, because a replayed request or a newly loaded directory may give the inode a
+     * permitted path.
      */
     private void install(@Nullable Inode inode, boolean isLastTry) {
         if (inode == null || inode.isReplica()) {

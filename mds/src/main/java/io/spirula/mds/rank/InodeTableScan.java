@@ -20,11 +20,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Reads all inode tables, to learn which inodes exist and which ones are linked into a damaged or missing directory.
+ * Reads the records of all inodes for a repair, to learn which inodes exist and which ones are linked into a damaged or
+ * missing directory.
  *
- * <p>Clients keep working meanwhile. An inode that is older than the scan and missing in its first pass is either
- * purged or lost, so any later reference to it shows that it is lost. The dentries of lost and damaged directories
- * cannot change, so the second pass finds all of them.
+ * <p>The scan makes two passes while clients keep working. The first pass lists the existing inodes. An older inode
+ * that it misses was either purged or lost, and is lost if anything still refers to it. The second pass collects the
+ * inodes that are linked into lost or damaged directories. It misses none, because clients cannot change such
+ * directories.
  */
 final class InodeTableScan {
     private static final int MAX_TABLES_IN_FLIGHT = 4;
@@ -49,7 +51,8 @@ final class InodeTableScan {
     }
 
     /**
-     * Runs the scan. No other rank has subtrees meanwhile, so the stored inode number limits of all ranks are current.
+     * Runs the scan, and then {@code then}. Rank 0 must have recalled all subtrees, so that no other rank allocates
+     * inode numbers meanwhile.
      */
     void take(Runnable then) {
         fs.tables().readAll(OmapTable.GLOBALS, stored -> {

@@ -10,8 +10,8 @@ import io.spirula.mds.store.OmapTable;
 import java.time.Duration;
 
 /**
- * Scans the pools of a new file system for the objects of an earlier one. Keeps the inode numbers and snapshot ids of
- * the earlier one from being used again, and corrects its inodes that are older than their objects.
+ * Scans the pools of a new file system for objects that an earlier file system has left there. Prevents the reuse of
+ * the old inode numbers and snapshot ids, and repairs old inodes whose size lags behind their data objects.
  */
 final class LeftoverObjectScan {
     private static final Duration RETRY = Duration.ofSeconds(30);

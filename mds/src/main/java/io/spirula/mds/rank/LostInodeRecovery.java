@@ -76,7 +76,8 @@ final class LostInodeRecovery {
     }
 
     /**
-     * Repairs what is known to be damaged. That may reveal more damaged directories, which take another round.
+     * Runs one round of repairs: rebuilds the directories that are known to be damaged, and restores lost inodes. That
+     * may reveal more damaged directories, which need another round.
      *
      * @param scansData whether to list the data pools even if no inode is known to be lost
      * @param then gets 0, or an errno if the data pools cannot be read
@@ -160,8 +161,8 @@ final class LostInodeRecovery {
     }
 
     /**
-     * Selects the inodes to restore, with their lost ancestors, and drops the dentries of inodes of which nothing else
-     * is left.
+     * Selects the lost inodes to restore, together with their lost ancestors. Gives up the dentries of lost inodes that
+     * have left neither objects nor children.
      */
     private void plan() {
         // A client's first access to a pool leaves an empty object without a backtrace.
@@ -216,8 +217,9 @@ final class LostInodeRecovery {
     }
 
     /**
-     * Redirects one pending directory to lost+found, which may break a cycle of outdated backtraces; without
-     * directories, redirects all pending files. Returns whether it redirected any.
+     * Unblocks the restoration of lost inodes whose parents cannot be restored, by sending some of them to lost+found.
+     * Sends only one directory if there is any, because that may break a cycle of outdated backtraces; otherwise sends
+     * all remaining files. Returns whether it sent any.
      */
     private boolean giveUpNames() {
         List<Long> named =
@@ -255,7 +257,10 @@ final class LostInodeRecovery {
         });
     }
 
-    /** Returns whether a directory is intact. If it is not, the next round repairs it. */
+    /**
+     * Returns whether a directory is intact, so that a lost inode can be restored into it. Otherwise marks the
+     * directory as damaged, for the next round of repairs.
+     */
     private boolean isReady(Inode parent, Bytes name, long ino) {
         Directory directory = requireNonNull(parent.directory());
         if (directory.isDamaged() || directory.find(name, InodeStat.HEAD) == ino && !names.containsKey(ino)) {

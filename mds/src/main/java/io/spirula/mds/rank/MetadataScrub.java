@@ -85,7 +85,10 @@ final class MetadataScrub {
         });
     }
 
-    /** Checks the tree, and checks it again after each round of repairs. */
+    /**
+     * Checks the directory tree below the inode {@code from}. If damage is found and the scrub is to repair it, runs a
+     * round of repairs and checks the tree again.
+     */
     private void walk(long from, Consumer<@Nullable Json> then) {
         checked = 0;
         isRootLost = false;
@@ -247,9 +250,9 @@ final class MetadataScrub {
     }
 
     /**
-     * Rebuilds a directory's entries and statistics from the inodes whose records link them into it. The dentries of
-     * inodes that are yet to be restored stay, so that a failover cannot lose them. They count as empty files
-     * meanwhile.
+     * Rebuilds a damaged directory's entries and statistics from {@code found}, the inodes whose records name it as a
+     * parent. Keeps the dentries of lost inodes that are yet to be restored, so that their names survive a failover.
+     * The statistics count those as empty files meanwhile.
      */
     void fill(Inode inode, Map<Bytes, Inode> found) {
         Directory directory = requireNonNull(inode.directory());

@@ -115,7 +115,9 @@ final class PeerRank {
         send();
     }
 
-    /** Journals that this rank has completed the import with the given handover number. */
+    /**
+     * Journals that this rank has imported the subtrees of the peer's {@link SubtreeHandover} with the given number.
+     */
     void take(long number) {
         taken = number;
         fs.journal().put(fs.subtrees().table, takenKey, OmapTable.key(number));

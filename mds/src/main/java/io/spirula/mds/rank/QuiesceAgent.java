@@ -160,8 +160,8 @@ final class QuiesceAgent {
     }
 
     /**
-     * Resolves the path of a quiesce root. Returns its directory once this rank is authoritative for its whole scope,
-     * and else null.
+     * Resolves the path of a directory to quiesce, and recalls the subtrees that its quiesce lock would cover to rank
+     * 0. Returns the directory, or null if the path is invalid or a read or recall is pending.
      */
     private @Nullable Inode locate(QuiesceRoot root) {
         try {

@@ -54,9 +54,7 @@ final class QuiesceDb {
         }
     }
 
-    /**
-     * A {@code quiesce db} command that has not been answered yet. {@code id} is that of its set, and may be generated.
-     */
+    /** A {@code quiesce db} command that has not been answered yet. */
     private static final class PendingQuiesceCommand {
         final QuiesceRequest request;
         final Consumer<Outcome> reply;
@@ -127,7 +125,10 @@ final class QuiesceDb {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Carries out a request. The caller calls {@link #advance} before and after it, with the same time. */
+    /**
+     * Applies a {@code quiesce db} command to the quiesce sets. A later {@link #advance} produces the reply. The caller
+     * must call {@code advance} before and after this method, with the same {@code nowNanos}.
+     */
     void submit(QuiesceRequest request, long nowNanos, Consumer<Outcome> reply) {
         var call = new PendingQuiesceCommand(request, reply, nowNanos);
         try {
@@ -215,8 +216,9 @@ final class QuiesceDb {
     }
 
     /**
-     * Drops terminated quiesce sets until a new or enlarged set fits. Takes the oldest sets of the cephx keys that use
-     * the most, so that no key erases the results of another.
+     * Drops terminated quiesce sets until a new or enlarged set fits within the memory limit. The cephx key whose
+     * terminated sets take the most memory loses its oldest ones first, so that one key cannot push out the results of
+     * another.
      */
     private void trimTerminatedSets(QuiesceSet set, QuiesceRequest request) {
         long own = set.bytesWith(request.roots());

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the quiesce sets on rank 0: connects the {@link QuiesceDb} to the {@link QuiesceAgent}, a timer and the journal.
  *
- * <p>Quiesce locks exist only in this daemon's memory, while sets are journaled. A reply is sent when the state that it
- * shows is durable. So after a failover the next daemon knows every reported set and fails the active ones, and a
- * replaced daemon cannot confirm a release, because the OSDs refuse its writes. Locks are released without waiting for
- * the journal.
+ * <p>The sets are journaled, and a reply is sent only when the state that it shows is durable. The quiesce locks exist
+ * only in memory, and are released without waiting for the journal. After a failover, the next daemon therefore knows
+ * every set that was reported, and fails the active ones. The replaced daemon cannot report a successful release any
+ * more, because the OSDs refuse its journal writes.
  */
 final class QuiesceService {
     private static final OmapTable TABLE = OmapTable.of(OmapTable.Kind.QUIESCE);
@@ -42,8 +42,8 @@ final class QuiesceService {
     private final Map<String, Integer> unanswered = new HashMap<>();
 
     /**
-     * The offset from the monotonic clock to nanoseconds since 1970. Sets store the latter, so that their ages survive
-     * a failover.
+     * The offset that converts the monotonic clock to nanoseconds since 1970. Quiesce sets store times since 1970, so
+     * that their ages survive a failover.
      */
     private final long offsetNanos;
 

@@ -116,8 +116,8 @@ final class QuiesceSet {
     }
 
     /**
-     * Includes and excludes members as a request says, and restarts a terminated set. Returns whether the members have
-     * changed.
+     * Includes and excludes member directories as a {@code quiesce db} command says, and restarts this quiesce set if
+     * it has terminated. Returns whether the members have changed.
      */
     boolean changeMembers(QuiesceRequest request, long nowNanos) {
         boolean changed = !isActive();

@@ -169,8 +169,8 @@ public final class Rank {
     }
 
     /**
-     * Creates the journal of a new rank. Rank 0 of a new file system first takes back all subtrees that an earlier file
-     * system has left in the pool.
+     * Creates the journal of a new rank. If an earlier file system has used the metadata pool, rank 0 first applies the
+     * journals that its other ranks have left there, and takes over their subtrees.
      */
     private void create() {
         Runnable own = () -> fs.journal().create(this::takeOver);
@@ -199,8 +199,8 @@ public final class Rank {
     }
 
     /**
-     * Starts a new or cleanly stopped rank, which has no clients to reconnect. A pool that holds a file system already
-     * keeps its files.
+     * Starts a new or cleanly stopped rank, which has no clients to reconnect. Creates the root directory of a new file
+     * system, unless the metadata pool already has one.
      */
     private void start() {
         sessions.all().forEach(sessions::dismiss);
@@ -218,8 +218,8 @@ public final class Rank {
     }
 
     /**
-     * Replays the journal and becomes its writer. Reads with the newest OSD map, so that each OSD that answers has
-     * fenced the previous daemon.
+     * Replays the journal and becomes its writer. Fetches the newest OSD map first: the reads then carry its epoch, so
+     * every OSD that answers knows that the previous daemon is blocklisted.
      */
     private void takeOver() {
         fs.cluster()
@@ -288,8 +288,9 @@ public final class Rank {
     }
 
     /**
-     * Starts serving clients and handles the deferred messages. Cap flushes go first, because their clients may already
-     * have released those caps to the previous daemon.
+     * Starts serving clients, and handles the messages that were deferred during the recovery. Cap flushes are applied
+     * before any new caps are issued, because a flushing client may no longer hold the caps under which it made the
+     * change.
      */
     private void activate() {
         List<DeferredMessage> waiting = List.copyOf(deferred);
@@ -359,8 +360,8 @@ public final class Rank {
     }
 
     /**
-     * Queues a client's message in the fair scheduler under its cephx key. A session renewal bypasses the queue, and
-     * does not make an idle key count as active.
+     * Queues a client's message in the {@link io.spirula.mds.state.FairScheduler}, under the client's cephx key. A
+     * session renewal is served at once instead, so that an otherwise idle key does not count as competing for time.
      */
     private void schedule(Connection client, Message message) {
         CephxKeyUsage account = sessions.accountOf(client);

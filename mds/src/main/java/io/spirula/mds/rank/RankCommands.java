@@ -180,7 +180,10 @@ public record RankCommands(CommandTable table, Supplier<@Nullable Rank> current)
         rank.coherence.caps().purgeQueue().flush(() -> rank.fs.journal().flush(() -> done.accept(flushed)));
     }
 
-    /** Runs {@code cache drop}. Trims the cache repeatedly, because each cached inode pins its parent. */
+    /**
+     * Runs {@code cache drop}. Trims the cache until it stops shrinking, because a directory can be dropped only after
+     * its cached children.
+     */
     private static void dropCache(Rank rank, CommandCall call, Consumer<Outcome> done) {
         InodeCache cache = rank.fs.cache();
         rank.fs.journal().flush(() -> {

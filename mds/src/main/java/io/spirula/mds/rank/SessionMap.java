@@ -47,8 +47,8 @@ final class SessionMap {
     private static final int MAX_METADATA_BYTES = 32_768;
 
     /**
-     * The interval at which a cephx key earns one session reclaim, up to a burst. Reclaims are rate-limited because
-     * each eviction creates an OSD map.
+     * The rate limit of session reclaims: on average, a cephx key may reclaim one session in this time. Each reclaim
+     * blocklists the earlier client, which creates a new OSD map.
      */
     private static final long RECLAIM_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -65,9 +65,9 @@ final class SessionMap {
     }
 
     /**
-     * Returns the OPEN message that confirms a session. It carries the client's MDS auth caps where the client must
-     * check them itself: the kernel may open a cached file for writing without a request, and libcephfs a file that
-     * another of its users has open.
+     * Returns the OPEN message that confirms a session. It includes the client's MDS auth caps if the client has to
+     * check them itself, because it may open files without asking the MDS. The kernel does that for cached files, and
+     * libcephfs for files that another of its users has open.
      */
     static ClientSession opened(MdsSession session) {
         ClientPermissions access = session.access();
@@ -220,8 +220,8 @@ final class SessionMap {
     }
 
     /**
-     * Returns whether the address that a client states identifies it alone. An eviction blocklists that address, so it
-     * must not stand for a whole host, a daemon or another key's client.
+     * Returns whether the address that a client claims belongs to this client alone. An eviction blocklists that
+     * address, so it must not match a whole host, an MDS daemon, or a client with another cephx key.
      */
     private boolean hasOwnAddress(Connection client) {
         EntityAddr stated = client.peerAddrs().front();
@@ -237,9 +237,9 @@ final class SessionMap {
     }
 
     /**
-     * Returns whether a client connects from the host that it states, or may use a translated address. Otherwise its
-     * eviction could blocklist a process on another host. An address with a port may be a daemon's, so it must never be
-     * translated.
+     * Returns whether a client connects from the host in the address that it claims, or is allowed to be behind NAT.
+     * Otherwise its eviction could blocklist a process on another host. NAT is never allowed for an address with a
+     * port, which might be a daemon's.
      */
     private boolean isAtStatedHost(Connection client, ClientPermissions access) {
         EntityAddr stated = client.peerAddrs().front();

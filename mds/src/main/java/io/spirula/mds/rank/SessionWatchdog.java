@@ -77,9 +77,9 @@ final class SessionWatchdog {
     }
 
     /**
-     * Extends the timeouts of cap revocations while the OSDs may be delaying them. A revocation may wait for the
-     * journal before it is sent, and a client must finish its reads and writes before it answers. An eviction would
-     * lose its data.
+     * Extends the timeouts of cap revocations while the journal is stalled, or OSDs are down or paused. The client may
+     * not be at fault then: the revocation may still wait for the journal, or the client's writes for an OSD. An
+     * eviction would lose the client's data.
      */
     private void excuseRevocations(long nanos) {
         boolean stalled = !fs.journal().isDurable(newestBatchAtLastTick);

@@ -37,8 +37,8 @@ final class SubtreeExport implements Runnable {
     private static final long FREEZE_TIMEOUT_NANOS = Duration.ofSeconds(15).toNanos();
 
     /**
-     * The time beyond the revocation timeout for which an export back to rank 0 waits for a client. A client is not
-     * evicted while OSDs are down.
+     * The extra time, beyond the cap revocation timeout, for which an export back to rank 0 waits for a client to
+     * release its caps. The timeout alone does not end the wait, because clients are not evicted while OSDs are down.
      */
     private static final Duration RETURN_SLACK = Duration.ofMinutes(5);
 
@@ -113,8 +113,8 @@ final class SubtreeExport implements Runnable {
     }
 
     /**
-     * Returns whether a cap migrates to the other rank instead of being dropped. That applies to a cap on an open file,
-     * on a directory with a quota, or with a flush whose acknowledgement the client may lack and which it would resend.
+     * Returns whether a cap migrates to the importing rank instead of being dropped. A cap migrates if its file may be
+     * open, if its directory has a quota, or if the client may still resend a flush for it.
      */
     private static boolean moves(Cap cap) {
         return cap.session.isOpen()
@@ -124,8 +124,8 @@ final class SubtreeExport implements Runnable {
     }
 
     /**
-     * Returns whether a client may have a cap's file open. The kernel wants no caps for an idle open file, and opens a
-     * cached file without a request.
+     * Returns whether a client may have a cap's file open. This is always assumed for kernel clients, which stop
+     * wanting caps for an idle open file, and open cached files without a request.
      */
     private static boolean mayBeOpen(Cap cap) {
         return cap.wanted() != 0 || cap.session.isKernel();

@@ -9,10 +9,10 @@ import io.spirula.mds.state.Subtree;
 import java.util.List;
 
 /**
- * The journaled record that commits a subtree export. It holds the state that the metadata pool lacks: caps and file
- * locks. The exporter keeps and resends it until the importer has confirmed it.
+ * The journal record that commits the export of subtrees to another rank. It carries the state that is not stored in
+ * the metadata pool: caps and file locks. The exporter resends it until the importer has confirmed it.
  *
- * @param number the logical time of the record
+ * @param number identifies the export; the exporter's Lamport clock
  * @param version the newest inode version that clients have got
  * @param osdMapEpoch an OSD map that blocklists the clients which the exporter has evicted
  */

@@ -37,14 +37,14 @@ final class SubtreeMigrator {
     private static final int MAX_DOUBLINGS = 6;
 
     /**
-     * The limit of subtree roots and their ancestors in one export back to rank 0, which keeps all of them in its cache
-     * meanwhile.
+     * The maximum number of directories (subtree roots and their ancestors) in one export back to rank 0. Rank 0 must
+     * keep all of them in its cache during the import.
      */
     private static final int RETURNED_DIRECTORIES = 1024;
 
     /**
-     * The time for which a pinned directory is not exported again after its return to rank 0. It doubles if the subtree
-     * returns soon after an export.
+     * The pause after a pinned directory has returned to rank 0, during which it is not exported again. The pause
+     * doubles if the directory keeps returning soon after each export.
      */
     private record ExportDelay(long untilNanos, long lengthNanos) {
         boolean isRemembered(long nowNanos) {
@@ -63,7 +63,10 @@ final class SubtreeMigrator {
      */
     private final Map<Subtree, Inode> heldUp = new HashMap<>();
 
-    /** The last time at which no return of a subtree to rank 0 was delayed by resent client requests. */
+    /**
+     * The last time at which no export back to rank 0 was waiting for resent client requests to finish. Exports wait
+     * for such requests for at most the session timeout from this time.
+     */
     private long unhinderedAtNanos;
 
     private Map<Bytes, Bytes> records = Map.of();
@@ -189,7 +192,7 @@ final class SubtreeMigrator {
         fs.log().warn("rank " + subtrees.self + " keeps a subtree until a client releases inode " + held);
     }
 
-    /** Returns the subtrees for the next handover to rank 0. */
+    /** Returns the first of the {@code recalled} subtrees, as many as one export back to rank 0 may carry. */
     private static List<Subtree> firstOf(List<Subtree> recalled) {
         Set<Long> directories = new HashSet<>();
         int count = 0;
@@ -289,8 +292,8 @@ final class SubtreeMigrator {
     }
 
     /**
-     * Delays the next export of some subtrees by the revocation timeout, so that the client that has blocked the export
-     * answers or is evicted first.
+     * Postpones the next export of subtrees whose export was aborted because a client did not release its caps. The
+     * delay is the cap revocation timeout, within which that client answers or is evicted.
      */
     void postpone(List<Subtree> kept) {
         long length = fs.settings().revokeTimeout().toNanos();
@@ -334,8 +337,8 @@ final class SubtreeMigrator {
     }
 
     /**
-     * Applies the attributes that another rank has sent for one of its directories to the local replica and to the
-     * recursive statistics.
+     * Applies the directory attributes in another rank's status message to this rank's replica of that directory. On
+     * rank 0, also updates the recursive statistics of the directories above the exported subtree.
      */
     private void take(long id, InodeAttributes attributes) {
         Subtree subtree = subtrees.self == 0 ? subtrees.get(id) : null;

@@ -24,7 +24,10 @@ import java.util.function.LongConsumer;
 final class BlockDiff {
     private static final int PAGE_OBJECTS = 16;
 
-    /** The number of ranges after which a page takes no further object. */
+    /**
+     * The number of changed ranges at which a blockdiff reply is full, so that no further RADOS object is examined for
+     * it.
+     */
     private static final int PAGE_RANGES = 4096;
 
     private static final int RANGE_BYTES = 100;
@@ -87,7 +90,10 @@ final class BlockDiff {
         throw new RetryException();
     }
 
-    /** Lists the clones of the page's objects one by one, and then retries the request. */
+    /**
+     * Collects the changed ranges for one blockdiff reply by listing the clones of the file's RADOS objects, up to the
+     * object index {@code end}. Then retries the request, which sends the reply.
+     */
     private void scan(long end, LongConsumer cost) {
         if (failed || nextObject == end || ranges.ends().size() >= PAGE_RANGES) {
             request.run();

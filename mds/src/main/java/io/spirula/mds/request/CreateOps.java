@@ -86,8 +86,9 @@ final class CreateOps {
     }
 
     /**
-     * Returns whether a tree of the given weight fits below a directory within {@link Inode#MAX_PATH_WEIGHT_BYTES}. The
-     * limit does not apply to an administrator, who must be able to move any tree to the trash.
+     * Returns whether a directory tree may be created in or moved into {@code directory}. The inode records along its
+     * heaviest path ({@code branchBytes}), plus those of its new ancestors, must stay within
+     * {@link Inode#MAX_PATH_WEIGHT_BYTES}. An administrator is exempt, so that any tree can be moved to the trash.
      */
     static boolean fitsBelow(MdsRequest request, @Nullable Inode directory, long branchBytes) {
         long bytes = branchBytes;
@@ -149,7 +150,10 @@ final class CreateOps {
         return attributes;
     }
 
-    /** Returns the owner of a new inode. */
+    /**
+     * Returns the mode and owner of a new inode: the caller's uid and gid, except that a setgid directory passes on its
+     * group, and its setgid bit to subdirectories.
+     */
     static ModeAndOwner owner(MdsRequest request, Inode directory, int mode) {
         ModeAndOwner parent = directory.attributes().owner();
         CallerCredentials caller = request.message.caller();

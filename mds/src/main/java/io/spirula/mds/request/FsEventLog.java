@@ -11,7 +11,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
-/** The ordered events of a file system. An event is durable together with its change. The newest million are kept. */
+/**
+ * The event log of a file system: an ordered record of the changes below directories with the xattr
+ * {@code ceph.dir.events}. An event is journaled atomically with its change. The newest million events are kept.
+ */
 public final class FsEventLog {
     private static final Bytes KEY = Bytes.of("last_event");
     private static final int PER_TABLE = 4096;
@@ -44,7 +47,10 @@ public final class FsEventLog {
         return event;
     }
 
-    /** Reads some of the durable events after a position; none if there are no more. */
+    /**
+     * Reads one page of the event log, starting after the sequence number {@code after}. {@code then} gets only durable
+     * events, and an empty list at the end of the log.
+     */
     public void read(long after, Consumer<List<FsEvent>> then) {
         long end = last;
         long first = Math.max(Math.min(after, end) + 1, (end / PER_TABLE - TABLES + 1) * PER_TABLE);

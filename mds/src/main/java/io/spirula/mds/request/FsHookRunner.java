@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the hooks of a directory tree before a change, and reports the change to them and to the event log. */
+/**
+ * Calls the {@link FsHook} plugins that a directory tree has enabled: before a change, which they may veto, and after
+ * its commit. Also records changes in the {@link FsEventLog}.
+ */
 public final class FsHookRunner {
     static final String HOOKS = "ceph.dir.hooks";
     static final String EVENTS = "ceph.dir.events";
@@ -49,7 +52,8 @@ public final class FsHookRunner {
     }
 
     /**
-     * Asks the hooks about a change, and records its event. The change must follow at once if this method returns.
+     * Asks the {@link FsHook} plugins of the affected directories to approve a change, and records the change in the
+     * event log if that is enabled. If this method returns normally, the caller must make the change immediately.
      *
      * @throws RetryException if a hook has yet to answer
      * @throws ErrnoException if a hook refuses the change or is not installed
@@ -75,7 +79,10 @@ public final class FsHookRunner {
         report(change, logged, hooks);
     }
 
-    /** Reports a client's cap flush after writes to a file to the hooks and the event log. Hooks cannot veto it. */
+    /**
+     * Reports that a client has written to a file, as its cap flush shows, to the {@link FsHook} plugins and the
+     * {@link FsEventLog}. Plugins cannot veto a write.
+     */
     public void written(MdsSession session, Inode file) {
         ResolvedPath target = ResolvedPath.of(file);
         if (mayApply(target)) {
@@ -117,7 +124,10 @@ public final class FsHookRunner {
         fs.journal().whenDurable(fs.journal().openBatch(), () -> hooks.forEach(hook -> tell(hook, event)));
     }
 
-    /** Returns whether a directory above an inode has hooks or keeps events. */
+    /**
+     * Returns whether changes of an inode are reported: whether a directory above it enables {@link FsHook} plugins
+     * ({@code ceph.dir.hooks}) or the event log ({@code ceph.dir.events}).
+     */
     public static boolean watch(Inode inode) {
         ResolvedPath target = ResolvedPath.of(inode);
         return mayApply(target)
@@ -133,7 +143,8 @@ public final class FsHookRunner {
     }
 
     /**
-     * Returns whether any directory above a path has a policy xattr, so that hooks or events may apply. That is rare.
+     * A quick check for the usual case that no {@link FsHook} and no event log applies to a path. Returns false if no
+     * directory above the path has any policy xattr, such as {@code ceph.dir.hooks}.
      */
     static boolean mayApply(@Nullable ResolvedPath target) {
         return target != null
@@ -143,7 +154,10 @@ public final class FsHookRunner {
                         != null;
     }
 
-    /** Returns the comma-separated values of a policy xattr in all directories above a path. */
+    /**
+     * Returns the values that the xattr {@code name}, such as {@code ceph.dir.hooks}, has in all directories above a
+     * path, joined by commas.
+     */
     private static String policy(@Nullable ResolvedPath target, String name) {
         StringJoiner values = new StringJoiner(",");
         for (Inode at = target == null ? null : target.nearest(); at != null; at = at.parent()) {

@@ -60,7 +60,10 @@ final class LayoutOps {
         return checked(request, merge(inherited(directory), wanted));
     }
 
-    /** Returns whether a new file asks for another layout than it would inherit. */
+    /**
+     * Returns whether the layout that a create request asks for differs from the one that the file would inherit from
+     * its directory.
+     */
     static boolean differs(Inode directory, FileLayout wanted) {
         FileLayout usual = inherited(directory);
         return !merge(usual, wanted).equals(usual);
@@ -84,7 +87,7 @@ final class LayoutOps {
         return layout;
     }
 
-    /** Handles the requests of the kernel's ioctl calls. */
+    /** Handles setlayout and setdirlayout, the requests that the kernel client sends for its layout ioctls. */
     static RequestResult setLegacy(MdsRequest request) {
         Inode inode = request.target().changeable();
         ErrnoException.unless(inode.attributes().isDirectory() == (request.op == MdsOp.SETDIRLAYOUT), Errno.EINVAL);
@@ -115,7 +118,10 @@ final class LayoutOps {
         return apply(request, inode, checked(request, layout));
     }
 
-    /** Returns the fields of a whole layout in JSON. The name of the pool has precedence over its id. */
+    /**
+     * Parses the JSON form of a layout vxattr into its fields, by suffix such as {@code .stripe_unit}. If it has both a
+     * pool name and a pool id, the name wins.
+     */
     private static Map<String, String> jsonFields(String text) {
         Map<String, String> fields = new LinkedHashMap<>(Map.of(".pool_namespace", ""));
         try (JsonParser json = Jackson.factory().createParser(text)) {

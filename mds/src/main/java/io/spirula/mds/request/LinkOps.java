@@ -110,8 +110,8 @@ final class LinkOps {
     }
 
     /**
-     * Invalidates the client's cached dentries of a hard-linked file. After a rename onto one of its names, libcephfs
-     * caches all of them as missing.
+     * Invalidates the cached dentries of a hard-linked file after a rename has replaced one of its names. Otherwise
+     * libcephfs would treat the file's other names as missing, too.
      */
     private static void correctNames(MdsRequest request, Inode replaced) {
         replaced.links().forEach(request.coherence.leases()::invalidate);

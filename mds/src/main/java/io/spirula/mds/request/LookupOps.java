@@ -25,7 +25,8 @@ final class LookupOps {
     static final int PAGE_BYTES = 512 << 10;
 
     /**
-     * The bytes of inode records that one readdir page may load: normally, and while many other inodes are being read.
+     * The bytes of inode records that one readdir page may load from the metadata pool, unless many other inodes are
+     * being read.
      */
     private static final long READ_BYTES = 5 << 20;
 
@@ -144,7 +145,10 @@ final class LookupOps {
                 + a.inline().data().size();
     }
 
-    /** Returns the entries that follow a key. A stream would count the whole rest of the directory for each page. */
+    /**
+     * Returns up to {@code most} directory entries after the key {@code after}, as of a snapshot or the head. Uses a
+     * loop, because a Java stream over the tail map would first count all remaining entries.
+     */
     private static List<DentryRef> page(Directory directory, Bytes after, long snapshot, int most) {
         List<DentryRef> page = new ArrayList<>();
         for (Map.Entry<Bytes, Directory.Entry> entry :

@@ -36,13 +36,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client request in flight, with the capabilities that it holds back. Each method that needs an inode, a directory or
- * a revocation may throw {@link RetryException}, {@link WrongRankException} or {@link ErrnoException}. Ceph: MDRequest.
+ * A client request in flight, with the cap restrictions that it has placed on inodes. If it has to wait, it is later
+ * run again from its start; each run is called an attempt. Each method that needs an inode, a directory or a revocation
+ * may throw {@link RetryException}, {@link WrongRankException} or {@link ErrnoException}. Ceph: MDRequest.
  */
 final class MdsRequest implements Runnable {
     /**
-     * The time that a snapshot request may wait beyond two revocation timeouts: one for the return of subtrees, and one
-     * for the writers.
+     * The extra time in the deadline of a snapshot request. The rest of the deadline is two cap revocation timeouts:
+     * one to bring all subtrees back to rank 0, and one for the writers to flush.
      */
     private static final Duration SNAPSHOT_SLACK = Duration.ofMinutes(5);
 
@@ -57,15 +58,18 @@ final class MdsRequest implements Runnable {
     final @Nullable MdsOp op;
     final long startNanos;
 
-    /** The results of the hooks that have answered for this request, by hook name: 0 or an errno. */
+    /**
+     * The answers of the {@link io.spirula.mds.hook.FsHook} plugins that were asked to approve this request, by plugin
+     * name: 0 or an errno.
+     */
     final Map<String, Integer> verdicts = new HashMap<>(0);
 
     /** The callback that runs when the request has finished or was forwarded. */
     final Runnable ended;
 
     /**
-     * Null unless this is a resent request that has completed before; then the number of the inode that it created, or
-     * 0.
+     * For a resent request that has already completed, the number of the inode that it created, or 0 if it created
+     * none. Null for any other request.
      */
     @Nullable
     Long createdBefore;
@@ -99,10 +103,16 @@ final class MdsRequest implements Runnable {
     private CapIssuer.@Nullable SnapshotFreeze frozen;
     private boolean hasDeadline;
 
-    /** The value of {@link FsNamespace#changeCount} that shows that this attempt has changed nothing yet. */
+    /**
+     * The value that {@link io.spirula.mds.state.FsNamespace#changeCount} has as long as the current run of this
+     * request has changed nothing. A request must not change anything before it waits, and this value checks that.
+     */
     private long expectedChangeCount;
 
-    /** Whether this attempt has passed {@link #announce}, after which it may neither wait nor fail. */
+    /**
+     * Whether the current run of this request has passed {@link #announce} and is making its change. From then on, it
+     * may neither wait nor fail.
+     */
     private boolean isChanging;
 
     private @Nullable ResolvedPath target;
@@ -149,8 +159,8 @@ final class MdsRequest implements Runnable {
     }
 
     /**
-     * Runs one attempt, and checks that a request changes nothing before its last wait. An attempt that has waited runs
-     * again from its start, and resolves the paths again, so an earlier change would be repeated or left half done.
+     * Runs the request's handler once, and checks that it has changed nothing if it has to wait. A request that waits
+     * is later run again from its start, so an earlier change would be repeated or left half done.
      */
     @Nullable
     RequestResult attempt(Function<MdsRequest, @Nullable RequestResult> handler) {
@@ -174,8 +184,8 @@ final class MdsRequest implements Runnable {
     }
 
     /**
-     * Runs cap or purge queue work that may change inodes, and exempts it from the check that a request changes nothing
-     * before its last wait.
+     * Runs work that may change inodes but is not part of this request's own change, such as re-evaluating caps.
+     * Exempts it from the rule that a request changes nothing before it waits.
      */
     private void independently(Runnable work) {
         long before = fs.namespace().changeCount();
@@ -203,7 +213,10 @@ final class MdsRequest implements Runnable {
         return inode;
     }
 
-    /** Checks that this rank is authoritative for an inode, binds the request to this rank, and returns the inode. */
+    /**
+     * Checks that this rank is authoritative for an inode that the request needs, and returns the inode. From then on,
+     * the request cannot be forwarded to another rank.
+     */
     Inode use(Inode inode) {
         fs.subtrees().check(inode);
         home = home == null ? inode : home;
@@ -214,8 +227,8 @@ final class MdsRequest implements Runnable {
     }
 
     /**
-     * Ensures that the request runs on rank 0. On another rank, ends the attempt, so that the subtree returns to rank 0
-     * first.
+     * Ensures that the request runs on rank 0. On any other rank, aborts the handler; the request is retried after its
+     * subtree has returned to rank 0.
      */
     void requireRankZero() {
         if (fs.subtrees().self != 0) {
@@ -224,8 +237,8 @@ final class MdsRequest implements Runnable {
     }
 
     /**
-     * Recalls the subtrees at and below a directory to rank 0, before a change of the path or policies that they
-     * inherit.
+     * Recalls the exported subtrees at and below a directory to rank 0. This precedes a change that those subtrees
+     * would inherit, such as a rename of the directory or a new layout.
      */
     void recallBelow(Inode directory) {
         SubtreeMap subtrees = fs.subtrees();
@@ -234,7 +247,10 @@ final class MdsRequest implements Runnable {
         }
     }
 
-    /** Brings all subtrees back to rank 0, for a change of the snapshots. From now on the request has a deadline. */
+    /**
+     * Recalls all exported subtrees to rank 0, which a change of the snapshots requires. Also makes the request subject
+     * to a deadline.
+     */
     void recallAll() {
         hasDeadline = true;
         ErrnoException.unless(!isOverdue(), Errno.ETIMEDOUT);
@@ -247,7 +263,10 @@ final class MdsRequest implements Runnable {
         return hasDeadline && fs.nanoTime() - startNanos > limit.toNanos();
     }
 
-    /** Ends the waits for subtrees and capabilities if the deadline has passed, so that the next attempt fails. */
+    /**
+     * Wakes a snapshot request that has passed its deadline while waiting for subtrees or caps, so that it is retried
+     * and fails.
+     */
     void wakeIfOverdue() {
         if (isOverdue()) {
             fs.subtrees().wake();
@@ -326,7 +345,10 @@ final class MdsRequest implements Runnable {
         return CapIssuer.isClear(inode, hold);
     }
 
-    /** Ends this attempt, and retries the request after the next cap or data pool event on an inode. */
+    /**
+     * Aborts the request's handler, and runs it again when caps on an inode are released or an operation on its RADOS
+     * objects ends.
+     */
     void await(Inode inode) {
         ErrnoException.unless(!isReplay(), Errno.EINVAL); // No event comes before the recovery has ended.
         inode.addWaiter(this);
@@ -336,8 +358,8 @@ final class MdsRequest implements Runnable {
     }
 
     /**
-     * Charges an inode that the request pins in the cache to its cephx key. An administrator's snapshot is exempt, so
-     * that it can freeze a tree of any size.
+     * Charges the memory of an inode that this request keeps in the cache to the client's cephx key. An administrator's
+     * snapshot request is exempt, so that it can cover a tree of any size.
      */
     private void charge(Inode inode) {
         charged = charged.isEmpty() ? new LinkedHashSet<>() : charged;
@@ -402,8 +424,9 @@ final class MdsRequest implements Runnable {
     }
 
     /**
-     * Ends the checks of a change: waits for quiesce locks, asks the hooks and records the event. The change must
-     * follow without another wait or error.
+     * Performs the last checks before a request makes its change: waits for quiesce locks, asks the
+     * {@link io.spirula.mds.hook.FsHook} plugins for approval, and writes to the event log. The change must follow
+     * without another wait or error.
      */
     void announce(ResolvedPath target, @Nullable ResolvedPath source) {
         QuiesceCheck.await(this, target, source);

@@ -84,8 +84,8 @@ final class OpenOps {
     }
 
     /**
-     * Returns whether the client is libcephfs 18 or later. With Ax, such a client sets {@code ceph.fscrypt.auth}
-     * locally, and its flush cannot be refused.
+     * Returns whether the client is libcephfs 18 or later. If such a client holds Ax, it sets {@code ceph.fscrypt.auth}
+     * in its cache without a request, so the MDS has no chance to refuse that change.
      */
     private static boolean buffersEncryption(MdsSession session) {
         return SINCE_REEF

@@ -107,20 +107,22 @@ final class ReplyBuilder {
     }
 
     /**
-     * Builds the inode stat of a readdir entry. The reply's snap trace has only the realms of the directory. In a realm
-     * that it does not know, libcephfs would write without snapshots, and the kernel warns. So a file gets the
-     * directory's realm instead of that of its primary link, and a directory with a realm of its own gets no
-     * capability.
+     * Builds the inode stat of a readdir entry. The reply's snap trace describes only the listed directory's snap
+     * realms, so the entry must not name any other realm: libcephfs would write without snapshots, and the kernel would
+     * warn. A file therefore gets the directory's realm, even if its primary link is elsewhere. A subdirectory with its
+     * own realm gets no capability.
      */
     InodeStat entry(MdsSession session, Inode directory, Inode inode, long snapshot) {
         return stat(session, inode, snapshot, SHARED, directory);
     }
 
     /**
-     * Returns whether a cap must not be marked authoritative, so that a kernel client sends a request before it opens
-     * the file for writing. Otherwise it would wait forever for caps that its key cannot get, and its user would not be
-     * checked. With a non-auth cap, the kernel accepts only the attributes whose bits a reply issues. Source: ceph_open
-     * and ceph_fill_inode in Linux's fs/ceph.
+     * Returns whether a kernel client must be forced to send a request before it opens a cached file for writing. The
+     * MDS forces that by not marking the cap as authoritative. Without the request, the user's permissions would go
+     * unchecked, or a read-only client would wait forever for write caps.
+     *
+     * <p>With a non-auth cap, the kernel accepts only the attributes whose cap bits a reply issues, so this requires
+     * all shared bits. Source: ceph_open and ceph_fill_inode in Linux's fs/ceph.
      */
     private static boolean mustAskToWrite(Cap cap) {
         return !(cap.isWritable() && cap.session.access().ignoresUsers())

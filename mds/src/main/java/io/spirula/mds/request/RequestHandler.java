@@ -73,9 +73,9 @@ record RequestHandler(Function<MdsRequest, @Nullable RequestResult> handler, Lis
     }
 
     /**
-     * Returns whether a request may run while the metadata pool is full. The space that is left must last for
-     * deletions. Moving a subvolume to the trash may need a directory and attributes, which the right {@code f}
-     * permits.
+     * Returns whether a request may run while the metadata pool is full. Requests that add metadata are refused, to
+     * save the remaining space for deletions. A client with the MDS cap flag {@code f} may still create directories and
+     * set xattrs, which it may need to move a subvolume to the trash.
      */
     private static boolean isAllowedWhileFull(MdsRequest request) {
         return switch (requireNonNull(request.op)) {

@@ -47,13 +47,15 @@ public final class RequestServer {
     private static final int MAX_USED_PINS = 1024;
 
     /**
-     * The number of forwards after which a request is forwarded only once a second, because the ranks disagree until
-     * they read their tables again.
+     * The number of times that a request is forwarded between ranks without delay. Further forwards happen once a
+     * second, because the ranks evidently disagree about the authoritative rank, and need time to reread the metadata
+     * pool.
      */
     private static final int QUICK_FORWARDS = 6;
 
     /**
-     * The number of forwards of a request after which rank 0 recalls the subtree. Ranks never agree on a damaged tree.
+     * The number of forwards of a request after which rank 0 recalls the subtree and serves the request itself. If
+     * metadata is damaged, the ranks might otherwise forward it to each other forever.
      */
     private static final int MAX_FORWARDS = 12;
 
@@ -146,8 +148,8 @@ public final class RequestServer {
     }
 
     /**
-     * Delays a request while its cephx key is over its memory share, until its clients have released caps. File lock
-     * requests have a limit of their own.
+     * Delays a request while its cephx key uses more than its share of the MDS's memory, until the key's clients have
+     * released caps. Replays are exempt, and so are file lock requests, which have their own limit.
      */
     private void awaitMemory(MdsRequest request) {
         MdsSession session = request.session;
@@ -232,13 +234,20 @@ public final class RequestServer {
         request.ended.run();
     }
 
-    /** Returns whether exports must be delayed, because they would starve a waiting request or make it run twice. */
+    /**
+     * Returns whether subtree exports must wait for a pending request. That is so on rank 0 if the request spans
+     * subtrees, because exports could starve it. It is also so for a resent request that has already completed, because
+     * the importing rank would execute it again.
+     */
     public boolean blocksExports() {
         return waiting.stream()
                 .anyMatch(request -> request.crossesBorder ? fs.subtrees().self == 0 : request.createdBefore != null);
     }
 
-    /** Returns the pinned directories in which rank 0 has served requests. The caller removes those that it handles. */
+    /**
+     * Returns the inode numbers of the directories that have an export pin but in which rank 0 has served requests.
+     * They are the candidates for an export. The caller removes those that it handles from the set.
+     */
     public Set<Long> usedPins() {
         return usedPins;
     }
@@ -256,7 +265,10 @@ public final class RequestServer {
         return replies.version;
     }
 
-    /** Raises the inode version of this rank's replies to at least that of another rank, on an import. */
+    /**
+     * Makes the inode versions in this rank's replies at least as high as {@code version}, which the exporter of a
+     * subtree has reached. Clients ignore an inode with a lower version than they have seen.
+     */
     public void continueVersions(long version) {
         replies.version = Math.max(replies.version, version);
     }

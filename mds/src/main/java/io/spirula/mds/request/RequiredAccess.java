@@ -96,8 +96,8 @@ enum RequiredAccess {
     }
 
     /**
-     * Returns whether a client may traverse a directory to a name. Outside the paths of its MDS auth caps, the name
-     * must lead towards one of them.
+     * Returns whether a client may look up a name in a directory while resolving a path. If its MDS auth caps do not
+     * cover the directory, the name must be on the way to a path that they do cover.
      */
     static boolean mayPass(MdsRequest request, Inode directory, Bytes name) {
         ClientPermissions access = request.session.access();
@@ -118,7 +118,8 @@ enum RequiredAccess {
     }
 
     /**
-     * Returns whether a client that names an inode by its number has a cap on it already, or could have looked it up.
+     * Returns whether a client may access an inode by its number, without a path lookup. It may if it already has a cap
+     * on the inode, or if it has search permission on the inode's ancestors.
      */
     static boolean maySkipTo(MdsRequest request, Inode inode) {
         ClientPermissions access = request.session.access();
@@ -234,8 +235,8 @@ enum RequiredAccess {
     }
 
     /**
-     * Returns whether the client's cephx key may act as the user and the group that the setuid and setgid bits of a
-     * mode would confer.
+     * Returns whether a client may set the setuid and setgid bits of {@code mode}. Its MDS auth caps must allow it to
+     * act as the user or group that these bits would confer.
      */
     private static boolean mayLend(MdsRequest request, Inode place, ModeAndOwner owner, int mode) {
         ClientPermissions access = request.session.access();

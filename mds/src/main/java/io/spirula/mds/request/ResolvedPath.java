@@ -97,8 +97,9 @@ record ResolvedPath(
     }
 
     /**
-     * Checks that this rank is authoritative for the end of a path, and binds the request to it. An operation on the
-     * dentry of a subtree's root needs only the parent directory.
+     * Checks that this rank is authoritative for the inode at the end of this path, and records that the request must
+     * run on this rank. For an operation on the dentry of a subtree's root, such as a lookup, authority over the parent
+     * directory suffices.
      */
     private ResolvedPath usedBy(MdsRequest request, @Nullable Inode earlier) {
         if (parent != null && ON_NAMES.contains(request.op)) {

@@ -90,7 +90,11 @@ record SnapshotDiff(MdsRequest request, Inode directory, long older, long newer)
         return new ReaddirPage(request.server.replies.dirStat(directory), flags, entries);
     }
 
-    /** Returns the next batch of names to compare. Retries the request until their inodes are in the cache. */
+    /**
+     * Returns the next batch of dentries to compare between the two snapshots.
+     *
+     * @throws io.spirula.mds.state.RetryException if their inodes have to be read first
+     */
     private List<ComparedDentry> readNames(Directory all, Bytes after) {
         List<ComparedDentry> names = new ArrayList<>();
         List<LookupOps.DentryRef> inodes = new ArrayList<>();

@@ -42,7 +42,10 @@ final class SnapshotOps {
 
     private SnapshotOps() {}
 
-    /** Returns the snapshots that contain a directory by their names. Those of ancestors are named as in Ceph. */
+    /**
+     * Returns the snapshots that appear in a directory's {@code .snap}, by name. As in Ceph, a snapshot of an ancestor
+     * is named {@code _NAME_INO}.
+     */
     private static Map<Bytes, Snapshot> visible(MdsRequest request, Inode directory) {
         request.session.dependOn(request.fs.snapshots().changedIn());
         Set<Long> ancestors = new HashSet<>();

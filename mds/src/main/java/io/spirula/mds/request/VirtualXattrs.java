@@ -107,7 +107,10 @@ final class VirtualXattrs {
         return update(request, inode, now -> now.setPolicies(policies));
     }
 
-    /** Validates the value of a policy vxattr, and returns it in the form in which it is stored. */
+    /**
+     * Validates the value of a directory vxattr such as {@code ceph.dir.pin} or {@code ceph.dir.subvolume}, and returns
+     * it in the normalized form that is stored.
+     */
     private static String checked(MdsRequest request, Inode inode, String name, String value) {
         return switch (name) {
             case PIN -> {

@@ -78,7 +78,11 @@ final class XattrOps {
         return RequestResult.of(RequestResult.Effect.REPLAYABLE, ResolvedPath.of(inode));
     }
 
-    /** Returns the two attributes from which clients put {@code ceph.mirror.info} together again. */
+    /**
+     * Splits a value of {@code ceph.mirror.info} into the two xattrs that are stored,
+     * {@code ceph.mirror.info.cluster_id} and {@code ceph.mirror.info.fs_id}. Clients join them again when they read
+     * it.
+     */
     private static Map<Bytes, Bytes> mirrorInfo(Inode inode, @Nullable Bytes value) {
         Matcher source = MIRROR_SOURCE.matcher(value == null ? "" : value.utf8());
         ErrnoException.unless(inode.isRoot() && (value == null || source.matches()), Errno.EINVAL);

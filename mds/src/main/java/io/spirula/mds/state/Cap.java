@@ -68,7 +68,10 @@ public final class Cap {
         writable = true;
     }
 
-    /** Returns whether the client may have been told that the capability is authoritative. That is never undone. */
+    /**
+     * Returns whether the client may have been told that this is its auth cap (CEPH_CAP_FLAG_AUTH). Once true, this
+     * stays true.
+     */
     public boolean isAuthoritative() {
         return authoritative;
     }

@@ -17,8 +17,8 @@ import java.util.Set;
  */
 public final class CephxKeyUsage {
     /**
-     * The number of caps below which a session may still start requests although its cephx key is slightly over its
-     * memory share.
+     * A session with fewer caps than this may still start requests when its cephx key is slightly over its share of the
+     * MDS's memory.
      */
     private static final int FEW_CAPS = 1000;
 
@@ -76,7 +76,10 @@ public final class CephxKeyUsage {
         Invariant.check(lockCount >= 0, "a file lock ends once", key);
     }
 
-    /** Returns the time from which the cephx key has its full allowance of session reclaims again. */
+    /**
+     * Returns the state of this cephx key's rate limit on session reclaims: the time at which the key may again make a
+     * full burst of them.
+     */
     public long reclaimsRestoredAtNanos() {
         return reclaimsRestoredAtNanos;
     }
@@ -101,8 +104,8 @@ public final class CephxKeyUsage {
     }
 
     /**
-     * Updates the charge for a connection's unacknowledged messages. Closes a connection with a large backlog if its
-     * cephx key, or all keys together, use far too much memory.
+     * Charges this cephx key for the messages that a client has not acknowledged yet. Closes the connection if this
+     * backlog is large and the key, or all keys together, use far too much memory.
      */
     private void weigh(Connection client) {
         long bytes = client.undeliveredBytes();
@@ -132,8 +135,8 @@ public final class CephxKeyUsage {
     }
 
     /**
-     * Returns this cephx key's memory share in bytes: two thirds of what the other keys leave free, or at least a small
-     * reserve.
+     * Returns the bytes of MDS memory that this cephx key may use: two thirds of what the other keys leave free, but at
+     * least a small reserve.
      */
     private long shareBytes() {
         long pool = accounts.poolBytes;
@@ -163,8 +166,9 @@ public final class CephxKeyUsage {
     }
 
     /**
-     * Returns whether this cephx key is so far over its memory share that its clients must be evicted. Only messages
-     * that cannot be refused, such as flushes, get it there.
+     * Returns whether this cephx key is so far over its share of the MDS's memory that its clients must be evicted.
+     * Requests wait long before that point, so only messages that cannot be refused, such as cap flushes, can cause
+     * this.
      */
     public boolean isOverdrawn() {
         return isFull() && accounts.usedBytes() > accounts.poolBytes * 9 / 8 && usedBytes > accounts.poolBytes / 2;

@@ -37,7 +37,10 @@ public final class CephxKeyUsageTable {
         return Math.max(poolBytes / 4, poolBytes - otherBytes);
     }
 
-    /** Returns the size that the cache needs for the pinned inodes and for those that waiting requests have read. */
+    /**
+     * Returns the bytes that the inode cache needs at least: those of the inodes that caps pin, plus an allowance for
+     * the inodes that waiting requests have read.
+     */
     long workingBytes() {
         return pinnedBytes + Math.max(poolBytes / 3, 24 << 20);
     }

@@ -46,8 +46,8 @@ public final class ClientPermissions {
     }
 
     /**
-     * Returns a caller with only the supplementary groups that the MDS auth caps name. A request may list many groups,
-     * and is checked at each path component.
+     * Returns the caller's credentials without the supplementary groups that the MDS auth caps do not name. This keeps
+     * permission checks cheap: a request may list many groups, and is checked at each path component.
      */
     public CallerCredentials reduce(CallerCredentials caller) {
         return dependsOnUser

@@ -49,7 +49,10 @@ public final class Directory {
 
     private boolean damaged;
 
-    /** The snapshot sequence number at which the dentries of removed snapshots were last pruned completely. */
+    /**
+     * The snapshot sequence number at the time when this directory last finished dropping the old dentries that only
+     * removed snapshots contained.
+     */
     long prunedAt;
 
     /** Returns a read-only view of the entries by their {@linkplain #keyOf(Bytes) keys}. */
@@ -107,7 +110,7 @@ public final class Directory {
         return entry == null ? 0 : entry.at(snapshot);
     }
 
-    /** Returns whether the records of a table are exactly these entries. */
+    /** Returns whether the omap {@code records} of the directory's object match the entries in memory exactly. */
     public boolean isStoredAs(Map<Bytes, Bytes> records) {
         return records.size() == entries.size()
                 && entries.entrySet().stream()

@@ -3,9 +3,10 @@ package io.spirula.mds.state;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An export pin in effect: a directory that is assigned to a rank above 0.
+ * An export pin that is in effect: it assigns a directory to a rank above 0.
  *
- * @param spread the number of ranks over which its parent distributes its children, or 0 if it names the rank itself
+ * @param spread for a distributed pin on the parent, the number of ranks over which the children are spread; 0 if the
+ *     directory's own {@code ceph.dir.pin} names the rank
  */
 public record ExportPin(Inode directory, int rank, int spread) {
     public static final String FIXED = "ceph.dir.pin";

@@ -100,8 +100,8 @@ public final class FairScheduler {
     }
 
     /**
-     * Returns a callback that charges bytes later to the cephx key whose task is running now, as {@link #spend} does.
-     * The key's next task pays for them.
+     * Returns a callback that does the same as {@link #spend}, for costs that are known only after the running task has
+     * ended. The callback charges the cephx key of the task that is running now.
      */
     public LongConsumer debtor() {
         Queue queue = running && last != null ? last.queue : new Queue();

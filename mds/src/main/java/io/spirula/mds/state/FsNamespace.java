@@ -82,8 +82,8 @@ public final class FsNamespace {
     }
 
     /**
-     * Propagates the path weight ({@link Inode#branchBytes}) of a directory to its parent. {@link #count} propagates it
-     * further up and journals it.
+     * Updates the parent directory's record of its heaviest path with this directory's {@link Inode#branchBytes}, which
+     * limits the depth of trees. {@link #count} carries the value further up and journals it.
      */
     public static void weighBranch(Inode inode) {
         if (inode.attributes().isDirectory() && inode.parent() != null) {
@@ -141,8 +141,9 @@ public final class FsNamespace {
     }
 
     /**
-     * Returns whether an inode's record is small enough to keep another snapshot version of its xattrs or inline data.
-     * Drops the versions of removed snapshots first if it is too large.
+     * Returns whether an inode's xattrs or inline data may be changed. A change keeps the old values in the inode's
+     * record for snapshots, so the record must not be too large already. If it is, first drops the versions that only
+     * removed snapshots needed.
      */
     public boolean hasRoom(Inode inode) {
         if (inode.historyBytes() > Inode.MAX_HISTORY_BYTES || inode.isOverweight()) {
@@ -151,14 +152,17 @@ public final class FsNamespace {
         return inode.historyBytes() <= Inode.MAX_HISTORY_BYTES && !(inode.isInSnapshots() && inode.isOverweight());
     }
 
-    /** Records a change of the layout, the policies or the path that the inodes below a directory inherit. */
+    /**
+     * Records that the open journal batch changes something that inodes inherit from a directory above them: a layout,
+     * a policy vxattr such as a pin, or the path.
+     */
     public void changeInheritance() {
         inheritanceChangedIn = journal.openBatch();
     }
 
     /**
-     * Returns the journal batch of the newest change of an inherited layout, policy or path. A request that is replayed
-     * without that change may have another result.
+     * Returns the journal batch that last changed something that inodes inherit from their ancestors: a layout, a
+     * policy vxattr or the path. If a failover lost that batch, a replayed request could have a different result.
      */
     public long inheritanceChangedIn() {
         return inheritanceChangedIn;
@@ -266,7 +270,10 @@ public final class FsNamespace {
         }
     }
 
-    /** Returns the inode of an entry that is about to change, or 0. */
+    /**
+     * Returns the inode number in a directory's dentry, or 0 if there is no such dentry. Called before the dentry is
+     * changed, so it also asserts that the directory is not damaged.
+     */
     private static long inodeAt(Inode inode, Bytes key) {
         Directory directory = requireNonNull(inode.directory());
         Invariant.check(!directory.isDamaged(), "only a repair changes a damaged directory", inode);
@@ -274,7 +281,10 @@ public final class FsNamespace {
         return entry == null ? 0 : entry.ino();
     }
 
-    /** Removes a batch of a directory's old dentry versions that only removed snapshots contained. */
+    /**
+     * Drops the old versions of a directory's dentries that no existing snapshot needs any more. Each call handles a
+     * limited number of dentries.
+     */
     public void prune(Inode inode) {
         Directory directory = requireNonNull(inode.directory());
         if (directory.prunedAt != snapshots.seq()) {
@@ -337,7 +347,7 @@ public final class FsNamespace {
         cache.countEntries(directory, entries.size() - before, grown);
     }
 
-    /** Writes a loaded directory's object again, from the entries that could be read. */
+    /** Replaces the omap of a directory's object with the entries in memory, which discards damaged records. */
     public void rewrite(Inode directory) {
         OmapTable table = Directory.tableOf(directory.ino);
         journal.drop(table);

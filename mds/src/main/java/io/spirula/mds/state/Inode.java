@@ -88,7 +88,10 @@ public final class Inode implements Journal.Journalable {
     private boolean purged;
     long entryBytes;
 
-    /** The highest {@link #branchBytes} that any subdirectory of this directory has had. */
+    /**
+     * The highest {@link #branchBytes} that any subdirectory of this directory has had: an upper bound for the summed
+     * record sizes along any path below it.
+     */
     long belowBytes;
 
     // The other fields are not stored.
@@ -352,7 +355,10 @@ public final class Inode implements Journal.Journalable {
         isBeingScrubbed = value;
     }
 
-    /** Returns the time until which a directory counts as changed by several clients. */
+    /**
+     * Returns the time until which this directory counts as being changed by several clients. Until then, clients get
+     * leases on single dentries instead of caching the whole directory.
+     */
     public long contendedUntilNanos() {
         return contendedUntilNanos;
     }
@@ -361,7 +367,10 @@ public final class Inode implements Journal.Journalable {
         contendedUntilNanos = nanos;
     }
 
-    /** Returns the key that has last changed or written the inode, and that pays for its data operations. */
+    /**
+     * Returns the usage record of the cephx key that last changed or wrote the inode. That key is charged for work on
+     * the file's objects, such as a purge.
+     */
     public @Nullable CephxKeyUsage lastWriter() {
         return lastWriter;
     }
@@ -449,8 +458,9 @@ public final class Inode implements Journal.Journalable {
     }
 
     /**
-     * Returns this directory's weight towards {@link #MAX_PATH_WEIGHT_BYTES}: a fixed amount plus its
-     * {@link #extraBytes}. Paths are limited because a change loads and writes all ancestors.
+     * Returns what this directory contributes to the size of a path, which {@link #MAX_PATH_WEIGHT_BYTES} limits: a
+     * fixed amount plus its {@link #extraBytes}. The limit exists because each change loads and writes the records of
+     * all ancestors.
      */
     public long levelBytes() {
         return LEVEL_BYTES + extraBytes();
@@ -462,8 +472,9 @@ public final class Inode implements Journal.Journalable {
     }
 
     /**
-     * Returns whether this directory has a large record and lies on a path that exceeds {@link #MAX_PATH_WEIGHT_BYTES}.
-     * Directories near the root may be larger, because unrelated tenants share them.
+     * Returns whether this directory's record must not grow any more: it is large, and the records along a path through
+     * it exceed {@link #MAX_PATH_WEIGHT_BYTES}. Directories near the root get a higher allowance, because unrelated
+     * tenants share them.
      */
     boolean isOverweight() {
         if (!attributes.isDirectory() || extraBytes() <= LEVEL_BYTES / 2) {

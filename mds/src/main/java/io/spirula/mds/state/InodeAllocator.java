@@ -9,9 +9,9 @@ import io.spirula.mds.store.OmapTable;
 import java.util.Map;
 
 /**
- * Allocates inode numbers. A limit is journaled before the numbers below it are used, and after a failover the next
- * daemon starts at that limit. So it never allocates the number of a create that a client will replay. Each rank has
- * its own range. Ceph: InoTable.
+ * Allocates inode numbers, from a separate range for each rank. An upper limit is journaled before the numbers below it
+ * are used, and after a failover the next daemon starts at that limit. So the next daemon never reuses the number of a
+ * create request that a client will replay. Ceph: InoTable.
  */
 public final class InodeAllocator {
     public static final long FIRST = 0x100_0000_0000L;
@@ -85,8 +85,8 @@ public final class InodeAllocator {
     }
 
     /**
-     * Skips all inode numbers up to {@code ino} in rank 0's range, and as many in the range of each new rank. The
-     * caller must flush the journal next.
+     * Prevents the reuse of the inode numbers of an earlier file system. Skips all numbers up to {@code ino} in rank
+     * 0's range, and makes each new rank skip equally many in its own range. The caller must flush the journal next.
      */
     public void skipPast(long ino) {
         journal.put(OmapTable.GLOBALS, FLOOR, OmapTable.key(ino + 1 - FIRST));
@@ -146,8 +146,8 @@ public final class InodeAllocator {
     }
 
     /**
-     * Invalidates the sessions' preallocated inode numbers. Returns a number that is above all inodes allocated so far,
-     * and not above any later one.
+     * Discards the sessions' preallocated inode numbers, and returns a boundary: all inodes allocated so far have lower
+     * numbers, and all later ones have this number or a higher one.
      */
     public long closeReservations() {
         closedBelow = next;

@@ -154,7 +154,10 @@ public final class InodeAttributes {
         this.quota = quota;
     }
 
-    /** Returns the virtual attributes that have no field of their own, by their full names. The map is immutable. */
+    /**
+     * Returns the policies of a directory by their full names: vxattrs such as {@code ceph.dir.pin} and
+     * {@code ceph.dir.subvolume}. Layouts and quotas have their own fields. The map is immutable.
+     */
     public SortedMap<String, String> policies() {
         return policies;
     }
@@ -213,7 +216,10 @@ public final class InodeAttributes {
         isReadOnly = true;
     }
 
-    /** Runs a mutation, during which the setters may be called. */
+    /**
+     * Makes these attributes writable while {@code mutation} runs. At any other time, the setters of an inode's
+     * attributes must not be called.
+     */
     void update(Consumer<InodeAttributes> mutation) {
         isReadOnly = false;
         mutation.accept(this);
@@ -229,8 +235,8 @@ public final class InodeAttributes {
     }
 
     /**
-     * Replaces the recursive statistics outside {@link FsNamespace#update}, as is done for all ancestors of a changed
-     * inode.
+     * Replaces the recursive statistics (rstat) directly, without {@link FsNamespace#update}. Used to propagate a
+     * change to the ancestors of the changed inode.
      */
     void replaceTree(RecursiveStats sum) {
         tree = sum;

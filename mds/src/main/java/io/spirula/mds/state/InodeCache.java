@@ -149,7 +149,10 @@ public final class InodeCache {
         findWithReplicas(ino, inode -> then.accept(inode == null || inode.isReplica() ? null : inode));
     }
 
-    /** Finds the inodes of some items as {@link #find} does, {@code width} at a time, and then runs a task. */
+    /**
+     * Loads the inode of each item as {@link #find} does, with up to {@code width} reads in flight, and passes the item
+     * and its inode to {@code action}. Runs {@code then} after the last item.
+     */
     public <T> void visit(
             int width,
             Collection<T> items,
@@ -186,7 +189,7 @@ public final class InodeCache {
         return inode == null ? reads.bound(ino) : inode.extraBytes();
     }
 
-    /** Returns whether so many inodes are being read that listings should ask for few more. */
+    /** Returns whether so many inode reads are in flight that readdir requests should load only small pages. */
     public boolean isReadingMany() {
         return loading.size() > MANY_READS;
     }
@@ -282,7 +285,10 @@ public final class InodeCache {
         loaded(inode.ino, 0);
     }
 
-    /** Completes the read of an inode that cannot be cached: with the rank that has it, or else with an errno. */
+    /**
+     * Ends the read of an inode without caching it. Records why: {@code redirect} if another rank is authoritative for
+     * the inode, and otherwise {@code errno}.
+     */
     private void refuse(long ino, @Nullable WrongRankException redirect, int errno) {
         if (redirect != null) {
             elsewhere.put(ino, redirect);
@@ -347,7 +353,10 @@ public final class InodeCache {
         return new ArrayList<>();
     }
 
-    /** Adds a new inode. A client may have asked for its number before it existed. */
+    /**
+     * Adds a newly created inode to the cache. If a read of the same inode number is in flight, because a client asked
+     * for it early, the result of that read is discarded.
+     */
     void create(Inode inode) {
         if (loading.containsKey(inode.ino)) {
             createdDuringRead.add(inode.ino);
@@ -377,8 +386,9 @@ public final class InodeCache {
     }
 
     /**
-     * Evicts the entries of other directories, even of pinned ones, until {@code neededBytes} more fit. One inode pins
-     * all its ancestors, and each of them may be a huge directory.
+     * Makes room for {@code neededBytes} of directory entries by dropping the entries of other directories from memory.
+     * Pinned directories lose their entries, too: one cached inode pins all its ancestors, and each of them may be
+     * huge.
      */
     private void dropEntries(long neededBytes) {
         long excess = listedBytes + neededBytes - accounts.poolBytes * 3 / 4;

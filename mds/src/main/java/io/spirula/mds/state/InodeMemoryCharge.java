@@ -5,8 +5,9 @@ import static java.util.Objects.requireNonNull;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges the memory of a cached inode to a cephx key that keeps it in the cache, by capabilities or requests on it or
- * below it. Each such key pays for the whole inode, once. The charges of an inode form a linked list.
+ * Charges the memory of a cached inode to one cephx key. A key is charged if its caps or requests keep the inode, or an
+ * inode below it, in the cache. Each such key pays for the whole inode, once. The charges of an inode form a linked
+ * list.
  */
 public final class InodeMemoryCharge {
     private static final int CAP_BYTES = 200;

@@ -32,8 +32,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's session. Its messages are sent in order, and each one only when the changes that it reveals cannot be lost
- * any more: they are durable, or this client itself would replay them.
+ * A client's session with an MDS rank. Messages to the client are sent in order, and are held back until the changes
+ * that they reveal would survive a failover. A change survives if it is durable, or if this client made it and would
+ * replay it.
  */
 public final class MdsSession implements Journal.Journalable {
     /** The key in the metadata for the name with which the client has authenticated. */
@@ -334,14 +335,17 @@ public final class MdsSession implements Journal.Journalable {
         return Duration.ofSeconds(isValid ? Math.max(usual, Math.min(Long.parseLong(asked), most)) : usual);
     }
 
-    /** Returns whether the client's caps have ever expired without its acknowledgement. */
+    /**
+     * Returns whether the MDS has ever taken caps from this client without an acknowledgement, because the session had
+     * timed out.
+     */
     public boolean hasExpired() {
         return hasExpired;
     }
 
     /**
-     * Journals that the client's caps may expire without its acknowledgement. Returns whether that record is durable
-     * yet.
+     * Journals that the session has timed out, so that the MDS may take the client's caps without an acknowledgement.
+     * Returns whether that record is durable yet.
      */
     public boolean expire() {
         if (!hasExpired) {

@@ -17,9 +17,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads inodes and directories for the cache, a bounded number of bytes at a time. Large reads have a queue of their
- * own, so that ordinary ones never wait for them. To know the size of a read beforehand, a rank stores an upper bound
- * for each table to which it has written a large inode.
+ * Reads inodes and directories from the metadata pool for the cache, and limits the bytes in flight. Large reads have a
+ * queue of their own, so that ordinary reads never wait for them. To predict the size of a read, each rank stores an
+ * upper bound of the record size for every inode table (omap object) to which it has written a large inode.
  */
 public final class MetadataFetcher {
     static final long ORDINARY_RECORD_BYTES = 4096;
@@ -84,7 +84,10 @@ public final class MetadataFetcher {
         return bounds.getOrDefault(Inode.tableOf(ino).id(), ORDINARY_RECORD_BYTES);
     }
 
-    /** Raises and journals the record size bound of an inode's table if the inode has outgrown it. */
+    /**
+     * Keeps the stored upper bound of the record sizes in an inode table valid: if this inode's record has outgrown the
+     * bound, raises and journals it.
+     */
     void cover(Inode inode) {
         long bytes = inode.extraBytes();
         if (bytes > ORDINARY_RECORD_BYTES && bytes > bound(inode.ino)) {
@@ -101,8 +104,9 @@ public final class MetadataFetcher {
     }
 
     /**
-     * Arranges that the read of a possibly large inode is charged to the current cephx key, by the record's actual
-     * size: other keys may have raised the table's bound.
+     * Remembers the cephx key that needs a possibly large inode, so that the key is charged for the record's actual
+     * size once it is read. Charging the upper bound for the inode's table would be unfair, because other keys' inodes
+     * may have raised it.
      */
     void expect(long ino) {
         if (bound(ino) > ORDINARY_RECORD_BYTES) {

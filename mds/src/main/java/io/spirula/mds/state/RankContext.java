@@ -82,8 +82,8 @@ public record RankContext(
     }
 
     /**
-     * Returns a client's timestamp, or the current time if it is more than a day ahead, because the rctime of all
-     * ancestors would keep it.
+     * Returns a client's timestamp, or the current time if the timestamp is more than a day in the future. The rctime
+     * of directories never goes back, so one wrong timestamp would stay in all ancestors.
      */
     public Instant plausible(Instant stated) {
         Instant now = now();

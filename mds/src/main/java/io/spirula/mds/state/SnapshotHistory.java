@@ -27,8 +27,8 @@ public record SnapshotHistory(long first, List<Version> versions) {
     }
 
     /**
-     * Returns the history to keep when the current value is about to change: with that value if a snapshot contains it,
-     * and without the versions of removed snapshots.
+     * Returns the history that an inode or dentry needs before its current value changes. Adds the current value if a
+     * snapshot contains it, and drops the versions that only removed snapshots contained.
      */
     SnapshotHistory preserving(SnapshotTable snapshots, Supplier<Bytes> current, Supplier<Bytes> currentBulk) {
         if (first > snapshots.seq()) {
@@ -45,8 +45,8 @@ public record SnapshotHistory(long first, List<Version> versions) {
     }
 
     /**
-     * Returns the history without its newest version, whose snapshots then show the version before it. Changes nothing
-     * unless both versions have the same {@code bulk}.
+     * Returns a copy in which the second newest version replaces the newest one, and covers its snapshots, too. Returns
+     * this history unless both versions have the same xattrs, symlink target and inline data.
      */
     SnapshotHistory withLastMerged() {
         int last = versions.size() - 1;

@@ -139,8 +139,8 @@ public final class SnapshotTable {
     }
 
     /**
-     * Returns whether a rename between two directories would be the first to move an inode out of the tree of some
-     * snapshot.
+     * Returns whether a rename between two directories moves an inode out of a snapshotted tree that no inode has left
+     * since the snapshot was taken. {@link #moved} must then record that in the snapshot.
      */
     public boolean isScatteredBy(Inode from, Inode to) {
         Set<Long> left = left(from, to);
@@ -158,7 +158,10 @@ public final class SnapshotTable {
         return left;
     }
 
-    /** Marks the snapshots whose trees a rename leaves as scattered. */
+    /**
+     * Records a rename between two directories. If it moves an inode out of a snapshotted tree, marks that snapshot as
+     * scattered: its inodes may now be anywhere in the file system.
+     */
     void moved(Inode from, Inode to) {
         if (isScatteredBy(from, to)) {
             Set<Long> left = left(from, to);
@@ -169,8 +172,8 @@ public final class SnapshotTable {
     }
 
     /**
-     * Returns whether a snapshot may contain a file or subdirectory of a directory, given that this inode has never had
-     * a second hard link.
+     * Returns whether any snapshot may contain a child of this directory. The answer holds only for children that have
+     * never had a second hard link.
      */
     boolean mayContain(Inode directory) {
         if (byId.isEmpty()) {

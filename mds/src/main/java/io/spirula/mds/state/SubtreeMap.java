@@ -173,7 +173,7 @@ public final class SubtreeMap {
         return !chosen.isEmpty();
     }
 
-    /** Returns whether this is rank 0 with the whole tree. */
+    /** Returns whether this is rank 0 and has exported no subtrees, so that it is authoritative for all inodes. */
     public boolean servesAll() {
         return self == 0 && byId.isEmpty();
     }
@@ -255,8 +255,9 @@ public final class SubtreeMap {
     }
 
     /**
-     * For an inode that its table lacks, returns the exception that redirects to the rank whose journal may still have
-     * it; null if the inode does not exist.
+     * Decides how to answer a request for an inode that has no record in the metadata pool. The record may still be
+     * only in the journal of the rank that created the inode. Returns the exception that redirects the request towards
+     * that rank, or null if the inode does not exist.
      */
     @Nullable
     WrongRankException redirectForMissing(long ino) {
@@ -271,8 +272,9 @@ public final class SubtreeMap {
     }
 
     /**
-     * For an inode whose ancestors do not lead to the root, returns the exception that redirects the request, or null
-     * if this is damage. Another rank's records can look like this during a checkpoint.
+     * Decides how to answer a request for an inode whose stored ancestors do not lead to the root. Another rank's
+     * records can look like this while it writes its journal back. Returns the exception that redirects the request, or
+     * null if no other rank has subtrees, so that the metadata is damaged.
      */
     @Nullable
     WrongRankException redirectForOrphan() {

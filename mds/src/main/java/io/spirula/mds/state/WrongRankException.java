@@ -1,8 +1,8 @@
 package io.spirula.mds.state;
 
 /**
- * Ends an attempt that needs an inode which this rank does not serve now. The attempt has changed nothing; its request
- * is forwarded, or waits for a migration.
+ * Thrown when a request needs an inode that belongs to another rank or is migrating. The request has changed nothing so
+ * far; it is forwarded, or waits for the migration.
  */
 public final class WrongRankException extends RuntimeException {
     /** The value of {@link #rank} if the inode's authoritative rank is unknown. */

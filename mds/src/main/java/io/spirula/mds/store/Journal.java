@@ -75,7 +75,10 @@ public final class Journal {
         return pool.rank();
     }
 
-    /** Starts the journal of a new rank, unless the pool has one. A journal that has lost its head gets one. */
+    /**
+     * Creates the journal of a new rank by writing its head object, unless that exists. If only the head object is
+     * missing, the new one points to the oldest surviving segment.
+     */
     public void create(Runnable then) {
         pool.read(pool.head(), ObjectOps.readFrom(0), head -> {
             if (head.isEmpty()) {
@@ -87,8 +90,9 @@ public final class Journal {
     }
 
     /**
-     * Dissolves the ranks above 0 that an earlier file system has left in the pool: checkpoints their journals and
-     * removes their subtrees. The order does not matter, because no two journals have changes of the same omap key.
+     * Cleans up the ranks above 0 that an earlier file system has left in the metadata pool: applies their journals to
+     * the omap tables, and removes their subtree records. The order of the ranks does not matter, because no two
+     * journals have changes of the same omap key.
      */
     public void dissolveHigherRanks(Runnable then) {
         pool.higherRanks(ranks -> AsyncForEach.run(

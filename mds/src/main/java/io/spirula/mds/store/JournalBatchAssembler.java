@@ -6,8 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins the parts of a journal batch during replay. A batch that is larger than a segment is written in parts, one to a
- * segment. It counts only if its last part is there, and belongs to the segment of its first one.
+ * Joins the parts of a journal batch during replay. A batch that is larger than a journal segment is split into parts,
+ * one in each segment. It is applied only if its last part was written, and its changes belong to the segment of its
+ * first part.
  */
 final class JournalBatchAssembler {
     static final int FIRST = 1;
@@ -43,7 +44,10 @@ final class JournalBatchAssembler {
         }
     }
 
-    /** Handles the removal of the segments before a number from the journal. */
+    /**
+     * Discards the incomplete batch if its first part was in a segment before {@code firstSegment}, which has been
+     * trimmed from the journal.
+     */
     void trim(long firstSegment) {
         if (home != null && home.number < firstSegment) {
             forget();

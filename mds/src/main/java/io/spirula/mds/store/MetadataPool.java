@@ -63,7 +63,10 @@ public record MetadataPool(RadosIo pools, long id, int rank, FailureHandler fail
         });
     }
 
-    /** Lists the objects whose names are a prefix and a hexadecimal number. */
+    /**
+     * Finds the objects whose names are {@code prefix} followed by a hexadecimal number, such as journal segments, and
+     * passes those numbers to {@code then}.
+     */
     void numbers(String prefix, Consumer<NavigableSet<Long>> then) {
         list(Pattern.quote(prefix) + "([0-9a-f]{1,15})", name -> Long.parseLong(name.group(1), 16), then);
     }

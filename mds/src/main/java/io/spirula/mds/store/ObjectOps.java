@@ -30,7 +30,10 @@ public final class ObjectOps {
         return new ObjectOp(OsdOpCode.TRIMTRUNC, new ObjectOpArgs.Extent(0, 0, size, seq), Bytes.EMPTY);
     }
 
-    /** Returns a write at the start of an object that first applies a truncation, unless the object has seen it. */
+    /**
+     * Returns a WRITE op at offset 0 that carries a truncate_size and truncate_seq. The OSD first truncates the object,
+     * unless it has already applied that truncate_seq.
+     */
     public static ObjectOp writeAfterTruncation(Bytes data, long size, int seq) {
         return new ObjectOp(OsdOpCode.WRITE, new ObjectOpArgs.Extent(0, data.size(), size, seq), data);
     }

@@ -44,7 +44,10 @@ public record OmapTableReader(MetadataPool pool, Journal journal) {
         readPage(table, after, entries, () -> readPages(table, entries, then), then);
     }
 
-    /** Adds the stored entries of one page to a map, and continues with {@code more} unless it was the last. */
+    /**
+     * Reads one page of an omap table, after the key {@code after}, into {@code entries}. Then runs {@code more} if
+     * further pages follow, and otherwise {@code last}.
+     */
     private void readPage(OmapTable table, Bytes after, Map<Bytes, Bytes> entries, Runnable more, Runnable last) {
         pool.read(table.objectName(), ObjectOps.page(after, PAGE), output -> {
             Decoder in = new Decoder(output);
@@ -56,8 +59,8 @@ public record OmapTableReader(MetadataPool pool, Journal journal) {
     }
 
     /**
-     * Iterates page by page over the keys of an omap table that may not fit into memory. A key may come twice, or
-     * although it has been removed.
+     * Iterates page by page over the keys of an omap table that may not fit into memory. A key may be passed twice, and
+     * a removed key may still be passed.
      *
      * @param page gets some keys, and a task that continues with the next ones
      */

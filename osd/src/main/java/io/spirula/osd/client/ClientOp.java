@@ -74,7 +74,8 @@ public final class ClientOp {
     WriteSpaceCheck.@Nullable NetSpaceUsage growth;
 
     /**
-     * Set once all {@code ObjectHook}s of the pool have allowed this write, so that a retry does not ask them again.
+     * Set once all plugins that the pool has enabled ({@link io.spirula.osd.hook.ObjectHook}) have approved this write,
+     * so that a retry does not ask them again.
      */
     boolean allowed;
 
@@ -223,7 +224,10 @@ public final class ClientOp {
         connection.release(bytes);
     }
 
-    /** Returns whether the request came over {@code gone}, a closed connection. Calls {@link #done} if so. */
+    /**
+     * Returns whether this request came over the closed connection {@code gone}. If so, also releases the request's
+     * memory with {@link #done}.
+     */
     public boolean isGone(Connection gone) {
         if (connection != gone) {
             return false;

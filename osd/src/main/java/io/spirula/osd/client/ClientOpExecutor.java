@@ -279,16 +279,16 @@ final class ClientOpExecutor {
     }
 
     /**
-     * Returns whether a request targets an object of the {@link ObjectEventLog}. Such requests invoke no hooks and
-     * generate no events.
+     * Returns whether a request targets one of the objects that store the pool's change feed ({@link ObjectEventLog}).
+     * Such requests are not passed to plugins, and are not recorded in the feed themselves.
      */
     static boolean isOnEvents(ClientOp op) {
         return op.message().object().namespace().equals(EventObjectNames.NAMESPACE);
     }
 
     /**
-     * Executes a write that the pool's hooks have allowed (errno 0), or else fails it. The write holds the object's
-     * lock.
+     * Continues a write after the pool's {@link io.spirula.osd.hook.ObjectHook} plugins have answered: executes it if
+     * {@code errno} is 0, and fails it otherwise. The write holds the object's lock.
      */
     private void decided(ClientOp op, ObjectContext context, int errno) {
         if (op.dropped) {
@@ -341,8 +341,8 @@ final class ClientOpExecutor {
     }
 
     /**
-     * Redirects a snapshot read from the head to the right clone, and blocks a rollback whose source clone needs
-     * recovery. Returns true if the request was handled so, and must not be executed on the head now.
+     * Handles the requests that need a clone of the object: redirects a snapshot read to that clone, and blocks a
+     * rollback until its source clone is recovered. Returns true if the request must not be executed on the head now.
      */
     private boolean redirectsOrWaitsForClone(ClientOp op, ObjectContext context) {
         long snapshot = op.message().object().snap();

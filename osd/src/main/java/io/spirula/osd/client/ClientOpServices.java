@@ -24,7 +24,7 @@ public interface ClientOpServices extends OsdServices {
     /** Returns a client's capabilities on this OSD. */
     OsdCaps capsOf(Connection client);
 
-    /** Returns the hooks that are installed on this OSD. */
+    /** Returns the installed plugins that may veto and observe client writes. */
     ObjectHookRegistry hooks();
 
     BackoffPolicy backoffPolicy();

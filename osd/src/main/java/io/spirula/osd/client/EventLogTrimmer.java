@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Trims a PG's event log: deletes its oldest objects while it holds more events than the pool retains. The key of the
- * last trimmed event goes into the omap header of the next object, so that readers can detect the gap.
+ * Trims a PG's part of the pool's change feed ({@link ObjectEventLog}). Deletes the oldest event objects while the PG
+ * has more events than the pool is configured to retain. The key of the last trimmed event goes into the omap header of
+ * the next object, so that readers can detect the gap.
  */
 final class EventLogTrimmer {
     /** The xattr that holds the number of events in an object of the event log. */
@@ -30,7 +31,10 @@ final class EventLogTrimmer {
 
     private static final Logger LOG = LoggerFactory.getLogger(EventLogTrimmer.class);
 
-    /** The number of PG log versions that a client write consumes: one for the write, and one for its event. */
+    /**
+     * The number of PG log versions that a client write consumes: one for the write, and one for recording it in the
+     * {@link ObjectEventLog}.
+     */
     private static final int VERSIONS_PER_WRITE = 2;
 
     private static final int PAGE = 1000;
@@ -70,10 +74,10 @@ final class EventLogTrimmer {
     }
 
     /**
-     * Deletes the oldest objects of the event log until it is within the pool's retention. An object that is in use
-     * remains until the next call.
+     * Deletes the oldest objects of the PG's {@link ObjectEventLog} until it holds no more events than the pool is
+     * configured to retain. An object that is in use remains until the next call.
      *
-     * @param newest one of the PG's event objects; the older ones get no more events
+     * @param newest an object of the event log; the objects before it receive no more events
      */
     void trim(ObjectId newest) {
         pg.store().lookUp(() -> find(newest), found -> found.ifPresent(step -> take(step, newest)));
@@ -117,8 +121,9 @@ final class EventLogTrimmer {
     }
 
     /**
-     * Returns an upper bound for the number of events since the object's first one, computed from PG log versions
-     * without I/O. Failed writes and watches also consume versions, so the true number may be lower.
+     * Returns an upper bound for the number of events that the PG has logged since the first event in {@code object}.
+     * The bound is computed from PG log versions, without I/O. Failed writes and watches also consume versions, so the
+     * true number may be lower.
      */
     private long mostEventsSince(ObjectId object) {
         return (pg.lastUpdate().version() - EventObjectNames.first(object).version()) / VERSIONS_PER_WRITE;

@@ -79,8 +79,9 @@ final class InFlightClientWrites {
     }
 
     /**
-     * Returns whether a write is reported to hooks and the event log: it must change user-visible content, and not be
-     * on an event object.
+     * Returns whether a write is reported to {@link io.spirula.osd.hook.ObjectHook} plugins and recorded in the
+     * {@link ObjectEventLog}. The write must change user-visible content, and must not target an object of the event
+     * log itself.
      */
     private static boolean isReported(ClientOp op, OpExecution execution) {
         return execution.changesContents() && !ClientOpExecutor.isOnEvents(op);
@@ -141,7 +142,8 @@ final class InFlightClientWrites {
     }
 
     /**
-     * Creates the create, modify or delete event that describes a client's write.
+     * Creates the create, modify or delete event that describes a client's write, for plugins and for the pool's change
+     * feed ({@link ObjectEventLog}).
      *
      * @param existed whether the object existed before the write
      */
@@ -163,8 +165,9 @@ final class InFlightClientWrites {
     }
 
     /**
-     * Adds a write that failed or changed nothing to the log. If other clients write before it is resent, the duplicate
-     * must still get the same reply and change nothing. Ceph: PrimaryLogPG::record_write_error.
+     * Adds a PG log entry for a write that failed or changed nothing. If the client resends the write, it then gets the
+     * same reply and is not executed, even if other clients have changed the object meanwhile. Ceph:
+     * PrimaryLogPG::record_write_error.
      */
     void recordUnchanged(ClientOp op, ObjectContext context, int result, OsdOpReply reply) {
         Instant mtime = op.message().mtime();

@@ -53,8 +53,8 @@ final class ObjectEventLog {
     }
 
     /**
-     * Invalidates the cached event count, because a client deletes an object of the event log to acknowledge its
-     * events.
+     * Invalidates the cached number of events, because a client is deleting an object of the event log. Clients do that
+     * to acknowledge the object's events.
      */
     void removedByClient() {
         retention.forgetCount();
@@ -96,7 +96,10 @@ final class ObjectEventLog {
         return object;
     }
 
-    /** Creates the context of a new event log object. Skips object names that a client request has already used. */
+    /**
+     * Returns the id of a new object for the event log, and caches an object context for it. Skips names for which a
+     * context exists already, because a client request has used them.
+     */
     private ObjectId createUnused(PgPool pool, Bytes key) {
         while (true) {
             ObjectId object = EventObjectNames.object(pool, pg.id().pg().pool(), key, pg.nextVersion(), ++started);

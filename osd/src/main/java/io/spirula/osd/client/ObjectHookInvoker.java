@@ -24,8 +24,8 @@ record ObjectHookInvoker(PgContext pg, ClientOpServices osd) {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectHookInvoker.class);
 
     /**
-     * Asks all hooks about a write. {@code decided} gets 0 if all allow it, or the errno of the first that does not. It
-     * runs on the reactor, possibly before this method returns.
+     * Asks all {@link ObjectHook} plugins of the pool to approve a write. {@code decided} gets 0 if all allow it, or
+     * the errno of the first refusal. It runs on the reactor, possibly before this method returns.
      */
     void ask(ClientOp op, PoolHookSettings pool, IntConsumer decided) {
         if (!pool.complete()) {
@@ -45,7 +45,10 @@ record ObjectHookInvoker(PgContext pg, ClientOpServices osd) {
         new PendingWriteApproval(write, decided).ask(pool);
     }
 
-    /** Notifies the pool's hooks that a write has committed. Exceptions of hooks are logged and ignored. */
+    /**
+     * Notifies the pool's {@link ObjectHook} plugins that a write has committed. Their exceptions are logged and
+     * ignored.
+     */
     void committed(PoolHookSettings pool, ObjectEvent event) {
         for (ObjectHook hook : pool.hooks()) {
             try {
@@ -61,8 +64,8 @@ record ObjectHookInvoker(PgContext pg, ClientOpServices osd) {
     }
 
     /**
-     * Collects the allow or refuse answers of a pool's hooks for one write, with a timeout. Accessed only on the
-     * reactor thread.
+     * Collects the answers of a pool's {@link ObjectHook} plugins, each of which allows or refuses one write, with a
+     * timeout. Accessed only on the reactor thread.
      */
     private final class PendingWriteApproval {
         private final ClientWrite write;
@@ -89,7 +92,7 @@ record ObjectHookInvoker(PgContext pg, ClientOpServices osd) {
             }
         }
 
-        /** Returns the callback through which a hook allows or refuses the write. Any thread may call it. */
+        /** Returns the callback through which a plugin allows or refuses the write. Any thread may call it. */
         private ObjectHook.Answer answerOf(ObjectHook hook) {
             return new ObjectHook.Answer() {
                 @Override

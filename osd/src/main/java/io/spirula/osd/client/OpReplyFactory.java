@@ -28,8 +28,8 @@ final class OpReplyFactory {
     }
 
     /**
-     * Returns the reply for an object that does not exist. The user version is a lower bound for the next one of the
-     * object. Ceph: set_enoent_reply_versions.
+     * Returns the ENOENT reply for an object that does not exist. It carries the PG's last user version, which is a
+     * lower bound for the version that the object gets if it is created. Ceph: set_enoent_reply_versions.
      */
     static OsdOpReply absent(ClientOp op, PgContext pg, List<OpResult> outcomes) {
         return build(op, -Errno.ENOENT, pg.epoch(), outcomes, EVersion.ZERO, pg.lastUpdate(), pg.lastUserVersion());

@@ -180,8 +180,8 @@ final class WriteSpaceCheck {
     }
 
     /**
-     * Decides whether a full PG accepts a write that may be part of a deletion. If it is accepted now, charges its net
-     * growth to the PG's allowance for such writes.
+     * Decides whether a full PG accepts a write that may be part of a deletion. Each PG has a small allowance of bytes
+     * that such writes may add; an accepted write's net {@code growth} is deducted from it.
      */
     private WriteAdmission checkDeletion(OpExecution execution, SpaceRequirement need, long growth, boolean isOfMds) {
         long now = osd.clock().nanoTime();
@@ -216,8 +216,9 @@ final class WriteSpaceCheck {
     }
 
     /**
-     * Makes a client resend the writes that were dropped for lack of space. A client resends by itself after it has
-     * seen the pool's FULL flag; without that flag, its connection is closed once there is space.
+     * Makes a client resend the writes that were dropped for lack of space. If the pool has the FULL flag, sends the
+     * client the OSD map, and the client resends when the flag is cleared. Otherwise waits until there is space, and
+     * then closes the connection.
      */
     private void resendLater(ClientWriteStream sender, SpaceRequirement need, FillLimit limit) {
         pg.later(RETRY, () -> {
@@ -239,8 +240,9 @@ final class WriteSpaceCheck {
     }
 
     /**
-     * Returns ENOSPC or EDQUOT for a write that does not fit, or 0 if it is dropped and resent once there is space.
-     * Clients do not resend a write with FULL_TRY or FULL_FORCE when a pool is no longer full.
+     * Returns how to answer a write that does not fit: ENOSPC or EDQUOT to fail it, or 0 to drop it until the client
+     * resends it. A write with FULL_TRY, or with a FULL_FORCE that is denied, must fail, because clients do not resend
+     * those when the pool is no longer full.
      */
     int errno(ClientOp op) {
         OsdOp m = op.message();

@@ -49,8 +49,8 @@ public final class ClassMethods {
     }
 
     /**
-     * Wraps a method body whose input is a versioned struct (ENCODE_START, version 1), so that {@code change} decodes
-     * only the fields.
+     * Wraps a class method whose input is a versioned struct (ENCODE_START, version 1). The wrapper decodes the
+     * struct's header, so that {@code change} decodes only the fields.
      */
     public static WriteMethod inStruct(WriteMethod change) {
         return (object, in) -> in.struct(1, (fields, version) -> {

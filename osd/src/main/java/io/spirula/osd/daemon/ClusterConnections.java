@@ -55,8 +55,9 @@ final class ClusterConnections {
     }
 
     /**
-     * Sends a message to an OSD, or drops it if the OSD is down; the next OSD map then starts a new interval for the
-     * sender. The replies to the writes of one commit go in one message. Messages keep their order.
+     * Sends a message to an OSD, in order with earlier ones. Drops it if that OSD is down, which is safe because the
+     * sending PG starts a new interval with that OSD map. Replies to replicated writes are briefly held back, so that
+     * those of one commit share a message.
      */
     void send(int osd, Message message) {
         Peer peer = peers.get(osd);
@@ -124,9 +125,9 @@ final class ClusterConnections {
     }
 
     /**
-     * Rebinds the cluster messenger with a new nonce, and drops all connections. An address is marked up only once, so
-     * both sides can drop their sessions when the OSD map shows an OSD down, and no message of a later interval uses a
-     * session that the other side is about to drop.
+     * Rebinds the cluster messenger with a new nonce, and drops all connections. Because this OSD boots with a new
+     * address each time, an address that was marked down is never marked up again. So both sides can drop a session
+     * when the OSD map shows either OSD down, without losing messages of a later interval.
      */
     void rebind(int nonce) {
         lost.clear();
@@ -136,9 +137,9 @@ final class ClusterConnections {
     }
 
     /**
-     * Stops talking to an OSD that has lost its session with this one, until this OSD has a new address. Messages of
-     * the session are lost, so later ones must not arrive either: a replica would apply a write without the one before.
-     * Returns false if an earlier session with it was lost already.
+     * Stops sending to a peer OSD that has lost its messenger session with this OSD, until this OSD has a new address.
+     * Some messages are lost, so later ones must not arrive either: a replica would apply a write without its
+     * predecessor. Returns false if the loss was already known.
      */
     boolean sessionLost(Connection connection) {
         boolean first = lost.add(connection.peerAddrs());

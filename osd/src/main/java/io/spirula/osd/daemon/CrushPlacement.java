@@ -28,7 +28,7 @@ final class CrushPlacement {
     private static final Logger LOG = LoggerFactory.getLogger(CrushPlacement.class);
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration AGAIN = Duration.ofSeconds(5);
-    /** The timeout for a crush_location_hook_timeout of 0, which means no timeout in Ceph. */
+    /** The timeout that applies if crush_location_hook_timeout is 0. Ceph waits forever in that case. */
     private static final Duration HOOK_TIMEOUT_MAX = Duration.ofHours(1);
 
     private final OsdCore core;

@@ -264,8 +264,8 @@ final class HeartbeatService {
     }
 
     /**
-     * Handles the reset of an outgoing heartbeat connection. If it had worked, it is reopened immediately, so that a
-     * dead peer is detected by the refused connection.
+     * Handles the reset of an outgoing heartbeat connection. If the peer had answered on it, reconnects immediately: if
+     * the peer's process has died, the refused connection reveals that at once.
      */
     void reset(Connection connection) {
         if (connection.attachment() instanceof PeerConnection link

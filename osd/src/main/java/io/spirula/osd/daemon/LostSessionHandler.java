@@ -17,10 +17,16 @@ import org.slf4j.LoggerFactory;
  */
 record LostSessionHandler(OsdCore core, OsdBootSequence boot) {
     private static final Logger LOG = LoggerFactory.getLogger(LostSessionHandler.class);
-    /** The time to wait for a map that begins a new interval, before the first request to be marked down. */
+    /**
+     * The time that this OSD waits for a new OSD map after it has lost the session with a peer. Without such a map, it
+     * then asks the monitors to mark it down, which forces a new interval.
+     */
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
 
-    /** The longest time between two requests. Each pause is twice as long as the one before, up to this limit. */
+    /**
+     * The longest pause between this OSD's repeated requests to be marked down. Each pause is twice as long as the one
+     * before, up to this limit.
+     */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(32);
 
     /**

@@ -181,8 +181,9 @@ final class OsdBootSequence {
     }
 
     /**
-     * Returns whether the store was restored from a backup. Such a store has fewer maps than this OSD had when it last
-     * reported to the monitors, and lacks the writes acknowledged since. An empty store cannot be an old copy.
+     * Returns whether the store was restored from a backup, and so lacks acknowledged writes. That is the case if the
+     * store's newest OSD map at startup was older than this OSD's up_thru in the current map. An empty store never
+     * counts as restored.
      */
     private boolean isRestored(OsdMap now) {
         return core.meta.found() > 0

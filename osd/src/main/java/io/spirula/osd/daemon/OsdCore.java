@@ -58,10 +58,10 @@ final class OsdCore {
     final Consumer<OsdException> failed;
 
     /**
-     * Creates the messengers and the monitor client, and loads the superblock and the maps. Throws OsdException if the
-     * store does not belong to this OSD.
+     * Creates the messengers and the monitor client, and loads the superblock and the maps.
      *
      * @param session receives the events of the monitor session
+     * @throws OsdException if the store does not belong to this OSD
      */
     OsdCore(OsdDaemon.Env env, MonClientListener session, OsdMapFeed.MapListener follower) {
         settings = env.settings();

@@ -230,7 +230,7 @@ record OsdDispatcher(
         };
     }
 
-    /** Runs a handler. A message that cannot be decoded closes its connection. */
+    /** Runs the handler of a received message, and closes the connection if the handler finds the message malformed. */
     private void guarded(Connection connection, Runnable task) {
         try {
             task.run();

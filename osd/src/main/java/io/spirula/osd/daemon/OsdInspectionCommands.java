@@ -72,7 +72,10 @@ record OsdInspectionCommands(OsdCore core, OsdPgHost host, HeartbeatService hear
         });
     }
 
-    /** Lists the pings above a threshold, by default the one at which the monitors warn. */
+    /**
+     * Runs {@code dump_osd_network}: lists the heartbeat round-trip times above a threshold, by default the one at
+     * which the monitors warn of slow pings.
+     */
     private Object network(CommandCall call) {
         Duration grace = host.config().get(OSD_HEARTBEAT_GRACE);
         long threshold;

@@ -120,7 +120,8 @@ public final class OsdMain {
     }
 
     /**
-     * Returns the options with {@code osd_class} defaulting to the kind of disk that the kernel says the store is on.
+     * Returns the configuration with a default for {@code osd_class}: hdd or ssd, as the kernel reports for the store's
+     * disk.
      */
     private Config withClass(Config config, BlockDevice device) {
         return isMemoryStore() || config.ifSet(OSD_CLASS).isPresent()

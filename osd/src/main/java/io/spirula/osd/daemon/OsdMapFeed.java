@@ -70,7 +70,11 @@ final class OsdMapFeed {
         return epoch == current.epoch() ? current : meta.map(epoch);
     }
 
-    /** Checks the monitors' cluster id. Throws OsdException if it is another cluster. */
+    /**
+     * Checks the monitors' cluster id.
+     *
+     * @throws OsdException if it is another cluster
+     */
     void requireSameCluster(Uuid monitors) {
         Uuid own = meta.superblock().clusterFsid();
         if (!monitors.equals(own)) {

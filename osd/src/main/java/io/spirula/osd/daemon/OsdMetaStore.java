@@ -61,7 +61,11 @@ public final class OsdMetaStore {
         return ObjectId.head(-1, Bytes.EMPTY, Bytes.EMPTY, Bytes.of(name), 0);
     }
 
-    /** Creates a new OSD's store. Throws OsdException if the store belongs to another OSD. */
+    /**
+     * Creates a new OSD's store.
+     *
+     * @throws OsdException if the store belongs to another OSD
+     */
     static void initialize(ObjectStore store, Uuid cluster, int whoami, Uuid osdFsid, Runnable durable) {
         if (store.exists(CollectionId.META)) {
             OsdMetaStore existing = open(store);
@@ -97,7 +101,11 @@ public final class OsdMetaStore {
         return new OsdMetaStore(store, OsdSuperblock.CODEC.fromBytes(encoded));
     }
 
-    /** Checks the store's identity. Throws OsdException if it belongs to another cluster or another OSD. */
+    /**
+     * Checks the store's identity.
+     *
+     * @throws OsdException if it belongs to another cluster or another OSD
+     */
     void check(@Nullable Uuid cluster, int whoami) {
         if (superblock.whoami() != whoami) {
             throw new OsdException("the store is osd." + superblock.whoami() + "'s and not osd." + whoami + "'s");
@@ -113,8 +121,10 @@ public final class OsdMetaStore {
     }
 
     /**
-     * Restores the maps that the store {@linkplain ObjectStore#INCOMPLETE has lost} from their incremental maps, and
-     * trims the maps up to one that cannot be restored. Throws StoreException if a placement group may need that one.
+     * Rebuilds the full OSD maps that the store {@linkplain ObjectStore#INCOMPLETE has lost}, from the incremental
+     * maps. If a map cannot be rebuilt, trims it and all older maps.
+     *
+     * @throws StoreException if a PG may need a map that cannot be rebuilt
      */
     void restoreLostMaps() {
         List<Bytes> mark = List.of(ObjectStore.INCOMPLETE);
@@ -146,7 +156,10 @@ public final class OsdMetaStore {
         store.submit(transaction, () -> {});
     }
 
-    /** Returns the oldest epoch at which a placement group was stored, or the newest epoch if there is no PG. */
+    /**
+     * Returns the oldest OSD map epoch that a stored PG still needs: the lowest epoch that any PG has persisted.
+     * Returns the newest epoch if there is no PG.
+     */
     private int oldestNeeded() {
         return store.collections().stream()
                 .map(CollectionId::pg)
@@ -193,7 +206,10 @@ public final class OsdMetaStore {
         return put(FULL, key(epoch), full);
     }
 
-    /** Removes the maps older than {@code oldest}, the first time also those of {@linkplain #olderMap imports}. */
+    /**
+     * Removes the OSD maps before the epoch {@code oldest}. The first trim after a start also removes the
+     * {@linkplain #olderMap single old maps} that were stored for imported PGs.
+     */
     void trim(int oldest, Transaction transaction) {
         if (oldest <= superblock.oldestMap() || superblock.oldestMap() == 0) {
             return;

@@ -47,7 +47,11 @@ record OsdRuntimeSettings(
         int mapsKept,
         double readLeaseRatio) {
 
-    /** Reads the settings from the configuration. Throws ConfigException. */
+    /**
+     * Reads the settings from the configuration.
+     *
+     * @throws io.spirula.common.config.ConfigException if an option has an invalid value
+     */
     static OsdRuntimeSettings of(Config config, boolean rotating) {
         Duration pause = config.get(OSD_DELETE_SLEEP);
         Setting<Duration> byDisk = rotating ? OSD_DELETE_SLEEP_HDD : OSD_DELETE_SLEEP_SSD;

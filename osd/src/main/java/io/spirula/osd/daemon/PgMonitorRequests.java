@@ -64,8 +64,9 @@ final class PgMonitorRequests {
     }
 
     /**
-     * Sends a message that raises this OSD's up_thru, once the maps up to that epoch are committed locally. So a store
-     * whose newest map is older than its up_thru must have been restored from a backup.
+     * Sends the monitors a request to raise this OSD's up_thru, but only after the OSD maps received so far are durable
+     * in the store. This ensures that up_thru never exceeds the newest stored map, unless the store was restored from a
+     * backup. The boot sequence relies on that to detect a restored store.
      */
     private void sendOnceMapsAreKept(Message message) {
         core.store.submit(new Transaction(), () -> core.monitors.send(message));

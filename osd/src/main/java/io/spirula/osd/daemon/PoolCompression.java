@@ -22,7 +22,10 @@ public record PoolCompression(String mode, String algorithm, double requiredRati
                 config.get(BLUESTORE_COMPRESSION_REQUIRED_RATIO));
     }
 
-    /** Returns the compression of a pool. The fast snappy stands for lz4, and the thorough zlib for zstd. */
+    /**
+     * Returns the compression settings for a pool. LZ4 is used if the pool asks for snappy, and zstd if it asks for
+     * zlib.
+     */
     public Compression in(@Nullable PgPool pool) {
         if (pool == null) {
             return Compression.NONE;

@@ -83,7 +83,10 @@ final class StoreBench {
         return new Workload(count, size, block, objects > 0 ? objectBytes : 0, objectBytes > 0 ? objects : 0);
     }
 
-    /** Refuses a load that would take longer than the heartbeats' grace time. */
+    /**
+     * Refuses a {@code bench} run that exceeds the limits of the osd_bench_* options, so that a benchmark cannot keep
+     * the disk busy for too long.
+     */
     private static void checkLimits(long count, long size, Config config) {
         long largest = config.get(OSD_BENCH_MAX_BLOCK_SIZE);
         if (size > largest) {

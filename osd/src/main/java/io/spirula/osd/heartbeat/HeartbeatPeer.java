@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** The outstanding heartbeats, last replies and round-trip times of one heartbeat peer. Ceph: HeartbeatInfo. */
 final class HeartbeatPeer {
     /**
-     * The limit of remembered unanswered heartbeats. The oldest one decides about a failure, and any newer one may be
-     * answered.
+     * The maximum number of unanswered heartbeats that are remembered for one peer. The oldest one's deadline decides
+     * whether the peer has failed; the newer ones are kept to match replies.
      */
     private static final int MOST_OUTSTANDING = 100;
 

@@ -91,7 +91,10 @@ public final class HeartbeatPeerSelector {
         }
     }
 
-    /** Returns an OSD in a subtree that is up and not chosen yet. The choice depends on this OSD's number. */
+    /**
+     * Picks a heartbeat peer in a CRUSH subtree: an OSD that is up and is not a peer yet, or null if there is none. The
+     * pick depends on this OSD's id, so that different OSDs pick different peers.
+     */
     private @Nullable Integer upIn(Bucket subtree) {
         List<Integer> up = map.crushMap().leaves(subtree.id()).stream()
                 .filter(osd -> map.isUp(osd) && !chosen.contains(osd))

@@ -5,7 +5,7 @@ import io.spirula.common.message.op.ObjectOp;
 import java.util.List;
 
 /**
- * A client's request to change an object.
+ * A client's request to change an object, as it is shown to an {@link ObjectHook} for approval before it is executed.
  *
  * @param key the object's locator key; empty if the object is placed by its name
  * @param client the name of the client's user, for example {@code client.admin}

@@ -8,7 +8,7 @@ import io.spirula.common.event.ObjectEvent;
  * block: long work belongs on the hook's own threads.
  */
 public interface ObjectHook {
-    /** Returns the name by which pools select the hook. */
+    /** Returns the name by which a pool's application metadata enables this plugin. */
     String name();
 
     /**
@@ -22,8 +22,9 @@ public interface ObjectHook {
     }
 
     /**
-     * Called when a write is durable on all OSDs of its placement group. There is no call if the OSD fails before it:
-     * code that must not miss a write reads the pool's events instead.
+     * Called when a write is durable on all OSDs of its placement group. The call is lost if the OSD fails first, so
+     * code that must see every write reads the pool's event log instead: a change feed that is stored atomically with
+     * the writes.
      */
     default void committed(ObjectEvent event) {}
 

@@ -14,27 +14,33 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The hooks that are installed on this OSD, by name. */
+/** The {@link ObjectHook} plugins that are installed on this OSD, by name. They may veto and observe client writes. */
 public final class ObjectHookRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectHookRegistry.class);
 
-    /** The pool application whose metadata holds the settings for hooks and events. */
+    /**
+     * The name of the pool application whose metadata configures a pool's {@link ObjectHook} plugins and its event log
+     * (change feed).
+     */
     private static final String APPLICATION = "spirula";
 
     /**
-     * The separators in a pool's list of hook names. Of these, upstream's {@code ceph} CLI accepts only the dot in a
-     * metadata value.
+     * The separators in a pool's list of {@link ObjectHook} names. The dot is included because upstream's {@code ceph}
+     * CLI refuses commas and spaces in a metadata value.
      */
     private static final Pattern SEPARATORS = Pattern.compile("[., ]+");
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** An empty set of hooks. */
+    /** A registry without any {@link ObjectHook} plugins. */
     public static final ObjectHookRegistry NONE = of(List.of());
 
     private final Map<String, ObjectHook> hooks;
 
-    /** The names of hooks that a pool uses but this OSD lacks, and that have been logged already. */
+    /**
+     * The names of the missing {@link ObjectHook} plugins that have been logged already. A plugin is missing if a pool
+     * enables it but this OSD has not installed it.
+     */
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
     private ObjectHookRegistry(Map<String, ObjectHook> hooks) {
@@ -69,8 +75,8 @@ public final class ObjectHookRegistry {
     }
 
     /**
-     * Parses a pool's hook and event log settings from its application metadata. An invalid number is logged, and the
-     * default is used.
+     * Reads from a pool's application metadata which {@link ObjectHook} plugins it enables, and how many writes its
+     * event log retains. An invalid number is logged, and the default is used.
      */
     public PoolHookSettings of(@Nullable PgPool pool) {
         Map<String, String> settings = pool == null ? null : pool.applications().get(APPLICATION);

@@ -33,7 +33,11 @@ final class ClassCallOps {
 
     /** The decoded input of a CALL op: the class name, the method name, and the method's input. */
     private record Request(String className, String method, Bytes input) {
-        /** Decodes a CALL op. Throws MalformedInput if its input is too short. */
+        /**
+         * Decodes a CALL op.
+         *
+         * @throws MalformedInput if its input is too short
+         */
         static Request of(ObjectOp op) {
             ObjectOpArgs.Call args = (ObjectOpArgs.Call) op.args();
             Decoder in = new Decoder(op.input());
@@ -55,9 +59,10 @@ final class ClassCallOps {
     }
 
     /**
-     * Returns the names and flags of the class method that a CALL op invokes, for the caps check. Throws
-     * MalformedInput, or ClassException: with EOPNOTSUPP if the method does not exist, or with EPERM if its class may
-     * not be loaded.
+     * Returns the names and flags of the class method that a CALL op invokes, for the caps check.
+     *
+     * @throws MalformedInput if the op cannot be decoded
+     * @throws ClassException with EOPNOTSUPP if the method does not exist, or with EPERM if its class may not be loaded
      */
     static OsdCaps.ClassMethodCall describeForCaps(OpEnvironment environment, ObjectOp op) {
         Request request = Request.of(op);

@@ -22,7 +22,10 @@ final class DataReadOps {
         return extent.length() == 0 ? x.answer(Bytes.EMPTY) : x.read(extent.offset(), extent.length(), x::answer);
     }
 
-    /** Reads the whole object, and passes its data to {@code then}, which gives the operation's result. */
+    /**
+     * Reads the whole object and passes its data to {@code then}. Returns the result code that {@code then} computes,
+     * or {@link OpExecution#SUSPENDED} if the read has to wait.
+     */
     static int readAll(OpExecution x, ToIntFunction<Bytes> then) {
         if (x.state.size == 0) {
             return then.applyAsInt(Bytes.EMPTY);

@@ -115,8 +115,8 @@ final class MetadataCopyLimiter {
     }
 
     /**
-     * Returns an upper bound of the bytes that the store decompresses for a write with many data changes, or 0 if it
-     * has only a few.
+     * Returns an upper bound of the old data, in bytes, that the store must decompress to apply a write's partial
+     * overwrites. Returns 0 if the write has only a few data changes, whose cost is ignored.
      */
     private static long unpackedBytes(List<ObjectChange> changes, long objectBytes) {
         int count = 0;

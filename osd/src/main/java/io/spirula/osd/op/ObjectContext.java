@@ -119,7 +119,10 @@ public final class ObjectContext extends ObjectLock {
         return encodedSnapSet.size();
     }
 
-    /** Estimates the encoded bytes of the parts that clients can make large: the name, the SnapSet and the watchers. */
+    /**
+     * Estimates the encoded size in bytes of the object's metadata that clients can make large: the name, the SnapSet
+     * and the watchers.
+     */
     int weight() {
         return id.nameBytes() + snapSetBytes() + WATCHER_BYTES * state.watchers.size();
     }

@@ -53,8 +53,9 @@ public abstract sealed class ObjectLock permits ObjectContext {
     }
 
     /**
-     * Stops granting the lock until {@code holder} calls {@link #open}, whatever the mode in which the lock is held. A
-     * write that waits for the disk or for a hook calls this, because the operations behind it must see its effects.
+     * Stops granting the lock to other operations, even in a compatible mode, until {@code holder} calls {@link #open}.
+     * A write calls this while it waits for a disk read or for a plugin's approval, so that later operations cannot
+     * overtake it.
      */
     public void close(Object holder) {
         closedBy = holder;

@@ -43,8 +43,8 @@ public final class ObjectSnapOps {
     }
 
     /**
-     * Returns the source of a ROLLBACK op, a clone or the head, or null as {@link #find} does. The source must be
-     * recovered before the op runs.
+     * Returns the clone or head from which a ROLLBACK op restores the object, or null if the object did not exist in
+     * the snapshot or the snapshot was removed. That source must be recovered before the op runs.
      */
     public static @Nullable ObjectId restored(OpEnvironment environment, ObjectContext head, ObjectOp rollback) {
         return find(environment, head, ((ObjectOpArgs.Snap) rollback.args()).id());

@@ -41,11 +41,11 @@ public final class ObjectSnapTrim {
     }
 
     /**
-     * Applies the removal to the contexts of the head and the clone, both of which are locked, and returns the changes
-     * for the store with their log entries.
+     * Trims a snapshot from a clone: updates the object contexts of the head and the clone, and returns the store
+     * changes with their PG log entries. The caller must hold the locks of both objects.
      *
-     * @param removed the pool's removed snapshots, all of which the clone loses
-     * @param first the version of the first entry
+     * @param removed the pool's removed snapshots, which are all dropped from the clone, too
+     * @param first the version of the first log entry
      */
     public List<LogEntryWithChanges> seal(
             ObjectContext clone, long snapshot, PoolSnapshots removed, EVersion first, Instant now) {

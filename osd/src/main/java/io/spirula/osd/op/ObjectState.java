@@ -92,8 +92,8 @@ final class ObjectState implements Cloneable {
     }
 
     /**
-     * Marks the object as removed by the running op vector. Its version stays for a later operation that creates it
-     * again.
+     * Resets the state because an op has removed the object. The version is kept, in case a later op of the same
+     * request creates the object again.
      */
     void becomeAbsent() {
         exists = false;
@@ -192,7 +192,11 @@ final class ObjectState implements Cloneable {
         return new Encoder(256 + id.name().size()).put(ObjectInfo.CODEC, info).toBytes();
     }
 
-    /** Decodes the state from Ceph's object_info_t. Throws MalformedInput if that fails. */
+    /**
+     * Decodes the state from Ceph's object_info_t.
+     *
+     * @throws io.spirula.common.encoding.MalformedInput if that fails
+     */
     static ObjectState decode(Bytes encoded) {
         return of(ObjectInfo.CODEC.fromBytes(encoded));
     }

@@ -140,8 +140,9 @@ final class OmapReadOps {
     }
 
     /**
-     * Returns the omap entries with the given keys, omitting missing ones. Throws ClassException with EMSGSIZE if the
-     * values are too large in total.
+     * Returns the omap entries with the given keys, omitting missing ones.
+     *
+     * @throws io.spirula.osd.cls.ClassException with EMSGSIZE if the values are too large in total
      */
     static SortedMap<Bytes, Bytes> find(OpExecution x, Collection<Bytes> keys) {
         long max = maxValueBytes(x);

@@ -18,7 +18,11 @@ final class OmapWriteOps {
 
     private OmapWriteOps() {}
 
-    /** Validates omap entries and returns them. Throws ClassException with ENAMETOOLONG if a key is too long. */
+    /**
+     * Validates omap entries and returns them.
+     *
+     * @throws io.spirula.osd.cls.ClassException with ENAMETOOLONG if a key is too long
+     */
     static OmapPairs checked(OmapPairs pairs) {
         if (pairs.size() > KEY_BYTES_MAX) {
             pairs.forEach((key, _) -> ClassMethods.require(key.size() <= KEY_BYTES_MAX, Errno.ENAMETOOLONG));

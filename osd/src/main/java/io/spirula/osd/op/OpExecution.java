@@ -447,8 +447,8 @@ public final class OpExecution {
     }
 
     /**
-     * Returns the start time of the first class method since the request last waited. These methods share one time
-     * budget.
+     * Returns the time from which the time limit of class methods counts. All class methods that the request runs
+     * without waiting in between share one limit, so this is the start of the first of them.
      */
     long callsStartedNanos() {
         if (!hasCalled) {
@@ -546,7 +546,10 @@ public final class OpExecution {
         return read.codeOrSuspended();
     }
 
-    /** Reads data, and checks the digest if that is the whole object. */
+    /**
+     * Reads a range of the object and passes the data to {@code then}. Verifies the data digest if the range is the
+     * whole object. Returns the result of {@code then}, or {@link #SUSPENDED} if the read has to wait.
+     */
     int read(long offset, long length, ToIntFunction<Bytes> then) {
         return read(offset, length, true, then);
     }
@@ -683,7 +686,10 @@ public final class OpExecution {
         return !isModified() || checkMetadata();
     }
 
-    /** Fails a write whose object has too much metadata. Returns false if the write has to wait. */
+    /**
+     * Checks the write against the limits on an object's metadata, and sets the request's result to an errno if it
+     * exceeds them. Returns false if the client is throttled, so that the write has to wait.
+     */
     private boolean checkMetadata() {
         int code;
         try {

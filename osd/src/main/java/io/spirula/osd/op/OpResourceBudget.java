@@ -73,7 +73,10 @@ public final class OpResourceBudget {
         log.accept(line, cause);
     }
 
-    /** Records an op's input bytes, whose memory the messenger has already charged, and charges the op's fixed cost. */
+    /**
+     * Accounts for one op of the request: charges its fixed cost, and records the size of its input. The input's memory
+     * is not charged here, because the messenger has already done that.
+     */
     void carried(int bytes) {
         inputBytes += bytes;
         cost.work(STEP_BYTES);
@@ -106,8 +109,9 @@ public final class OpResourceBudget {
     }
 
     /**
-     * Charges the decoding of a list of omap keys and returns a decoder for it. Throws ClassException with EMSGSIZE if
-     * there are too many keys.
+     * Charges the decoding of a list of omap keys and returns a decoder for it.
+     *
+     * @throws io.spirula.osd.cls.ClassException with EMSGSIZE if there are too many keys
      */
     Decoder keys(Bytes input) {
         long count = new Decoder(input).count(Integer.BYTES);
@@ -116,7 +120,11 @@ public final class OpResourceBudget {
         return new Decoder(input);
     }
 
-    /** Charges the decoding of a value and returns the value. Throws ClassException with EMSGSIZE if it is too long. */
+    /**
+     * Charges the decoding of a value and returns the value.
+     *
+     * @throws io.spirula.osd.cls.ClassException with EMSGSIZE if it is too long
+     */
     Bytes decoded(Bytes value) {
         ClassMethods.require(value.size() <= limits.maxDecodedBytes(), Errno.EMSGSIZE);
         computed(value.size());

@@ -173,8 +173,9 @@ public final class PgObjectLister {
     }
 
     /**
-     * Returns the cursor that continues a listing at an object. The client must not learn names of other namespaces, so
-     * for those it is the next position at which its own namespace can begin.
+     * Returns the cursor with which a client continues a listing at an object. A cursor contains the object's name, and
+     * the client must not learn names in other namespaces. For such an object, the cursor is the next position at which
+     * an object of the client's namespace could be.
      */
     private ObjectId cursorAt(ObjectId id, Bytes namespace) {
         int order = id.namespace().compareTo(namespace);

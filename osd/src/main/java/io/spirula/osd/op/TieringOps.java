@@ -27,7 +27,10 @@ final class TieringOps {
         return 0;
     }
 
-    /** Handles a request to redirect the object to an object of another pool. Redirects are not supported. */
+    /**
+     * Executes SET_REDIRECT, which would redirect the object to one in another pool. Fails with EOPNOTSUPP, or with
+     * ENOENT if the object does not exist.
+     */
     static int setRedirect(OpExecution x, ObjectOp op) {
         if (!x.exists()) {
             return -Errno.ENOENT;

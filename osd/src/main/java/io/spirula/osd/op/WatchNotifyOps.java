@@ -21,8 +21,8 @@ final class WatchNotifyOps {
     private static final int WATCHERS_MAX = 8192;
 
     /**
-     * The maximum timeout of a watch. A new primary charges a stored watch to no client until it reconnects, so it must
-     * expire in reasonable time.
+     * The maximum timeout of a watch. After a change of the primary, no client is charged for a stored watch's memory
+     * until it reconnects, so abandoned watches must expire in reasonable time.
      */
     private static final int TIMEOUT_SECONDS_MAX = 3600;
 
@@ -84,8 +84,9 @@ final class WatchNotifyOps {
     }
 
     /**
-     * Returns whether the request may still add a watch: only if its earlier watch effects are all connects. Effects
-     * are applied after the whole request, so others could wrongly affect the new watch.
+     * Returns whether the request may add a watch. It may not if an earlier op of the same request has done anything
+     * else with watches, such as an unwatch or a notify. Those take effect only after the whole request, and could then
+     * wrongly affect the new watch.
      */
     private static boolean mayAddWatch(OpExecution x) {
         return x.watchEffects().stream().allMatch(WatchEffect.Connect.class::isInstance);

@@ -124,8 +124,8 @@ public final class PgWatches implements WatchRegistry {
     }
 
     /**
-     * Loads the stored watches of an object that is used. The timeout starts for clients that have not reconnected in
-     * this interval.
+     * Starts tracking the watches in an object's object_info_t when the object is accessed. For each watcher that has
+     * not reconnected in this interval, the watch timeout starts now.
      */
     public void seen(ObjectContext context) {
         if (!context.isWatched() || seen.get(context.id()) == context.watchesVersion()) {

@@ -25,8 +25,9 @@ record OmapComparison(int mode, int operator, SortedMap<Bytes, Bytes> given) {
     }
 
     /**
-     * Returns whether the comparison holds. Throws ClassException with EINVAL if the request is invalid, and with EIO
-     * if the stored value is not a number.
+     * Returns whether the comparison holds.
+     *
+     * @throws ClassException with EINVAL if the request is invalid, and with EIO if the stored value is not a number
      */
     boolean holds(Bytes value, Bytes stored) {
         int order = switch (mode) {
@@ -47,7 +48,10 @@ record OmapComparison(int mode, int operator, SortedMap<Bytes, Bytes> given) {
         };
     }
 
-    /** Returns whether the comparison holds. A stored value that is not a number fulfils none. */
+    /**
+     * Returns whether the comparison holds. If numbers are compared and the stored value is not a number, returns false
+     * instead of failing.
+     */
     boolean selects(Bytes value, Bytes stored) {
         try {
             return holds(value, stored);

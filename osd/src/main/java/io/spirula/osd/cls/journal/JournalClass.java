@@ -56,8 +56,10 @@ public final class JournalClass implements ObjectClass {
     }
 
     /**
-     * Returns a decoded omap value of the journal header. Throws ClassException with ENOENT if the key does not exist,
-     * and MalformedInput if the value is malformed.
+     * Returns a decoded omap value of the journal header.
+     *
+     * @throws io.spirula.osd.cls.ClassException with ENOENT if the key does not exist
+     * @throws io.spirula.common.encoding.MalformedInput if the value is malformed
      */
     static <T> T get(ClassContext object, Bytes key, Codec<T> codec) {
         return codec.fromBytes(OmapAccess.getRaw(object, key));
@@ -107,7 +109,12 @@ public final class JournalClass implements ObjectClass {
         }
     }
 
-    /** Throws ClassException with EOVERFLOW if a data object is full, so that entries go to the next set of objects. */
+    /**
+     * Checks that a journal data object is smaller than {@code softLimit}.
+     *
+     * @throws io.spirula.osd.cls.ClassException with EOVERFLOW if it is full, which makes the client move on to the
+     *     next object set
+     */
     private static void requireSpace(ClassContext object, long softLimit) {
         require(!object.exists() || Long.compareUnsigned(object.size(), softLimit) < 0, Errno.EOVERFLOW);
     }

@@ -33,7 +33,11 @@ final class JournalClientMethods {
                 query("client_list", JournalClientMethods::list));
     }
 
-    /** Returns a client. Throws ClassException with ENOENT if it is not registered. */
+    /**
+     * Returns a client.
+     *
+     * @throws io.spirula.osd.cls.ClassException with ENOENT if it is not registered
+     */
     static JournalClient get(ClassContext object, Bytes id) {
         return JournalClass.get(object, OmapAccess.key(CLIENT, id), JournalClient.CODEC);
     }
@@ -43,8 +47,8 @@ final class JournalClientMethods {
     }
 
     /**
-     * Returns the journal clients whose ids sort after {@code id}, or all if it is empty. The first of all is the image
-     * itself, whose id is empty.
+     * Returns the journal clients whose ids sort after {@code id}. An empty {@code id} returns all clients, including
+     * the image itself, which is registered with the empty id.
      */
     private static Stream<JournalClient> after(ClassContext object, Bytes id) {
         Bytes first = id.isEmpty() ? Bytes.EMPTY : OmapAccess.key(CLIENT, id);

@@ -67,7 +67,11 @@ public final class LockClass implements ObjectClass {
             return type != LockType.NONE && !name.isEmpty();
         }
 
-        /** Returns the lock. Throws ClassException if the caller does not hold it. */
+        /**
+         * Returns the lock.
+         *
+         * @throws io.spirula.osd.cls.ClassException if the caller does not hold it
+         */
         LockInfo check(ClassContext object) {
             require(isValid(), Errno.EINVAL);
             LockInfo info = read(object, name);
@@ -102,7 +106,11 @@ public final class LockClass implements ObjectClass {
         return Bytes.concat(List.of(PREFIX, name));
     }
 
-    /** Returns a lock without its expired lockers. Throws ClassException with ENOENT if there is no object. */
+    /**
+     * Returns a lock without its expired lockers.
+     *
+     * @throws io.spirula.osd.cls.ClassException with ENOENT if there is no object
+     */
     private static LockInfo read(ClassContext object, Bytes name) {
         require(object.existed(), Errno.ENOENT);
         Bytes stored = object.attribute(attribute(name));

@@ -36,7 +36,11 @@ record Format1Header(Bytes preamble, long imageSize, long sequence, int reserved
         return object.read(0, SIZE).size() == SIZE;
     }
 
-    /** Reads the format 1 header from the object's data. Throws ClassException with EINVAL if there is none. */
+    /**
+     * Reads the format 1 header from the object's data.
+     *
+     * @throws ClassException with EINVAL if there is none
+     */
     static Format1Header read(ClassContext object) {
         require(isIn(object), Errno.EINVAL);
         try {

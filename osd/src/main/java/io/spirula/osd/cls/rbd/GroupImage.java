@@ -23,8 +23,9 @@ record GroupImage(Bytes id, long pool) {
     }
 
     /**
-     * Parses an omap key of a group header, without its prefix. Throws ClassException with EIO if it is not an image's
-     * key.
+     * Parses an omap key of a group header, without its prefix.
+     *
+     * @throws io.spirula.osd.cls.ClassException with EIO if it is not an image's key
      */
     static GroupImage ofName(Bytes name) {
         String text = name.utf8();

@@ -78,7 +78,11 @@ final class GroupMethods {
                 1, 1, o -> o.put(GroupImage.CODEC, GroupImage.ofName(name)).u8(state)));
     }
 
-    /** Returns an image's group, or null. Throws MalformedInput. */
+    /**
+     * Returns the rbd group that an image belongs to, or null if there is none.
+     *
+     * @throws io.spirula.common.encoding.MalformedInput if the stored value is malformed
+     */
     private static @Nullable GroupSpec group(ClassContext object) {
         Bytes stored = OmapAccess.raw(object, Bytes.of(GROUP));
         return stored == null ? null : GroupSpec.CODEC.fromBytes(stored);

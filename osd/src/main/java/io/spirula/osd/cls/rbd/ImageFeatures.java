@@ -57,7 +57,11 @@ final class ImageFeatures {
         return features != null && (features & feature) == feature;
     }
 
-    /** Throws ClassException with ENOEXEC if the image does not have a feature. */
+    /**
+     * Checks that an image has a feature.
+     *
+     * @throws io.spirula.osd.cls.ClassException with ENOEXEC if it does not
+     */
     static void require(ClassContext object, long feature) {
         ClassMethods.require(has(object, feature), Errno.ENOEXEC);
     }

@@ -68,8 +68,8 @@ record ImageSnapshot(
     }
 
     /**
-     * Stores the snapshot in the image header. If it has the legacy form with its own parent, moves the parent to the
-     * image, where all snapshots share it.
+     * Stores the snapshot in the image header. A snapshot in the legacy format names its own parent image. That parent
+     * is moved to the header, where all snapshots share it, and the snapshot keeps only its overlap.
      */
     void store(ClassContext object) {
         ImageSnapshot stored = this;

@@ -48,8 +48,9 @@ final class MigrationMethods {
     }
 
     /**
-     * Returns whether a format 1 header starts with the magic text of a migrating image. Throws ClassException with
-     * ENXIO if the object is not such a header.
+     * Returns whether a format 1 header starts with the magic text of a migrating image.
+     *
+     * @throws ClassException with ENXIO if the object is not such a header
      */
     private static boolean isOldHeaderMarked(ClassContext object) {
         String text = object.read(0, OLD_HEADER_TEXT.length() + 1).utf8();

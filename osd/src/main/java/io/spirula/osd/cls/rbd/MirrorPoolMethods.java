@@ -52,7 +52,11 @@ final class MirrorPoolMethods {
                 change("mirror_peer_set_direction", MirrorPoolMethods::setDirection));
     }
 
-    /** Returns the pool's mirror UUID. Throws ClassException with {@code otherwise} if it has none. */
+    /**
+     * Returns the pool's mirror UUID.
+     *
+     * @throws io.spirula.osd.cls.ClassException with the errno {@code otherwise} if the pool has none
+     */
     private static Bytes uuid(ClassContext object, int otherwise) {
         return found(OmapAccess.raw(object, UUID), otherwise);
     }

@@ -148,8 +148,8 @@ final class MirrorStatusMethods {
     }
 
     /**
-     * Returns one state for an image: an error if there is any, otherwise the least advanced one. The state is unknown
-     * if a cluster that should receive the image has not reported.
+     * Combines an image's mirror statuses at all sites into one state: error if any site reports one, and otherwise the
+     * least advanced state. The state is unknown if a cluster that should receive the image has not reported.
      */
     private static int summary(List<MirrorStatus> statuses, int direction, Set<Bytes> receivers) {
         MirrorStatus local = local(statuses);

@@ -37,7 +37,10 @@ final class ObjectMapMethods {
     }
 
     /**
-     * Reads the object map. Throws ClassException with ENOENT if there is none, and MalformedInput if it is damaged.
+     * Reads the rbd object map from the object's data.
+     *
+     * @throws io.spirula.osd.cls.ClassException with ENOENT if there is none
+     * @throws io.spirula.common.encoding.MalformedInput if it is damaged
      */
     private static ObjectMap read(ClassContext object) {
         require(object.exists() && object.size() != 0, Errno.ENOENT);
@@ -117,8 +120,9 @@ final class ObjectMapMethods {
     }
 
     /**
-     * Merges the object map of a removed snapshot (the input) into the next one: clean objects become dirty if they
-     * were dirty in that snapshot or beyond its end.
+     * Merges the object map of a removed snapshot (the input) into the object map of the next snapshot or the head. An
+     * object in the state EXISTS_CLEAN becomes EXISTS if the removed map has it as EXISTS, or is too short to contain
+     * it.
      */
     private static void removeSnapshot(ClassContext object, Decoder in) {
         ObjectMap removed = in.get(ObjectMap.CODEC);

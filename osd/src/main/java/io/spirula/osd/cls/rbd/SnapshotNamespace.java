@@ -51,7 +51,10 @@ sealed interface SnapshotNamespace {
         };
     }
 
-    /** Returns whether snapshots with these namespaces must have different names. */
+    /**
+     * Returns whether this namespace and another count as the same for name conflicts, so that two snapshots in them
+     * must not have the same name.
+     */
     default boolean overlaps(SnapshotNamespace other) {
         return this instanceof Trash ? other instanceof Trash : equals(other);
     }
@@ -135,7 +138,7 @@ sealed interface SnapshotNamespace {
     /** A snapshot namespace of a newer Ceph release, which this OSD cannot decode. */
     record Unknown() implements SnapshotNamespace {}
 
-    /** Decodes a map of snapshots' ids, and sorts it as Ceph does. */
+    /** Decodes a map from snapshot ids to snapshot ids, sorted as unsigned numbers as in Ceph. */
     static SortedMap<Long, Long> decodeIds(Decoder in) {
         return SortedCollections.map(in, 16, new TreeMap<>(Long::compareUnsigned), Decoder::u64, Decoder::u64);
     }

@@ -42,7 +42,8 @@ public final class RefcountClass implements ObjectClass {
     /**
      * Reads the references from the object's refcount xattr.
      *
-     * @param implicit whether an object without stored references has one with any tag
+     * @param implicit whether an object without that xattr counts as having one wildcard reference, which matches any
+     *     tag
      */
     private static ObjectRefcount stored(ClassContext object, boolean implicit) {
         require(object.existed(), Errno.ENOENT);

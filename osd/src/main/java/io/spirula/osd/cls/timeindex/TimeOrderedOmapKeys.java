@@ -8,7 +8,10 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.function.Predicate;
 
-/** Omap keys that begin with a time, so that their order is that of time. The class {@code log} uses them, too. */
+/**
+ * Builds and lists omap keys that begin with a timestamp, so that they sort by time. The object classes
+ * {@code timeindex} and {@code log} both use such keys.
+ */
 public final class TimeOrderedOmapKeys {
     /** The prefix of all time-ordered omap keys of cls_log and cls_timeindex. */
     public static final Bytes PREFIX = Bytes.of("1_");
