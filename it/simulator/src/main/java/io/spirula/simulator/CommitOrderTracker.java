@@ -15,9 +15,11 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Determines which transactions of a real store have survived a crash, and checks their commit order. Each transaction
- * also writes its sequence number (its mark) to one of a few collections that are hidden from the OSD. Transactions
- * that share such a collection commit in order, so the stored number covers all earlier ones. Others may be reordered.
+ * Determines which transactions of a simulated OSD's object store have survived a crash, and checks their commit order.
+ *
+ * <p>Each transaction also writes its sequence number to one of a few extra collections that are hidden from the OSD.
+ * Transactions that use the same hidden collection commit in order. So a stored number proves that the earlier
+ * transactions of that collection have committed, too. Transactions of different collections may be reordered.
  */
 final class CommitOrderTracker {
     private static final long POOL = 9999;
@@ -71,7 +73,10 @@ final class CommitOrderTracker {
         return transaction;
     }
 
-    /** Records a submitted transaction, and returns a copy that also writes its sequence number unless it is empty. */
+    /**
+     * Records that a transaction was submitted. Returns a copy that also writes the transaction's sequence number to
+     * the store. The copy of an empty transaction stays empty.
+     */
     Transaction submitted(Transaction transaction) {
         Set<CollectionId> collections = transaction.collections();
         int lane = collections.stream()
@@ -109,8 +114,8 @@ final class CommitOrderTracker {
     }
 
     /**
-     * Returns the transactions that a store has after a crash although it had not acknowledged them, in their order.
-     * Fails if it lacks an acknowledged one.
+     * Returns, in submission order, the unacknowledged transactions that a store contains after a crash. Fails the run
+     * if the store has lost an acknowledged transaction.
      */
     List<Transaction> survivors(ObjectStore store) {
         long[] stored = new long[LANES];

@@ -30,10 +30,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The simulated devices of an OSD that runs the production {@link ExtentStore}. A {@link MemoryStore} serves as the
- * reference model, which the checkers and nemeses use. A transaction becomes durable in the model when the real store
- * acknowledges it, or is found to contain it after a crash. After each crash, the real store must equal the model and
- * pass its consistency check.
+ * The simulated devices of an OSD that runs the production {@link ExtentStore}. A {@link MemoryStore} gets the same
+ * transactions and serves as the reference model. The invariant checkers and the fault injectors use that model.
+ *
+ * <p>A transaction becomes durable in the model when the real store acknowledges it, or when the real store contains it
+ * after a crash. After each crash, the real store must equal the model and pass its consistency check.
  */
 final class ExtentStoreDisk {
     private static final long CAPACITY_BYTES = 1L << 30;
@@ -76,7 +77,10 @@ final class ExtentStoreDisk {
         return choices[random.nextInt(choices.length)];
     }
 
-    /** Replaces the devices by new ones with the contents of the model's disk. No store may be open. */
+    /**
+     * Replaces the simulated devices by new ones, filled with the objects of the in-memory reference model. No store
+     * may be open on the devices.
+     */
     void rebuild() {
         devices = new SimulatedDevices(random, CAPACITY_BYTES, false, options, timing::isCold);
         transactions = new CommitOrderTracker(this::failure);
@@ -226,8 +230,9 @@ final class ExtentStoreDisk {
     }
 
     /**
-     * Changes a bit in a sector of an object's data. Returns false, without any effect, if it finds no sector that
-     * reads depend on: the data may be in the object's record, compressed, or still in the journal.
+     * Injects bit rot: flips a bit of an object's data on the simulated device. Returns false, and changes nothing, if
+     * no device block holds the data in plain form. That happens if the data is inline in the onode, compressed, or
+     * still in the journal.
      */
     boolean rot(CollectionId collection, ObjectId object, Bytes data) {
         Optional<Bytes> before = read(collection, object);
@@ -262,7 +267,10 @@ final class ExtentStoreDisk {
                         _ -> read(collection, object).isEmpty());
     }
 
-    /** Returns an object's durable data, and no bytes if it does not exist. The result is empty if it is damaged. */
+    /**
+     * Reads an object's durable data from the simulated devices. Returns zero bytes if the object does not exist, and
+     * an empty Optional if the data is damaged.
+     */
     private Optional<Bytes> read(CollectionId collection, ObjectId object) {
         OfflineStore durable = OfflineStore.view(devices, options, this::failure);
         return durable.store.exists(collection, object) ? durable.data(collection, object) : Optional.of(Bytes.EMPTY);

@@ -27,9 +27,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store of a simulated OSD that runs on a {@link ExtentStoreDisk}. The real store and its model both get each
- * transaction. Results and completions come from the real store, and the run fails if the model has another result. A
- * read also fails if a nemesis has damaged the model alone, as it does with records and omap pairs.
+ * The object store of a simulated OSD that checks the production store against an in-memory reference model (see
+ * {@link ExtentStoreDisk}). Both get each transaction. Results and completions come from the production store, and the
+ * run fails if the model has another result.
+ *
+ * <p>Faults that corrupt onodes or omap entries are injected only into the model. Reads of such objects fail, too.
  */
 final class ModelCheckedStore implements ObjectStore {
     private final SimHost host;
@@ -248,8 +250,8 @@ final class ModelCheckedStore implements ObjectStore {
     }
 
     /**
-     * Returns the age that the model reports, which is how long the {@link SimDisk} has hung. The real store cannot
-     * know it, because operations of simulated devices take no time.
+     * Returns how long the oldest I/O has been stuck on the hanging {@link SimDisk}. The value comes from the in-memory
+     * reference model, because the production store's simulated devices complete every I/O at once.
      */
     @Override
     public Duration oldestOperationAge() {

@@ -6,7 +6,11 @@ import io.spirula.common.command.Json;
 public final class MonCommandJson {
     private MonCommandJson() {}
 
-    /** @param arguments alternating names and values; the values are those of {@link Json#put} */
+    /**
+     * Returns the JSON of the monitor command with this prefix and these arguments.
+     *
+     * @param arguments alternating names and values; the values are those of {@link Json#put}
+     */
     public static String json(String prefix, Object... arguments) {
         Json command = Json.object().put("prefix", prefix);
         for (int i = 0; i < arguments.length; i += 2) {

@@ -19,12 +19,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of the simulator with monitors alone. Clients set keys and read acknowledged ones through any reachable
- * monitor. Meanwhile one monitor loses its disk, monitors crash (also between any two durable writes), links between
- * hosts fail in one or both directions, messages are slow, clocks are wrong, and an administrator changes the election
- * strategy. {@link MonitorInvariants} has the invariants; when all faults are over, every monitor must have everything
- * that was acknowledged. Before that, some links are cut permanently while leaders are elected by connectivity: if a
- * monitor can lead a majority, one must do so within bounded time, and remain the leader.
+ * One simulator run that has only monitors. Clients set config-keys and read them back through any reachable monitor.
+ * {@link MonitorInvariants} is checked throughout.
+ *
+ * <p>First, faults are injected: one monitor loses its disk, monitors crash (also between two durable writes), links
+ * fail in one or both directions, messages are slow, clocks are wrong, and the election strategy changes. Next, some
+ * links are cut for a long time under the connectivity strategy. If any monitor can reach a majority, a stable leader
+ * must be elected within bounded time. Finally all faults end, and every monitor must have all acknowledged writes.
  */
 public final class MonitorWorkload {
     /** The numbers of monitors, clients and injected faults in a monitor simulation. */
@@ -184,7 +185,10 @@ public final class MonitorWorkload {
 
     // ---- elections
 
-    /** Changes the election strategy. Without disallowed leaders, "disallow" equals "classic". */
+    /**
+     * Sets the monitors' election strategy. Unless the strategy is "classic", also adds or removes a random disallowed
+     * leader, because "disallow" would otherwise behave like "classic".
+     */
     private void elect(String strategy) {
         administer(MonCommandJson.json("mon set election_strategy", "strategy", strategy), () -> {
             if (!strategy.equals("classic")) {
@@ -206,8 +210,9 @@ public final class MonitorWorkload {
     }
 
     /**
-     * Cuts some links permanently, in one or both directions. If a monitor has links to a majority, there must soon be
-     * a leader, and after it only a leader with more links.
+     * Tests the connectivity election strategy by cutting some links between monitors, in one or both directions. If
+     * any monitor still reaches a majority, a leader must be elected soon. Only a monitor with more working links may
+     * replace that leader.
      */
     private void leadThroughCuts() {
         healAll();

@@ -30,7 +30,7 @@ public final class SimCluster {
     private final SimNetwork network;
     private final ClusterBlueprint blueprint;
     private final List<SimMonitor> monitors = new ArrayList<>();
-    /** The host on which the tasks run that restart daemons. It never crashes. */
+    /** The simulated host of the administrator's tasks, such as restarting crashed daemons. This host never crashes. */
     private final SimHost operator;
 
     private final List<SimOsd> osds = new ArrayList<>();
@@ -92,7 +92,10 @@ public final class SimCluster {
         return network;
     }
 
-    /** Returns the host on which the tasks run that restart daemons. It never crashes. */
+    /**
+     * Returns the simulated host of the administrator's tasks, such as restarting crashed daemons. This host never
+     * crashes.
+     */
     public SimHost operator() {
         return operator;
     }

@@ -198,7 +198,10 @@ final class SimConnection implements Connection {
         }
     }
 
-    /** Handles a new session of the peer. If the policy checks for resets, the messages in flight are lost. */
+    /**
+     * Handles the discovery that the peer has started a new messenger session. If the connection's policy has
+     * resetcheck set, drops the messages in flight and notifies the dispatcher.
+     */
     void remoteReset() {
         if (policy.resetCheck()) {
             forgotten();

@@ -107,8 +107,8 @@ public final class SimDisk {
     }
 
     /**
-     * Drops all operations because the host has crashed. Returns how many of the uncommitted writes survive: any number
-     * is possible.
+     * Drops all pending I/O because the host has crashed. Returns how many of the {@code uncommitted} writes survive
+     * the crash, chosen at random between none and all.
      */
     int crash(int uncommitted) {
         hanging.clear();

@@ -43,7 +43,11 @@ public final class SimMonitor {
     private @Nullable Config managerConfig;
     private Runnable afterWrite = () -> {};
 
-    /** @param firstMap returns the monitor map with which the monitor's store is created */
+    /**
+     * Creates the simulated monitor of a rank with its host and its disk.
+     *
+     * @param firstMap returns the monitor map with which the monitor's store is created
+     */
     SimMonitor(int rank, ClusterBlueprint blueprint, SimNetwork network, Function<Instant, MonMap> firstMap) {
         this.rank = rank;
         this.firstMap = firstMap;

@@ -51,7 +51,8 @@ public final class SimNetwork {
     }
 
     /**
-     * Makes a message of a type that its sender may not send close the connection, instead of failing the simulation.
+     * Stops failing the simulation when a peer sends a message type that it is not permitted to send. Such a message
+     * then only closes the connection.
      */
     public void tolerateForbiddenMessages() {
         toleratesForbiddenMessages = true;

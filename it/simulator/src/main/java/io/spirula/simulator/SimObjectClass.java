@@ -14,8 +14,9 @@ import java.util.ServiceLoader;
 import java.util.Set;
 
 /**
- * The object class {@code sim}, which only simulated OSDs have. Its method writes before it reads, unlike those of the
- * shipped classes. So it shows if a method that waits for the disk and runs again keeps the effects of its first run.
+ * The test object class {@code sim}, which only simulated OSDs have. Unlike the shipped classes, its method writes
+ * before it reads. An OSD runs a method again if a read has to wait for the disk, and this class reveals whether the
+ * OSD wrongly keeps the writes of the first run.
  */
 final class SimObjectClass implements ObjectClass {
     /** Returns the object class {@code sim} together with all object classes on the class path. */

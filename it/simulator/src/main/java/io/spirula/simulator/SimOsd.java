@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated OSD. After each crash, a new daemon starts with the data that the disk had made durable. Tests can damage
- * or replace the disk. If the daemon runs the real store on a {@link ExtentStoreDisk}, {@link #store} and
- * {@link #contents} are its model.
+ * or replace the disk. If the daemon runs the production store on an {@link ExtentStoreDisk}, {@link #store} and
+ * {@link #contents} return the in-memory reference model of that store.
  */
 public final class SimOsd {
     /**
@@ -64,8 +64,10 @@ public final class SimOsd {
     private Runnable beforeWrite = () -> {};
 
     /**
+     * Creates a simulated OSD with its host and its disk.
+     *
      * @param crushHost the name of the OSD's host in the CRUSH map, which several OSDs may share
-     * @param operator the host of the tasks that replace a disk if the OSD refuses it
+     * @param operator the simulated host of the administrator, who replaces the disk if the OSD refuses to use it
      */
     SimOsd(
             int id,
@@ -121,7 +123,10 @@ public final class SimOsd {
         contents.afterWrite(after);
     }
 
-    /** Returns the content of the disk, which survives the process. A change of it needs {@link #contentsChanged}. */
+    /**
+     * Returns the durable contents of the OSD's disk. A caller that modifies them must call {@link #contentsChanged}
+     * afterwards.
+     */
     public MemoryStore.Disk contents() {
         return contents;
     }
@@ -134,8 +139,9 @@ public final class SimOsd {
     }
 
     /**
-     * Corrupts a part of an object, and returns false if {@link MemoryStore#damage} cannot. With the real store, a data
-     * block is corrupted on the device if it is stored there, and a change of the size restarts the OSD.
+     * Corrupts a part of an object on this OSD's disk. Returns false if that is not possible (see
+     * {@link MemoryStore#damage}). If the OSD runs the production store, data is corrupted on the simulated device
+     * where possible, and corrupting the object's size restarts the OSD.
      */
     public boolean damage(CollectionId collection, ObjectId object, MemoryStore.DamageTarget part) {
         if (real == null || part == MemoryStore.DamageTarget.RECORD || part == MemoryStore.DamageTarget.PAIR) {

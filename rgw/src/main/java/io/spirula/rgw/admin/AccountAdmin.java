@@ -38,7 +38,10 @@ public record AccountAdmin(ObjectGateway gateway, AccountRegistry accounts) {
         return find(parameters).thenCompose(account -> accounts.remove(account.id()));
     }
 
-    /** Returns a new user as a member of the account that the parameters name, or unchanged if they name none. */
+    /**
+     * Returns a copy of a new user that is a member of the IAM account named by the radosgw-admin options. Returns the
+     * user unchanged if neither account-id nor account-root is given.
+     */
     CompletableFuture<User> join(User user, AdminParameters parameters) {
         boolean root = parameters.isOn("account-root");
         if (!root && !parameters.has("account-id")) {

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The parameters of an administrative function, by the names that radosgw-admin's options have. */
+/** The arguments of a radosgw-admin command or an Admin Ops request, keyed by the option names of radosgw-admin. */
 public final class AdminParameters {
     private final Map<String, String> values;
 
@@ -85,7 +85,7 @@ public final class AdminParameters {
     /**
      * Returns the usage log filter from the uid, bucket, start-date and end-date options.
      *
-     * @param suffix follows the word start or end in the message
+     * @param suffix the text after the word "start" or "end" in the error message for a malformed date
      * @throws IllegalArgumentException if a date is malformed
      */
     public UsageFilter usageFilter(String suffix) {

@@ -10,7 +10,10 @@ import io.spirula.rgw.gateway.StorageUsage;
 record BucketInfoDocument(Formatter out) {
     private static final int KIB = 1024;
 
-    /** Writes a bucket's statistics. Buckets have no shards of their own here, so their number is 0. */
+    /**
+     * Writes the output of {@code radosgw-admin bucket stats}. The field num_shards is always 0, because the storage
+     * driver shards bucket indexes internally.
+     */
     void statistics(Bucket bucket, StorageUsage usage) {
         out.openObject("stats")
                 .put("bucket", bucket.name())

@@ -46,7 +46,7 @@ public record GatewayBackup(List<Entry> entries) {
     private static final int PAGE = 1000;
     private static final int PARALLEL = 16;
 
-    /** One backed-up cell of the gateway's root metadata table. */
+    /** One backed-up key-value entry from the table that holds the gateway's users, buckets and settings. */
     public record Entry(TableCell cell, Bytes row, Bytes value) {
         private void encode(Encoder out) {
             out.string(cell.section().name()).bytes(cell.column()).bytes(row).bytes(value);
@@ -86,12 +86,14 @@ public record GatewayBackup(List<Entry> entries) {
     }
 
     /**
-     * Stores the records that this zone lacks, and returns them. It replaces no user, bucket or setting: a bucket's
-     * older record could drop its versioning or its locks, or take the name of a newer bucket with objects. The realm
-     * comes last, so that no other zone copies from a master that has only a part of its buckets.
+     * Restores the users, buckets and settings that this zone lacks, and returns the restored entries.
      *
-     * <p>The lists of buckets that wait for their removal are left out: a bucket that was being created during the
-     * backup would be taken for an abandoned one, and lose its index.
+     * <p>Existing records are never replaced. An older bucket record could turn off versioning or Object Lock, or take
+     * over the name of a newer bucket that has objects. The realm is restored last, so that other zones do not sync
+     * from a master that has only some of its buckets.
+     *
+     * <p>The lists of buckets that await garbage collection are not restored. They include buckets that were being
+     * created during the backup, and garbage collection would remove the indexes of those buckets.
      */
     public CompletableFuture<GatewayBackup> restore(ObjectGateway gateway) {
         List<Entry> restored = new ArrayList<>();
@@ -110,9 +112,9 @@ public record GatewayBackup(List<Entry> entries) {
     }
 
     /**
-     * Returns whether a restore would give this cluster the identity of the backup's zone although it has none of that
-     * zone's bucket indexes. The peer zones would then wrongly assume that it holds the objects that the zone has
-     * acknowledged.
+     * Returns whether this backup has a multisite zone's identity, and this cluster has none of that zone's bucket
+     * indexes. Restoring such a backup is unsafe: the peer zones would take this cluster for that zone, and assume that
+     * it already holds the zone's objects.
      */
     public CompletableFuture<Boolean> isOfAnotherZone(ObjectGateway gateway) {
         TableCell self = ZoneConfigStore.cell(ZoneConfigStore.SELF);
@@ -133,7 +135,10 @@ public record GatewayBackup(List<Entry> entries) {
                 .exceptionallyCompose(FutureFailures.on(StoreException.Missing.class, () -> completedFuture(false)));
     }
 
-    /** Removes a key for SSE-S3 that is not the backup's. Fails if objects may be encrypted with it. */
+    /**
+     * Removes the gateway's SSE-S3 master key if the backup has a different one, so that the backup's key can be
+     * restored. Fails if the gateway has buckets, because their objects may be encrypted with the present key.
+     */
     private CompletableFuture<Void> removeConflictingKey(ObjectGateway gateway, GatewayBackup present) {
         List<Entry> old = in(ENCRYPTION);
         List<Entry> own = present.in(ENCRYPTION);
@@ -174,7 +179,10 @@ public record GatewayBackup(List<Entry> entries) {
         return gateway.root().commit(new RowChange(entry.row).replace(entry.cell, null, entry.value));
     }
 
-    /** Stores the period and the identity of the zone in one step, unless the zone has a realm. */
+    /**
+     * Restores the multisite period and this zone's identity atomically. Returns false, and changes nothing, if the
+     * zone already has a realm or the backup has none.
+     */
     private CompletableFuture<Boolean> restoreRealm(ObjectGateway gateway) {
         RowChange change =
                 new RowChange(ZoneConfigStore.ROW).expect(ZoneConfigStore.cell(ZoneConfigStore.PERIOD), null);

@@ -120,7 +120,10 @@ public record UserAdmin(ObjectGateway gateway, UserDefaults defaults) {
         }
     }
 
-    /** Applies the parameters that are simple values of a user, and adds capabilities. */
+    /**
+     * Returns a user with the options of {@code user create} or {@code user modify} applied, such as the display name,
+     * e-mail address, max-buckets and caps.
+     */
     private static User apply(User user, AdminParameters parameters, String activity) {
         User changed = user;
         if (!parameters.text("display-name").isEmpty()) {

@@ -11,7 +11,10 @@ import io.spirula.rgw.ratelimit.RateLimit;
 import java.util.Comparator;
 import java.util.Map;
 
-/** Writes users and their parts as Ceph's gateway does. */
+/**
+ * Writes the JSON or XML output about a user, such as its keys, caps and quotas, in the format of Ceph's radosgw-admin
+ * and Admin Ops API.
+ */
 public record UserDocument(Formatter out) {
     /**
      * Writes the fields of a user as {@code radosgw-admin user info} shows them.

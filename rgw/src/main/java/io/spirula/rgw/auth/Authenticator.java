@@ -183,7 +183,8 @@ public final class Authenticator {
     }
 
     /**
-     * Returns the last line of the canonical request; null if it is the hash of a body that the request does not name.
+     * Returns the payload hash for the SigV4 canonical request: the hash that the client declared, or a keyword such as
+     * UNSIGNED-PAYLOAD. Returns null if the gateway must compute the hash from the body itself.
      */
     private static @Nullable String payload(Request request, SignatureV4 signature) {
         String header = request.headers().get(CONTENT_HASH);
@@ -213,7 +214,10 @@ public final class Authenticator {
         });
     }
 
-    /** Returns the request with the decoded body, as the value of x-amz-content-sha256 says. */
+    /**
+     * Returns the authenticated request with its body wrapped for decoding and verification. The value of
+     * x-amz-content-sha256 decides whether the body is aws-chunked, checked against a hash, or unsigned.
+     */
     private static AuthenticatedRequest opened(
             Request request,
             @Nullable UserSecretKey key,
@@ -248,7 +252,10 @@ public final class Authenticator {
                 trailer);
     }
 
-    /** Removes the encoding that only the transfer has from Content-Encoding, which is stored with an object. */
+    /**
+     * Removes {@code aws-chunked} from the Content-Encoding header. That encoding applies only to the upload, and must
+     * not be stored with the object.
+     */
     private static Headers withoutAwsChunked(Headers headers) {
         Headers stored = new Headers();
         headers.forEach((name, value) -> {

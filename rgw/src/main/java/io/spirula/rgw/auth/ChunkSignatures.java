@@ -7,7 +7,8 @@ import io.spirula.rgw.checksum.RunningChecksum;
 import io.spirula.rgw.message.S3Error;
 
 /**
- * Checks the signatures of a body's chunks. Each one signs the one before it, and the first one signs the request's.
+ * Verifies the SigV4 chunk signatures of an aws-chunked body. They form a chain: each chunk's signature covers the
+ * previous signature, starting with the signature of the request.
  */
 final class ChunkSignatures {
     private static final String NOTHING = Hmac.hash("");

@@ -10,9 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/**
- * Headers that the signer of a URL put into its query, such as x-amz-acl. They count as if the client had sent them.
- */
+/** Converts the query parameters of a presigned URL that stand for headers, such as x-amz-acl, into request headers. */
 final class PresignedUrlHeaders {
     /** The x-amz-* query parameters that belong to the signature itself and do not become headers. */
     private static final Set<String> SIGNATURE = Set.of(
@@ -28,8 +26,9 @@ final class PresignedUrlHeaders {
     private PresignedUrlHeaders() {}
 
     /**
-     * Returns a presigned request with the headers of its URL. The checksum of an empty body is left out, because SDKs
-     * sign it when they do not know the body.
+     * Returns a presigned request with its header-like query parameters, such as x-amz-acl, added as headers. A
+     * checksum parameter is skipped if it is the checksum of an empty body, because SDKs sign that value when they do
+     * not know the body.
      */
     static Request added(Request request) {
         if (!hasAny(request.query())) {
@@ -45,7 +44,10 @@ final class PresignedUrlHeaders {
         return request.withHeaders(headers);
     }
 
-    /** Like {@link #added}, for SigV4, which signs the whole query: query values replace unsigned headers. */
+    /**
+     * Adds a SigV4 presigned URL's header-like query parameters as headers, like {@link #added}. A query parameter
+     * replaces an unsigned header of the same name, because SigV4 signs the whole query.
+     */
     static Request preferred(Request request, List<String> signedHeaders) {
         for (QueryParameters.Parameter p : request.query().all()) {
             String name = lower(p);
@@ -77,7 +79,10 @@ final class PresignedUrlHeaders {
                                 && algorithm.base64(Bytes.EMPTY).equals(value));
     }
 
-    /** Returns the request's headers and all those of its URL, as signatures of version 2 cover them. */
+    /**
+     * Returns the headers that the SigV2 signature of a presigned URL covers: the request's headers, plus header-like
+     * query parameters such as x-amz-acl.
+     */
     static Headers signed(Request request) {
         Headers headers = new Headers();
         request.headers().forEach(headers::add);

@@ -16,7 +16,7 @@ final class RequestTime {
     /** The largest accepted difference between the clocks of a client and the gateway. */
     static final Duration SKEW = Duration.ofMinutes(15);
 
-    /** The form of signatures v4, such as 20130524T000000Z. */
+    /** The timestamp format of SigV4, such as 20130524T000000Z. */
     private static final DateTimeFormatter BASIC =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     /** The HTTP date format without the day of the week, which is ignored. */
@@ -42,7 +42,11 @@ final class RequestTime {
         }
     }
 
-    /** Parses the form of signatures v4, several times as fast as its formatter. Throws DateTimeException. */
+    /**
+     * Parses a SigV4 timestamp such as 20130524T000000Z, several times faster than a DateTimeFormatter.
+     *
+     * @throws java.time.DateTimeException if the text is malformed
+     */
     private static Instant parseBasic(String text) {
         if (text.length() != 16 || text.charAt(8) != 'T' || text.charAt(15) != 'Z') {
             throw new DateTimeException(text);

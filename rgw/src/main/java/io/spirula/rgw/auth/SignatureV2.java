@@ -31,8 +31,8 @@ record SignatureV2(String accessKey, String signature, String date, boolean pres
             """.split("\\s+"));
 
     /**
-     * Newer subresources, which few clients sign. A presigned URL must sign them, or the holder of a URL for one
-     * operation could run another.
+     * The newer S3 subresources, which few SigV2 clients include in the string to sign. Presigned URLs must include
+     * them. Otherwise the holder of a URL could append one and run a different operation.
      */
     private static final Set<String> NEWER_SUBRESOURCES = Set.of(
             "attributes",
@@ -148,7 +148,10 @@ record SignatureV2(String accessKey, String signature, String date, boolean pres
         return out.toString();
     }
 
-    /** Returns a decoded value with one character for each byte, as headers have it. */
+    /**
+     * Percent-decodes a query value into a string with one character per byte, which is how header values are
+     * represented.
+     */
     private static String decoded(String value) {
         return Headers.encode(UriEncoding.decode(value, true));
     }

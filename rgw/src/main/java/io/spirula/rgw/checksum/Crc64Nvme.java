@@ -8,7 +8,10 @@ import java.util.zip.Checksum;
 /** The 64-bit CRC of the NVM Express specification, with eight tables for eight bytes at a time. */
 final class Crc64Nvme implements Checksum {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    /** {@code TABLES[k * 256 + b]}: the CRC of the byte b that k zero bytes follow. */
+    /**
+     * The lookup tables for slicing-by-8. {@code TABLES[k * 256 + b]} is the CRC of the byte b followed by k zero
+     * bytes.
+     */
     private static final long[] TABLES = tables();
 
     private long state = -1;

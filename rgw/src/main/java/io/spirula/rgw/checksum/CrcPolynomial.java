@@ -27,7 +27,8 @@ enum CrcPolynomial {
     }
 
     /**
-     * Returns the factor by which a CRC is multiplied when {@code length} bytes follow: x to the power of their bits.
+     * Returns the factor that {@link #combine} needs to append {@code length} bytes to a CRC: x^(8 * length) modulo the
+     * polynomial.
      */
     long factor(long length) {
         long factor = one;

@@ -12,7 +12,7 @@ import javax.crypto.spec.SecretKeySpec;
 public final class Hmac {
     private Hmac() {}
 
-    /** Returns the HMAC of a text that has one character for each byte. */
+    /** Returns the HMAC-SHA256 of a text, which is encoded as ISO-8859-1. */
     public static byte[] sha256(byte[] key, String text) {
         return mac("HmacSHA256", key, text.getBytes(StandardCharsets.ISO_8859_1));
     }

@@ -21,7 +21,11 @@ public final class ChunkCipher {
     private final SecretKeySpec key;
     private final Cipher cipher;
 
-    /** @param secret a key that encrypts nothing else, because the number of a chunk is its nonce */
+    /**
+     * Creates the cipher for one stream.
+     *
+     * @param secret an AES key that no other stream uses, because the nonces are just the chunk numbers
+     */
     ChunkCipher(byte[] secret) {
         this.key = new SecretKeySpec(secret, "AES");
         try {

@@ -33,12 +33,18 @@ public record ConfiguredKmsKeys(Map<String, DataKey> keys) {
         return S3Error.INVALID_ARGUMENT.throwIfNull(keys.get(masterKey), "The key %s does not exist.", masterKey);
     }
 
-    /** Encrypts a key. Fails with InvalidArgument if the master key does not exist. */
+    /**
+     * Encrypts an object's data key with the named SSE-KMS master key. Fails with InvalidArgument if the master key
+     * does not exist.
+     */
     public Bytes wrap(String masterKey, DataKey key) {
         return find(masterKey).wrap(key);
     }
 
-    /** Decrypts a key. Fails with InvalidArgument if the master key does not exist any more. */
+    /**
+     * Decrypts an object's data key with the named SSE-KMS master key. Fails with InvalidArgument if the master key no
+     * longer exists.
+     */
     public DataKey unwrap(String masterKey, Bytes wrapped) {
         DataKey key = find(masterKey).unwrap(wrapped);
         return S3Error.INVALID_ARGUMENT.throwIfNull(key, "The key %s has changed.", masterKey);

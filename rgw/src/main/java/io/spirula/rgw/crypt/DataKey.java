@@ -8,14 +8,21 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** A 256-bit key that encrypts the data of one version, or another such key. */
+/**
+ * A 256-bit AES key for server-side encryption. It encrypts either the data of one object version or, as a master key,
+ * other keys.
+ */
 public final class DataKey {
     /** The length of a key. */
     public static final int BYTES = 32;
 
     private final byte[] secret;
 
-    /** @throws IllegalArgumentException if the key does not have 32 bytes */
+    /**
+     * Creates an AES key from its raw bytes.
+     *
+     * @throws IllegalArgumentException if the key does not have 32 bytes
+     */
     public DataKey(Bytes secret) {
         if (secret.size() != BYTES) {
             throw new IllegalArgumentException("a key has " + BYTES + " bytes and not " + secret.size());

@@ -15,12 +15,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints that events may be sent to. Every user can create topics, and must not reach services that trust the
- * gateway's host through them.
+ * The allowlist of endpoints for bucket notifications. Any user can create a topic, so without it users could make the
+ * gateway call internal services that trust its host.
  *
- * <p>Kafka's client trusts its brokers: it connects to each address that they advertise, and allocates as much memory
- * as a response announces. So the operator names them. Each name says whether the port has TLS, because the client
- * would read the TLS alert of a broker as the announcement of a huge response.
+ * <p>The operator must list Kafka brokers by name, because Kafka's client trusts a broker: it connects to any address
+ * that the broker advertises, and allocates as much memory as a response announces. Each entry also states whether the
+ * port uses TLS. A plaintext client would misread a TLS alert as the length of a huge response.
  *
  * @param networks the networks of HTTP endpoints; if there are none, all addresses but loopback and link-local ones
  * @param kafkaBrokers the brokers that topics may name; null for all
@@ -30,7 +30,11 @@ public record AllowedNotificationEndpoints(
     /** All endpoints, for gateways in tests. */
     public static final AllowedNotificationEndpoints ALL = parse("0.0.0.0/0 ::/0", "*");
 
-    /** @throws ConfigException if one of the two options is malformed */
+    /**
+     * Parses the configuration options that list the allowed networks and the allowed Kafka brokers.
+     *
+     * @throws ConfigException if one of the two options is malformed
+     */
     static AllowedNotificationEndpoints parse(String networks, String kafkaBrokers) {
         List<String> brokers = RgwMain.words(kafkaBrokers);
         return new AllowedNotificationEndpoints(
@@ -62,7 +66,11 @@ public record AllowedNotificationEndpoints(
         return network;
     }
 
-    /** @throws IOException if the endpoint names a broker that is not allowed */
+    /**
+     * Checks that notifications may be sent to all brokers of a Kafka endpoint.
+     *
+     * @throws IOException if the endpoint names a broker that is not allowed
+     */
     void checkBrokers(KafkaEndpoint endpoint) throws IOException {
         for (KafkaBroker broker : endpoint.brokers()) {
             if (kafkaBrokers != null && !kafkaBrokers.contains(broker)) {
@@ -71,7 +79,11 @@ public record AllowedNotificationEndpoints(
         }
     }
 
-    /** @throws IOException if notifications must not be sent to an HTTP endpoint at this address */
+    /**
+     * Checks the resolved address of an HTTP endpoint against the allowed networks.
+     *
+     * @throws IOException if notifications must not be sent to an HTTP endpoint at this address
+     */
     void check(InetAddress resolved) throws IOException {
         // The resolver leaves ::ffff:127.0.0.1 an IPv6 address, although a socket connects it to 127.0.0.1.
         InetAddress address = InetAddress.getByAddress(resolved.getAddress());

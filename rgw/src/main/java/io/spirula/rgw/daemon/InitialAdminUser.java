@@ -10,9 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The user {@code admin}, whom a gateway creates at its first start if it is standalone or was given keys.
+ * Creates the user {@code admin} when a gateway first starts, if the gateway is standalone or was given keys on its
+ * command line.
  *
- * @param standalone whether the user gets all capabilities, because radosgw-admin cannot open a directory in use
+ * @param standalone whether the gateway stores its data in a local directory. The user then gets all admin
+ *     capabilities, because radosgw-admin cannot open that directory while the gateway runs.
  */
 record InitialAdminUser(ObjectGateway gateway, boolean standalone) {
     private static final String ID = "admin";

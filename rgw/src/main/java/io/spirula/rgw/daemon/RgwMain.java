@@ -64,7 +64,10 @@ public final class RgwMain {
     private static final String PORT = "--port";
     private static final String ACCESS_KEY = "--access-key";
     private static final String SECRET_KEY = "--secret-key";
-    /** Disables the metrics endpoint unless the configuration names its port, because no manager lists it. */
+    /**
+     * The configuration default that turns the gateway's Prometheus endpoint off. The manager's service discovery does
+     * not list gateways, so the endpoint is useful only on a port that the operator has chosen.
+     */
     private static final Map<String, String> NO_METRICS = Map.of("exporter_http_port", "-1");
 
     /**
@@ -179,7 +182,11 @@ public final class RgwMain {
                 : RadosStoreSettings.DEFAULT.withShardBytes(Math.clamp(entries, 100, 200_000) * ENTRY_BYTES);
     }
 
-    /** @param rados null for a standalone gateway */
+    /**
+     * Starts the gateway on a store, and serves S3 on the endpoints until the process is told to stop.
+     *
+     * @param rados the cluster connection; null for a standalone gateway
+     */
     private void serve(
             NettyReactor reactor,
             GatewayStore store,
@@ -261,7 +268,10 @@ public final class RgwMain {
         return HostName.brief() + "." + config.name().id();
     }
 
-    /** Adds this gateway's metadata to its counters. Source: pybind/mgr/prometheus/module.py, RGW_METADATA. */
+    /**
+     * Returns a metrics source that adds the gauge {@code ceph_rgw_metadata} (daemon name, host and version) to the
+     * gateway's counters. Source: pybind/mgr/prometheus/module.py, RGW_METADATA.
+     */
     private MetricsScrape.Source metrics(MetricsScrape.Source counters) {
         Labels metadata = Labels.of(
                 "ceph_daemon",

@@ -11,7 +11,10 @@ import java.util.function.ToDoubleFunction;
 
 /** The status of the replication between zones as metrics. All gateways of a zone show the same values. */
 record SyncMetrics(PrometheusTextWriter out, MultisiteAgent site, SyncStatus status, String instance) {
-    /** Adds the metrics to a page, if the zone belongs to a realm. */
+    /**
+     * Writes the multisite sync metrics to a Prometheus response. Writes nothing if the zone has no sync status, as
+     * outside a realm.
+     */
     static PrometheusTextWriter add(PrometheusTextWriter out, MultisiteAgent site, String instance) {
         SyncStatus status = site.status();
         if (status != null) {

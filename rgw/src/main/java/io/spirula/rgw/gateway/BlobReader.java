@@ -13,7 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Streams a byte range that spans one or more blobs, with read-ahead. */
+/** Streams a byte range of an object's data from the blobs ({@link BlobRef}) that store it, with read-ahead. */
 final class BlobReader extends AbstractByteSource {
     /** The maximum number of read-ahead requests in flight, if the memory budget allows them. */
     private static final int WINDOW = 4;
@@ -33,7 +33,11 @@ final class BlobReader extends AbstractByteSource {
     private final Queue<CompletableFuture<Bytes>> ahead = new ArrayDeque<>();
     private StreamMemoryBudget.@Nullable Reservation memory;
 
-    /** @param from the first byte of the range, counted over all blobs */
+    /**
+     * Creates a stream of {@code length} bytes from the concatenation of the given blobs.
+     *
+     * @param from the first byte of the range, counted over all blobs
+     */
     BlobReader(ObjectDataStore store, List<BlobRef> all, long from, long length) {
         this.store = store;
         long skip = from;

@@ -3,8 +3,12 @@ package io.spirula.rgw.gateway;
 import io.spirula.common.encoding.Codec;
 
 /**
- * A reference to a blob of object data: its placement target, its id, its length in bytes, and the size of each piece
- * but the last.
+ * A reference to a blob: an immutable run of object data outside the bucket index, like RGW's tail objects. A blob is
+ * stored in pieces (stripes).
+ *
+ * @param place the placement target that holds the blob
+ * @param length the length of the blob in bytes
+ * @param pieceBytes the size of each piece except the last
  */
 public record BlobRef(String place, String id, long length, int pieceBytes) {
     static final Codec<BlobRef> CODEC = Codec.of(
@@ -12,7 +16,7 @@ public record BlobRef(String place, String id, long length, int pieceBytes) {
                     out.string(blob.place).string(blob.id).u64(blob.length).u32(blob.pieceBytes),
             in -> new BlobRef(in.string(), in.string(), in.u64(), in.i32()));
 
-    /** Returns the number of pieces that the blob has. */
+    /** Returns the number of pieces (stripes) in which the blob is stored. */
     public long pieces() {
         return (length + pieceBytes - 1) / pieceBytes;
     }

@@ -23,9 +23,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the body of an upload. A short body is returned, to be stored inline in the bucket index. A longer one goes to
- * a new blob, for which a garbage collection entry is stored before the first piece is written. The commit that links
- * the blob to its object removes that entry, and fails if the blob has been collected meanwhile.
+ * Stores the body of an upload. A short body is returned to the caller, who stores it inline in the bucket index. A
+ * longer body is written to a new blob ({@link BlobRef}).
+ *
+ * <p>A garbage collection entry for the blob is stored first, so that a failed upload leaks no data. The index update
+ * that links the blob to its object removes that entry. The update fails if the blob has been collected meanwhile.
  */
 final class BlobWriter {
     /** The largest object whose data is stored inline in the bucket index. */
@@ -35,7 +37,7 @@ final class BlobWriter {
     /** The maximum number of piece writes in flight per upload, if the memory budget allows them. */
     private static final int WINDOW = 4;
 
-    /** The piece size from which the MD5 is computed on a worker thread. */
+    /** The minimum size of a data piece (stripe) whose MD5 is computed on a worker thread instead of the reactor. */
     private static final int WORKER_BYTES = 256 << 10;
 
     private static final String REMOVE = "remove the data of a failed upload";
@@ -50,7 +52,10 @@ final class BlobWriter {
      */
     record WriteResult(
             long size, String md5, Bytes inline, @Nullable BlobRef blob, GarbageEntry.@Nullable UploadIntent intent) {
-        /** Adds the removal of the blob's garbage entry to the change that stores its object. */
+        /**
+         * Adds the removal of the upload's garbage collection entry to the bucket index update that stores the object,
+         * so that the data is kept.
+         */
         void adopt(RowChange change) {
             if (intent != null) {
                 intent.adopt(change);
@@ -66,7 +71,7 @@ final class BlobWriter {
     private final ByteSource source;
     private final @Nullable StreamEncryptor encryptor;
     private final RunningChecksum md5 = ChecksumAlgorithm.MD5.start();
-    /** Completes when {@link #md5} has all pieces so far. */
+    /** Completes when all data received so far has been added to {@link #md5}. */
     private CompletableFuture<Void> digested = CompletableFuture.allOf();
 
     /** The piece that is being filled from the stream. */
@@ -120,8 +125,8 @@ final class BlobWriter {
     }
 
     /**
-     * Removes the blob of a failed upload, unless an object refers to it after all: a commit may have succeeded
-     * although its reply was lost. Then fails with {@code error}.
+     * Removes the data of a failed upload, and then fails with {@code error}. Keeps the data if the bucket index refers
+     * to it, because the index update may have succeeded although its reply was lost.
      */
     private <T> CompletableFuture<T> discard(GarbageEntry.UploadIntent intent, Throwable error) {
         return table.commit(intent.withdraw(key))
@@ -211,7 +216,10 @@ final class BlobWriter {
         return store.throttle().call(data.size(), () -> blobs.write(id, index, data));
     }
 
-    /** Adds a piece to the MD5, after the earlier pieces. Encrypted pieces were added before their encryption. */
+    /**
+     * Adds the next piece of an upload to the MD5 for its ETag. Does nothing for an encrypted upload, whose plaintext
+     * has already been hashed.
+     */
     private CompletableFuture<Void> digest(Bytes complete) {
         if (encryptor == null) {
             WorkerPool workers = complete.size() < WORKER_BYTES ? WorkerPool.NONE : store.workers();

@@ -31,7 +31,7 @@ public record Bucket(
         Map<String, String> documents) {
     public static final Codec<Bucket> CODEC = Codec.struct(1, 1, Bucket::encode, Bucket::decode);
 
-    /** Returns the name of the table that has the bucket's objects. */
+    /** Returns the name of the {@link io.spirula.rgw.store.Table} that holds the bucket index. */
     public String table() {
         return "bucket." + id;
     }
@@ -90,8 +90,8 @@ public record Bucket(
     }
 
     /**
-     * Returns a small copy for queues and caches, without the ACL and with only the named configuration documents,
-     * because they can take megabytes.
+     * Returns a small copy of this bucket for queues and caches. The copy has no ACL, and only the configurations with
+     * the given names. All configurations together, such as the policy and the lifecycle rules, can take megabytes.
      */
     public Bucket withOnly(String... names) {
         Map<String, String> kept = new TreeMap<>(documents);

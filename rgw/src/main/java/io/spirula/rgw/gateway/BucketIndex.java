@@ -28,11 +28,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bucket index: the versions of one bucket's objects. Each change reads the key's row and commits only if the row
- * is unchanged; otherwise it retries. So changes of one key are atomic across gateways.
+ * The bucket index: the versions of one bucket's objects. All entries of one object key form one row of a
+ * {@link Table}. Each change reads that row and commits only if the row is unchanged; otherwise it retries. So changes
+ * of one key are atomic across gateways.
  *
- * @param journals supplies the multisite sync log, or null; called for each change, because a zone may join during a
- *     long upload
+ * @param journals supplies the writer of the multisite sync log, or null. It is called for each change, because a zone
+ *     may join during a long upload.
  */
 record BucketIndex(
         Table table,
@@ -58,21 +59,33 @@ record BucketIndex(
 
     /** Creates a new object version once its sort key is known. */
     interface VersionFactory {
-        /** Returns the version, and adds its other cells, such as its inline data, to the change of its row. */
+        /**
+         * Returns the new object version. Adds any further index entries of the version, such as its inline data, to
+         * {@code change}.
+         */
         ObjectVersion finish(String order, RowChange change);
     }
 
-    /** Is called for a change before it is committed. Returns a task that runs when the change is durable. */
+    /**
+     * A callback that sees each bucket index change before its commit. It returns a task to run once the change is
+     * durable.
+     */
     interface Observer {
         Runnable observe(Kind kind, Bytes key, ObjectVersion version, RowChange change);
     }
 
-    /** A change of a version's metadata, such as its tags or its ACL. May add further changes of the row. */
+    /**
+     * An edit of an object version's metadata, such as its tags or its ACL. The edit may add further writes to the same
+     * bucket index update.
+     */
     interface MetadataEdit {
         ObjectVersion apply(ObjectVersion version, RowChange change);
     }
 
-    /** One attempt at a change, given the key's row as it was just read. */
+    /**
+     * One attempt at a read-modify-write of an object key's bucket index entries, given the entries as they were just
+     * read.
+     */
     private interface Mutation<T> {
         CompletableFuture<AttemptOutcome<T>> run(
                 @Nullable Bytes stored, @Nullable BucketIndexEntry row, @Nullable Bytes removedNull);
@@ -109,7 +122,10 @@ record BucketIndex(
                 });
     }
 
-    /** The cell of an older version, with its value; null if there is no such version. */
+    /**
+     * The bucket index address of a noncurrent object version, and the encoded version stored there. {@code stored} is
+     * null if the version does not exist.
+     */
     private record NoncurrentVersionCell(
             TableCell cell, @Nullable Bytes stored) {
         @Nullable
@@ -119,8 +135,8 @@ record BucketIndex(
     }
 
     /**
-     * Reads a noncurrent version. Asks for a retry if the key's row no longer equals {@code current}, because the
-     * version may then have become current.
+     * Reads a noncurrent object version from the bucket index. Asks for a retry if the key's entry for its current
+     * version no longer equals {@code current}, because the wanted version may have become the current one.
      */
     private CompletableFuture<AttemptOutcome<NoncurrentVersionCell>> older(Bytes key, Bytes current, String id) {
         String order =
@@ -144,6 +160,8 @@ record BucketIndex(
     }
 
     /**
+     * Inserts a new current version of an object, and optionally lets concurrent writes in other zones win over it.
+     *
      * @param yields whether the new version must sort as older than any version that other zones have written
      *     concurrently, regardless of timestamps
      */
@@ -153,7 +171,8 @@ record BucketIndex(
     }
 
     /**
-     * Makes one attempt at {@link #insert}, for a caller whose draft is outdated after a conflict.
+     * Makes one attempt at {@link #insert}, without retries. Serves callers that must build the new version again after
+     * a conflict.
      *
      * @param number the number of earlier attempts. After a conflict, this gateway's changes of the key are serialized.
      */
@@ -287,7 +306,11 @@ record BucketIndex(
         });
     }
 
-    /** Returns the sort key of a new version. In all zones, it must sort as newer than a deleted version "null". */
+    /**
+     * Returns the sort key for a new version of an object, which sorts as newer than the current version. In a
+     * multisite zone it also sorts as newer than the tombstone of a deleted null version. Otherwise other zones would
+     * let that deletion win.
+     */
     private String nextOrder(
             @Nullable BucketIndexEntry row, @Nullable Bytes removedNull, RowChange change, boolean yields) {
         ReplicationHooks.SyncLogWriter journal = journals.get();
@@ -326,8 +349,8 @@ record BucketIndex(
     }
 
     /**
-     * Returns the value of a version's cell in the section BODY. Fails with {@link VersionReplacedException} if it is
-     * gone.
+     * Reads a version's inline data or its list of parts from the bucket index. Fails with
+     * {@link VersionReplacedException} if the version has been overwritten or deleted.
      */
     CompletableFuture<Bytes> body(Bytes key, ObjectVersion version) {
         Bytes known = version.content().body();
@@ -342,8 +365,9 @@ record BucketIndex(
     }
 
     /**
-     * Reads a version's inline data or part list; null if it is gone. Checks the key's row too, because a new null
-     * version reuses the cell of the one that it replaces.
+     * Reads a version's inline data or its list of parts. Returns null if the version has been overwritten or deleted.
+     * Also reads the key's index entry to detect an overwrite, because a new null version stores its data at the same
+     * address as the old one.
      */
     private CompletableFuture<@Nullable Bytes> findBody(Bytes key, ObjectVersion version) {
         TableCell cell = BucketIndexEntry.body(version);
@@ -354,8 +378,9 @@ record BucketIndex(
     }
 
     /**
-     * Discards the null version that a new one replaces. Fails with OperationAborted if it has an Object Lock; only a
-     * request that began before the bucket had Object Lock can get here.
+     * Adds the removal of an overwritten null version's data to a bucket index update. Fails with OperationAborted if
+     * the version has an Object Lock. That can happen only to a request that began before Object Lock was enabled on
+     * the bucket.
      */
     private CompletableFuture<Void> replace(Bytes key, ObjectVersion version, RowChange change) {
         S3Error.OPERATION_ABORTED.throwIf(version.hasLock());
@@ -400,8 +425,8 @@ record BucketIndex(
     }
 
     /**
-     * Runs a change of a key, with retries. After a conflict, this gateway serializes its changes of the key, so that
-     * none starves.
+     * Runs a read-modify-write of an object key's index entries, and retries after conflicts. After a conflict, this
+     * gateway queues its updates of that key, so that no update starves.
      */
     private <T> CompletableFuture<T> change(Bytes key, Mutation<T> attempt) {
         if (queues.hasQueue(key)) {

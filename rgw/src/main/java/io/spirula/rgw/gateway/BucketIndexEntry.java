@@ -10,7 +10,8 @@ import io.spirula.rgw.store.TableSection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bucket index entry of an object key, stored in the section CURRENT.
+ * The bucket index entry of an object key, which holds the key's current version. It is stored in
+ * {@link TableSection#CURRENT}.
  *
  * @param current the newest version, which may be a delete marker
  * @param olderNull the sort key of the null version if it is noncurrent; otherwise empty
@@ -30,16 +31,20 @@ public record BucketIndexEntry(ObjectVersion current, String olderNull) {
         return new BucketIndexEntry(in.get(ObjectVersion.CODEC), in.string());
     }
 
-    /** Returns whether a version's {@link #body} cell still holds its data, and not that of a later null version. */
+    /**
+     * Returns whether the inline data or part list at the address {@link #body} still belongs to this version. A newer
+     * null version reuses the address of the null version that it overwrites.
+     */
     boolean hasBodyOf(ObjectVersion version) {
         return !version.isNull() || version.order().equals(current.isNull() ? current.order() : olderNull);
     }
 
     /**
-     * Returns the index entry in which the newest noncurrent version has become current, or null if there is no such
-     * version. Adds the removal of that version's old cell to {@code change}.
+     * Returns the key's index entry after the deletion of its current version: the newest noncurrent version becomes
+     * current. Returns null if no version remains. Adds the removal of the promoted version's noncurrent entry to
+     * {@code change}.
      *
-     * @param older the beginning of the key's entries in the section VERSION
+     * @param older the first page of the key's noncurrent versions, newest first
      */
     public @Nullable BucketIndexEntry withoutCurrent(Table.Page older, RowChange change) {
         if (older.entries().isEmpty()) {
@@ -52,12 +57,12 @@ public record BucketIndexEntry(ObjectVersion current, String olderNull) {
         return new BucketIndexEntry(next, next.isNull() ? "" : olderNull);
     }
 
-    /** Returns the cell of the noncurrent version with this sort key. */
+    /** Returns the bucket index address of the noncurrent version with this sort key. */
     public static TableCell older(String order) {
         return new TableCell(TableSection.VERSION, Bytes.of(order));
     }
 
-    /** Returns the cell of a version's inline data or its list of parts. */
+    /** Returns the bucket index address of a version's inline data or its list of parts. */
     static TableCell body(ObjectVersion version) {
         return body(version.id());
     }

@@ -20,7 +20,10 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The objects of one bucket. */
+/**
+ * The storage operations on one bucket's objects: reading, writing, listing and deleting versions. Enforces quotas, but
+ * does not authorize requests.
+ */
 public final class BucketObjects {
     private final ObjectDataStore store;
     private final Bucket bucket;
@@ -93,7 +96,11 @@ public final class BucketObjects {
         return store.background();
     }
 
-    /** @throws StoreException.Full if the bucket's index or the storage class is full */
+    /**
+     * Checks that the bucket index and a storage class have space for a new object.
+     *
+     * @throws StoreException.Full if the bucket's index or the storage class is full
+     */
     void requireSpace(String storageClass) {
         store.driver().requireSpace(bucket.table(), store.placement().place(storageClass));
     }
@@ -176,8 +183,8 @@ public final class BucketObjects {
     }
 
     /**
-     * Deletes the current version for a lifecycle rule. Its delete marker hides no version that another zone has
-     * written meanwhile.
+     * Deletes the current version of an object for a lifecycle expiration. If another zone has written a version
+     * concurrently, that version wins over the new delete marker.
      */
     public CompletableFuture<DeleteResult> expire(Bytes key, Consumer<@Nullable ObjectVersion> condition) {
         return delete(key, null, bucket.owner(), condition, true);
@@ -212,7 +219,10 @@ public final class BucketObjects {
         }
     }
 
-    /** Adds a delete marker that hides nothing. The key is deleted already, so a full quota is no error. */
+    /**
+     * Runs {@code mark}, which adds a delete marker to a key that has no current object. If the marker would exceed a
+     * quota, omits it and still succeeds, because the key already appears deleted.
+     */
     private CompletableFuture<DeleteResult> ifQuotasAdmit(Supplier<CompletableFuture<DeleteResult>> mark) {
         return counted(1, 0, upload -> mark.get())
                 .exceptionallyCompose(error ->
@@ -221,7 +231,7 @@ public final class BucketObjects {
                                 : CompletableFuture.failedFuture(error));
     }
 
-    /** A key has no current object for a delete marker to hide. */
+    /** Aborts the insertion of a delete marker because the key has no current object that the marker would hide. */
     private static final class RedundantDeleteMarker extends RuntimeException {}
 
     /**

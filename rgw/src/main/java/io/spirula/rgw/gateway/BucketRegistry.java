@@ -23,7 +23,10 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The gateway's buckets, by name and by owner. All are in one row, so a name and its owner's list always agree. */
+/**
+ * Stores the metadata of all buckets, indexed by name and by owner. Both indexes are in one row of a {@link Table}, so
+ * they are updated atomically and always agree.
+ */
 public final class BucketRegistry {
     private static final Bytes ROW = Bytes.of("buckets");
     private static final String ORPHAN = "orphan/";
@@ -93,8 +96,8 @@ public final class BucketRegistry {
     }
 
     /**
-     * Registers a bucket again under its old id, and so with the objects in its index table. Returns false if its name
-     * is taken.
+     * Restores a bucket's metadata under its old id, so that the objects in its existing bucket index are accessible
+     * again. Returns false if the name is taken.
      */
     public CompletableFuture<Boolean> restore(Bucket bucket) {
         TableCell cell = cell(bucket.tenant(), bucket.name());
@@ -158,8 +161,8 @@ public final class BucketRegistry {
     }
 
     /**
-     * Removes an empty bucket. Its table is sealed first, so that no object is lost that another request stores at the
-     * same time, and removed once its garbage has been collected.
+     * Removes an empty bucket. First seals the bucket index against new entries, so that a concurrent upload fails
+     * instead of being lost. Garbage collection removes the index later.
      */
     public CompletableFuture<Void> remove(Bucket bucket) {
         return checkOtherZones.apply(bucket).thenCompose(x -> removeIfEmpty(bucket));
@@ -178,7 +181,10 @@ public final class BucketRegistry {
                 });
     }
 
-    /** Removes a bucket whose table is sealed, unless another request has done so. */
+    /**
+     * Finishes the deletion of a bucket whose index is already sealed against new entries. Does nothing if another
+     * request has finished it.
+     */
     public CompletableFuture<Void> removeSealed(Bucket bucket) {
         return AsyncLoop.whileTrue(() -> findAgain(bucket).thenCompose(current -> {
             if (current == null) {
@@ -277,7 +283,8 @@ public final class BucketRegistry {
     }
 
     /**
-     * Returns the user's next bucket as a page of one, because a bucket's configuration documents can take megabytes.
+     * Returns a list with only the user's next bucket, or an empty list at the end. Buckets are loaded one at a time,
+     * because a bucket's configuration can take megabytes.
      */
     private CompletableFuture<List<Bucket>> nextOwned(User user, String after) {
         return owned(user.id(), after, 1)
@@ -289,7 +296,12 @@ public final class BucketRegistry {
                                         : CompletableFuture.completedFuture(List.of(found))));
     }
 
-    /** @param next returns the page after a bucket, or the first one for null */
+    /**
+     * Runs an action for each bucket of a paged listing. Continues after a failure, and reports the first failure at
+     * the end.
+     *
+     * @param next returns the page after a bucket, or the first one for null
+     */
     private static CompletableFuture<Void> eachPage(
             Function<@Nullable Bucket, CompletableFuture<List<Bucket>>> next,
             Function<Bucket, ? extends CompletableFuture<?>> action) {
@@ -336,8 +348,9 @@ public final class BucketRegistry {
     }
 
     /**
-     * Prepares the local commit of a bucket metadata change from another zone: creates the index tables of new buckets,
-     * and extends the change to record the buckets that it removes as {@link #orphans}.
+     * Prepares this zone to commit a bucket metadata change that comes from another zone. Creates the indexes of new
+     * buckets. If the change removes buckets, extends it to record them as {@link #orphans}, because they may still
+     * have objects here.
      *
      * @param change a change that expects the old value of each bucket that it changes
      */
@@ -372,8 +385,8 @@ public final class BucketRegistry {
     }
 
     /**
-     * Removes a bucket from the list of {@link #orphans}. If {@code drop} is set, queues its sealed index table for
-     * garbage collection.
+     * Removes a bucket from the list of {@link #orphans}, the buckets that another zone has removed or renamed. If
+     * {@code drop} is set, queues the bucket's index for garbage collection.
      */
     public CompletableFuture<Boolean> release(Bucket orphan, boolean drop) {
         Bytes value = Bucket.CODEC.toBytes(orphan);
@@ -381,12 +394,12 @@ public final class BucketRegistry {
         return table.commit(drop ? change.put(listed(DROPPED, orphan), value) : change);
     }
 
-    /** Returns the row of the root table that holds the metadata of all buckets. */
+    /** Returns the key of the table row that holds the metadata of all buckets. */
     public static Bytes row() {
         return ROW;
     }
 
-    /** Returns the cell of the root table that holds a bucket's metadata. */
+    /** Returns the address of a bucket's metadata within the table row that holds all buckets. */
     public static TableCell cell(String tenant, String name) {
         return new TableCell(TableSection.BUCKET, Bytes.of(tenant + "/" + name));
     }
@@ -396,8 +409,8 @@ public final class BucketRegistry {
     }
 
     /**
-     * Returns whether a cell of the root table is read only by scans, such as an entry in a user's bucket list. Such
-     * cells are never cached.
+     * Returns whether a metadata entry is read only by listings, as the entries of a user's bucket list are. Such
+     * entries are never cached.
      */
     static boolean isOnlyListed(Bytes row, TableCell cell) {
         return cell.section() == TableSection.OWNED_BUCKET || cell.section() == TableSection.SETTING && row.equals(ROW);

@@ -21,8 +21,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Removes blobs that no object refers to once they are due, and the tables of removed buckets. Several gateways may
- * collect at the same time.
+ * RGW garbage collection: removes object data that no object refers to once its grace period has passed, and the
+ * indexes of deleted buckets. Several gateways may collect at the same time.
  */
 public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock clock) {
     private static final int PAGE = 1000;
@@ -117,8 +117,8 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
     }
 
     /**
-     * Queues parts for garbage collection whose multipart upload was completed or aborted, in case the gateway that
-     * ended the upload did not.
+     * Finds leftover parts of multipart uploads that were completed or aborted, and queues them for garbage collection.
+     * The gateway that ended the upload normally does that, but may have failed.
      */
     private static CompletableFuture<Void> discardLateParts(Table table) {
         Map<TableCell, CompletableFuture<Boolean>> lastUpload = new HashMap<>();
@@ -134,8 +134,8 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
     }
 
     /**
-     * Queues one part for garbage collection. Does nothing if an object has taken the part since it was read, because
-     * its cell is then gone.
+     * Queues one leftover multipart part for garbage collection. Does nothing if the part's index entry has gone since
+     * it was read, because a completed object may then use the part.
      */
     private static CompletableFuture<Void> discardPart(Table table, Table.Entry entry) {
         TableCell cell = new TableCell(TableSection.PART, entry.column());
@@ -159,9 +159,10 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
     }
 
     /**
-     * Removes the blobs of a bucket's garbage collection entries that are due.
+     * Removes the object data listed in those garbage collection entries of a bucket that are due.
      *
-     * @param isSealed whether the table is sealed, so that no upload in flight can still commit one of these blobs
+     * @param isSealed whether the bucket index is sealed against new entries, so that no upload in flight can still
+     *     commit
      */
     private CompletableFuture<Result> collect(Table table, Instant due, boolean isSealed) {
         BlobCounts tally = new BlobCounts();
@@ -178,8 +179,9 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
     }
 
     /**
-     * Removes the blobs of one garbage collection entry. If it belongs to an upload, rewrites it first, so that the
-     * upload can no longer commit the blob. If the upload may still be writing, the entry stays until it is due.
+     * Removes the object data that one garbage collection entry lists. If the entry belongs to an unfinished upload,
+     * first rewrites the entry, which makes the upload's commit fail. If that upload may still be writing data, the
+     * entry is kept until it is due.
      */
     private CompletableFuture<Void> collect(Table table, Table.Entry entry, GarbageEntry garbage, boolean isSealed) {
         TableCell cell = new TableCell(TableSection.GARBAGE, entry.column());
@@ -198,7 +200,7 @@ public record GarbageCollector(GatewayStore store, BucketRegistry buckets, Clock
                 });
     }
 
-    /** Removes blobs, and then the cell that lists them. */
+    /** Removes blobs of object data, and then the garbage collection entry that lists them. */
     private CompletableFuture<Void> remove(Table table, Bytes row, TableCell cell, List<BlobRef> blobs) {
         return remove(blobs)
                 .thenCompose(x -> table.commit(new RowChange(row).remove(cell)))

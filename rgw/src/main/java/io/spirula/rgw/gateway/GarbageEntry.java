@@ -29,8 +29,8 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received) {
     }
 
     /**
-     * The garbage collection entry that covers a blob while it is being uploaded. The commit that links the blob to an
-     * object removes it.
+     * The garbage collection entry that is stored before an upload writes its data, so that a failed upload leaks
+     * nothing. The bucket index update that creates the object removes the entry.
      */
     record UploadIntent(TableCell cell, Bytes listed) {
         /** The time after which the blob of an unfinished upload is garbage collected, which fails the upload. */
@@ -54,24 +54,24 @@ public record GarbageEntry(Instant due, List<BlobRef> blobs, long received) {
         }
 
         /**
-         * Returns the change that stores this garbage collection entry. It must be durable before the first piece is
-         * written.
+         * Returns the bucket index update that stores this garbage collection entry. The update must be durable before
+         * the upload writes any data.
          */
         RowChange announce(Bytes key) {
             return new RowChange(key).put(cell, listed);
         }
 
         /**
-         * Adds the removal of this garbage collection entry to the change that uses the blob. It fails if the blob has
-         * been collected.
+         * Adds the removal of this garbage collection entry to the bucket index update that creates the object. That
+         * update then fails if the uploaded data has already been collected.
          */
         void adopt(RowChange change) {
             change.remove(cell, listed);
         }
 
         /**
-         * Returns the change that makes this entry due, so that no object can take the blob any more. Its commit fails
-         * if an object already has.
+         * Returns the bucket index update that gives up the upload: it makes this garbage collection entry due, so that
+         * no object can use the data any more. The update fails if an object already uses the data.
          */
         RowChange withdraw(Bytes key) {
             GarbageEntry due =

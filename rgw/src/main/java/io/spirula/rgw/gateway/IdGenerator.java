@@ -13,7 +13,8 @@ record IdGenerator(Clock clock, RandomGenerator random) {
     }
 
     /**
-     * Returns the sort key of a new version. It sorts before {@code newest}, even if the clock was set back.
+     * Returns the sort key of a new object version. Newer versions have lower keys, so the result is less than
+     * {@code newest}, even if the clock was set back.
      *
      * @param newest the sort key of the object's newest version; empty if there is none
      */

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores text documents by kind and name, either for the whole gateway (such as IAM roles and notification topics) or
- * for one bucket.
+ * Stores named text documents, grouped by a kind such as "role". The gateway has one such store for IAM entities,
+ * notification topics and global settings, and one per bucket for internal state such as lifecycle progress.
  */
 public record MetadataDocumentStore(Table table) {
     /** The replacement of one document. A null text stands for a document that does not exist. */

@@ -18,7 +18,11 @@ final class MultipartDecryptingSource implements ByteSource {
     private long left;
     private @Nullable ByteSource current;
 
-    /** @param from the first byte of the range, counted over all parts */
+    /**
+     * Creates a stream of {@code length} decrypted bytes of a multipart object.
+     *
+     * @param from the first byte of the range, counted over all parts
+     */
     MultipartDecryptingSource(
             ObjectDataStore store, List<UploadedPart> parts, DataKey dataKey, long from, long length) {
         this.store = store;

@@ -29,7 +29,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The multipart uploads of one bucket. A completed upload's parts become the object as they are. */
+/**
+ * Starts, lists, completes and aborts the multipart uploads of one bucket. Completing an upload copies no data: the
+ * object refers to the stored parts.
+ */
 public final class MultipartUploads {
     /** The largest part number. */
     public static final int MAX_PARTS = 10_000;
@@ -157,8 +160,8 @@ public final class MultipartUploads {
     }
 
     /**
-     * Returns the outcome of a commit attempt. If it asks for a retry although the multipart upload is gone, fails with
-     * NoSuchUpload instead.
+     * Passes on the outcome of an attempt to commit a change of a multipart upload. If the attempt needs a retry but
+     * the upload no longer exists, fails with NoSuchUpload instead.
      */
     private <T> CompletableFuture<AttemptOutcome<T>> unlessEnded(
             Bytes key, MultipartUpload upload, AttemptOutcome<T> outcome) {
@@ -243,7 +246,8 @@ public final class MultipartUploads {
     }
 
     /**
-     * Discards parts that were committed concurrently with the completion or abort of their upload. No more can follow.
+     * Queues parts for garbage collection that were stored while their multipart upload was being completed or aborted.
+     * The upload has ended by now, so no further parts can appear.
      */
     private CompletableFuture<Void> removeLateParts(Bytes key, MultipartUpload upload) {
         return parts(key, upload.id(), 0, MAX_PARTS).thenCompose(page -> {
@@ -337,7 +341,10 @@ public final class MultipartUploads {
         return new TableCell(TableSection.UPLOAD, Bytes.of(id));
     }
 
-    /** Returns the cell of the upload that the part in a column belongs to. */
+    /**
+     * Returns the bucket index address of the multipart upload that a part belongs to, given the part's column in the
+     * index.
+     */
     static TableCell uploadOfPart(Bytes column) {
         return new TableCell(TableSection.UPLOAD, column.slice(0, column.size() - "00000".length()));
     }

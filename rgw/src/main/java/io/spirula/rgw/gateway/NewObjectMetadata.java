@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The metadata of an object version that is about to be written.
  *
  * @param expectedLength the length of the data in bytes, or -1 if it is not known
- * @param attributes gets the data's MD5 in hexadecimal digits after the last byte has arrived, and so can have
- *     checksums of the data, or throw to refuse it
+ * @param attributes returns the version's attributes, such as checksums, given the data's MD5 in hexadecimal digits. It
+ *     is called after the last byte has arrived, and may throw to reject the upload.
  * @param etag the entity tag; null for the MD5 of the data
  * @param key encrypts the data; null if it is stored as it is
  */
@@ -35,7 +35,7 @@ public record NewObjectMetadata(
         this(owner, storageClass, expectedLength, acl, headers, md5 -> attributes.get(), null, null);
     }
 
-    /** Returns the same draft for data that is encrypted with a key. */
+    /** Returns a copy of this metadata with another data encryption key, or with none for null. */
     public NewObjectMetadata withKey(@Nullable DataKey other) {
         return new NewObjectMetadata(owner, storageClass, expectedLength, acl, headers, attributes, etag, other);
     }

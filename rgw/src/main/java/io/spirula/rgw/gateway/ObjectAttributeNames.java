@@ -8,7 +8,10 @@ public final class ObjectAttributeNames {
     public static final String RETENTION_MODE = "retention-mode";
     /** The end of the retention in ISO 8601. */
     public static final String RETAIN_UNTIL = "retain-until";
-    /** The duration of an event hold that is on, in ISO 8601, or OFF. */
+    /**
+     * The attribute for an Object Lock event hold, which extends the retention until some time after the hold is
+     * released. The value is that time as an ISO 8601 period, or OFF after the release.
+     */
     public static final String EVENT_HOLD = "event-hold";
     /** The Object Lock legal hold status: ON or OFF. */
     public static final String LEGAL_HOLD = "legal-hold";

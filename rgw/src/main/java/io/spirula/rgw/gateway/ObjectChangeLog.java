@@ -37,7 +37,7 @@ public record ObjectChangeLog(Table table) {
                         page.more()));
     }
 
-    /** Stores a record on its own, without a change of the object. */
+    /** Stores a log record under an object key without changing the object. */
     public CompletableFuture<Void> put(Bytes key, String name, Bytes value) {
         return table.commit(new RowChange(key).put(cell(name), value)).thenAccept(x -> {});
     }

@@ -27,7 +27,10 @@ record ObjectDataStore(
         this(driver, placement, memory, workers, background, UserThrottle.NONE);
     }
 
-    /** Returns a view of this store that is charged to one user. All anonymous requests share one memory account. */
+    /**
+     * Returns a view of these services that charges throttling and buffer memory to one user. All anonymous requests
+     * share one memory account.
+     */
     ObjectDataStore of(UserThrottle user, boolean anonymous) {
         return new ObjectDataStore(driver, placement, anonymous ? memory : memory.of(user), workers, background, user);
     }

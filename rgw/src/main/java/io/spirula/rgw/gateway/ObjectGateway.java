@@ -26,8 +26,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gateway's users, buckets and objects on one storage driver. Several gateways may share a store. Never blocks and
- * starts no thread: futures complete where those of the driver do.
+ * The entry point to the gateway's storage layer: its users, buckets and objects on one storage driver
+ * ({@link GatewayStore}). Several gateways may share a store. Calls never block and start no threads; their futures
+ * complete on the driver's thread.
  */
 public final class ObjectGateway {
     /** The table of users, buckets and settings. */
@@ -40,7 +41,10 @@ public final class ObjectGateway {
     public static final String ENCRYPTION = "encryption";
 
     private static final String MASTER_KEY = "master-key";
-    /** The kind of settings that all gateways read when they start. */
+    /**
+     * The namespace in the {@link MetadataDocumentStore} for gateway-wide settings, such as default quotas, rate limits
+     * and storage classes. Gateways read them once, when they start.
+     */
     public static final String GLOBAL = "global";
 
     /** The largest part, and the largest object that is not uploaded in parts. */
@@ -49,8 +53,8 @@ public final class ObjectGateway {
     private static final int MAX_GLOBAL = 1000;
 
     /**
-     * The divisor of the heap size that gives the memory budget for upload buffers. Downloads, and writes in flight,
-     * need as much again.
+     * The memory budget for upload buffers is the heap size divided by this number. Downloads, and writes in flight to
+     * the store, need as much memory again.
      */
     private static final int HEAP_PER_UPLOADS = 8;
 
@@ -144,7 +148,10 @@ public final class ObjectGateway {
         return encryption;
     }
 
-    /** Returns the key that encrypts the keys of objects with SSE-S3. The first gateway that needs it creates it. */
+    /**
+     * Returns the SSE-S3 master key, which wraps the data keys of objects. Creates the key if no gateway has done so
+     * yet.
+     */
     public CompletableFuture<DataKey> masterKey() {
         return settings.find(ENCRYPTION, MASTER_KEY)
                 .thenCompose(stored -> stored != null
@@ -154,7 +161,7 @@ public final class ObjectGateway {
                                 .thenCompose(created -> masterKey()));
     }
 
-    /** Removes the key for SSE-S3. No object may be encrypted with it. */
+    /** Removes the SSE-S3 master key. The caller must ensure that no object is encrypted with it. */
     public CompletableFuture<Void> forgetMasterKey() {
         return settings.find(ENCRYPTION, MASTER_KEY)
                 .thenCompose(stored -> settings.replace(ENCRYPTION, MASTER_KEY, stored, null))
@@ -199,7 +206,10 @@ public final class ObjectGateway {
         return new MetadataDocumentStore(store.table(bucket.table()));
     }
 
-    /** Returns the settings of the kind {@link #GLOBAL} as they were when this gateway started. */
+    /**
+     * Returns the gateway-wide settings by name, such as default quotas, rate limits and storage classes. The values
+     * are those that were stored when this gateway started.
+     */
     public Map<String, String> global() {
         return global;
     }
@@ -240,7 +250,10 @@ public final class ObjectGateway {
         return quotas;
     }
 
-    /** Returns the objects of a bucket, whose versioning is as in {@code bucket}. */
+    /**
+     * Returns the handle for reading and writing a bucket's objects. The handle uses the versioning state in
+     * {@code bucket} and does not reload it.
+     */
     public BucketObjects objects(Bucket bucket) {
         return objects(bucket, EventCause.NONE, null);
     }
@@ -274,7 +287,10 @@ public final class ObjectGateway {
         observer = next;
     }
 
-    /** Installs the multisite hooks, so that this gateway's changes are replicated from now on. */
+    /**
+     * Connects this gateway to multisite replication, so that its changes of objects and metadata reach the other zones
+     * from now on.
+     */
     public void replicate(ReplicationHooks zones) {
         replication = zones;
     }
@@ -292,7 +308,10 @@ public final class ObjectGateway {
         return store;
     }
 
-    /** Returns this zone's table of users, buckets and settings. Its changes are not replicated. */
+    /**
+     * Returns the table of users, buckets and settings for direct access. Writes through the returned table bypass
+     * multisite replication.
+     */
     public Table root() {
         return root;
     }

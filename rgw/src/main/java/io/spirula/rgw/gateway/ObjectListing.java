@@ -93,7 +93,8 @@ public record ObjectListing(
         }
 
         /**
-         * Returns the first key that the page may contain, unless the listing resumes among the versions of one key.
+         * Returns the object key at which the index scan for this page starts. Does not apply if the listing resumes in
+         * the middle of one key's versions.
          */
         Bytes start() {
             if (after.isEmpty() || after.compareTo(prefix) < 0) {

@@ -75,8 +75,8 @@ public record ObjectVersion(
     }
 
     /**
-     * The part of a version that a bucket listing shows. Its texts are slices of the stored form, so it is read much
-     * faster than the whole version.
+     * The fields of an object version that a bucket listing shows. Decoding them is much faster than decoding the whole
+     * version, because they are slices of the stored bytes.
      *
      * @param checksumAlgorithms the names of the algorithms of the version's checksums
      * @param checksumType the attribute {@link ObjectAttributeNames#CHECKSUM_TYPE}; empty if there is none

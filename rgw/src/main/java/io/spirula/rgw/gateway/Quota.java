@@ -12,8 +12,8 @@ public record Quota(boolean enabled, long maxSize, long maxObjects) {
     /** The name of the user setting that holds the quota for all of the user's buckets together. */
     public static final String OF_USER = "user-quota";
     /**
-     * The name of the user setting that holds the default quota of each bucket, and of the bucket document that
-     * overrides it.
+     * The name under which bucket quotas are stored. In a user's settings, it holds the default quota for each of the
+     * user's buckets. In a bucket's configuration, it holds the quota that overrides this default.
      */
     public static final String OF_BUCKET = "bucket-quota";
 

@@ -10,10 +10,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses uploads that would exceed the quota of the bucket or of its owner. Each gateway counts its own uploads
- * immediately and learns of those of others within 5 s, or within ten times the time that it takes to add up the user's
- * buckets. So a quota can be exceeded by what other gateways store in this time, and no further. As on Ceph, an upload
- * that replaces an object counts like a new one.
+ * Rejects uploads that would exceed the quota of the bucket or of its owner. As in Ceph, an upload that replaces an
+ * object counts like a new one.
+ *
+ * <p>Each gateway counts its own uploads immediately. It sees the uploads of other gateways when its cached usage
+ * expires: after 5 s, or after ten times the time that reading the usage takes. So a quota can be exceeded only by what
+ * other gateways store within that time.
  */
 public final class QuotaEnforcer {
     private static final int MAX_CACHED = 10_000;

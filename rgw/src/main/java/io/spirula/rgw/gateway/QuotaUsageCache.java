@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The cached usage of a bucket or a user for quota checks: the value that was last read, plus this gateway's uploads
- * since. An upload is refused only because of a usage that was read after its start, so deletions before it always
- * count.
+ * since. Before an upload is rejected, the usage is read again. So space that earlier deletions have freed is always
+ * taken into account.
  */
 final class QuotaUsageCache {
     private static final long PERIOD_NS = Duration.ofSeconds(5).toNanos();
@@ -42,8 +42,8 @@ final class QuotaUsageCache {
     private @Nullable CompletableFuture<UsageSnapshot> reading;
 
     /**
-     * The next read of the stored usage, which starts after the one in flight; shared by the uploads that began since
-     * that one started.
+     * The next read of the stored usage, which starts when the read in flight ends. All uploads that arrive in the
+     * meantime share this next read.
      */
     private @Nullable CompletableFuture<UsageSnapshot> following;
 

@@ -9,11 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hooks through which multisite replication takes part in a gateway's operations. The defaults implement a single
- * zone.
+ * The callbacks through which multisite replication takes part in a gateway's operations, for example to log object
+ * changes or to forward metadata writes to the master zone. The default methods suit a gateway without other zones.
  */
 public interface ReplicationHooks {
-    /** The cell that holds the tombstone of a key's deleted null version. */
+    /** The bucket index address of the tombstone that records the deletion of a key's null version for other zones. */
     TableCell REMOVED_NULL = new TableCell(TableSection.REMOVED, Bytes.of("null"));
 
     /** Returns the sync log writer for a bucket's objects, or null if the zone group has no other zone. */
@@ -21,7 +21,10 @@ public interface ReplicationHooks {
         return null;
     }
 
-    /** Commits a change of users, buckets or settings, as {@code Table.commit} does. */
+    /**
+     * Commits a change of users, buckets or settings, through the master zone if this zone is not the master. Returns
+     * false if a precondition of the change does not hold.
+     */
     CompletableFuture<Boolean> commit(RowChange change);
 
     /** Fails unless all zones agree that a bucket is empty. */
@@ -29,7 +32,10 @@ public interface ReplicationHooks {
         return CompletableFuture.allOf();
     }
 
-    /** Returns a time such that all changes that other zones made before it have been replicated to this zone. */
+    /**
+     * Returns the time up to which this zone is in sync: it has received all changes that other zones made before that
+     * time.
+     */
     default CompletableFuture<Instant> arrivedUntil() {
         return CompletableFuture.completedFuture(Instant.MAX);
     }
@@ -61,10 +67,16 @@ public interface ReplicationHooks {
 
     /** Adds multisite sync log entries, tombstones and edit timestamps to the changes of a bucket's objects. */
     interface SyncLogWriter {
-        /** Returns the sort key of the deleted version, given the tombstone in the cell {@link #REMOVED_NULL}. */
+        /**
+         * Returns the sort key of a deleted null version, decoded from its stored tombstone (see
+         * {@link #REMOVED_NULL}).
+         */
         String removedOrder(Bytes removal);
 
-        /** Returns an edited version with the times at which its tags, its ACL and its locks have changed. */
+        /**
+         * Returns {@code after} with a new edit timestamp for each of its tags, ACL and locks that differ from
+         * {@code before}. Zones use these timestamps to resolve conflicting edits.
+         */
         ObjectVersion stamp(ObjectVersion before, ObjectVersion after);
 
         /**

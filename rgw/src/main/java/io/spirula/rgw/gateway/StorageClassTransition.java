@@ -17,8 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 
 /**
- * Moves the data of a version to another storage class. Copies its blobs as they are stored, and then replaces all of
- * them with one change. Until then, garbage collection entries cover the copies.
+ * Moves an object version's data to another storage class. Copies the stored data without decrypting it, and then
+ * switches the version to the copy in one bucket index update. Until then, the copy has garbage collection entries, so
+ * that a failed transition leaks nothing.
  */
 final class StorageClassTransition {
     private final ObjectDataStore store;

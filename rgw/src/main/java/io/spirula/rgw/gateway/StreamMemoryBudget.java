@@ -6,21 +6,26 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Bounds the memory for the data of objects in flight. The more of it is in use, the smaller are the pieces of new
- * streams, so slow clients in large numbers need little. Uploads and downloads are counted separately, so slow
- * downloads do not prevent uploads.
+ * Bounds the buffer memory of uploads and downloads in flight. Each stream buffers one piece of data at a time. The
+ * more memory is in use, the smaller the pieces of new streams are, so many slow clients need little memory. Uploads
+ * and downloads have separate budgets, so slow downloads do not block uploads.
  *
- * <p>A stream can borrow memory for more pieces, to have several of them in flight to or from the store. Loans are
- * counted separately, too: without one, a stream is only slower.
+ * <p>A stream can borrow memory from an extra budget to keep several store requests in flight. A stream that cannot
+ * borrow is only slower.
  *
- * <p>Users who hold little get larger pieces and may exceed the limit by a quarter, so one user cannot starve them.
+ * <p>Users who hold little memory get larger pieces and may exceed the limit by a quarter, so one user cannot starve
+ * them.
  */
 final class StreamMemoryBudget {
     private final MemoryPool uploads;
     private final MemoryPool downloads;
     private final UserThrottle user;
 
-    /** @param limit the memory in bytes for upload buffers, and again for download buffers */
+    /**
+     * Creates the memory budgets for uploads and for downloads.
+     *
+     * @param limit the size of each of the two budgets in bytes
+     */
     StreamMemoryBudget(long limit) {
         this(new MemoryPool(limit, 6), new MemoryPool(limit, 8), UserThrottle.NONE);
     }
@@ -60,7 +65,10 @@ final class StreamMemoryBudget {
         private final int mostHalvings;
         private final Map<UserThrottle, Long> usedByUser = new HashMap<>();
         private long used;
-        /** The bytes lent to streams for extra pieces in flight: at most half of the limit, on top of it. */
+        /**
+         * The bytes that streams have borrowed to keep several store requests in flight. They do not count against the
+         * limit, and may reach half of it.
+         */
         private long lent;
 
         MemoryPool(long limit, int mostHalvings) {

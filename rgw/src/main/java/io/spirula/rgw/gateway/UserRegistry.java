@@ -16,7 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The gateway's users, who are found by their id, an access key or their e-mail address. All are in one row. */
+/**
+ * Stores the gateway's users, and finds them by id, access key or e-mail address. The users and these indexes are in
+ * one row of a {@link Table}, so they are updated atomically.
+ */
 public record UserRegistry(Table table) {
     private static final Bytes ROW = Bytes.of("users");
 

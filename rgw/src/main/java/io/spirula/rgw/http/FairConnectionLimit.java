@@ -31,14 +31,22 @@ final class FairConnectionLimit<C> {
     /** The connections of each client, the oldest first. */
     private final Map<String, SequencedSet<C>> shares = new LinkedHashMap<>();
 
-    /** @param silent whether a connection has sent no request yet */
+    /**
+     * Creates a limit of {@code max} connections for all clients together.
+     *
+     * @param silent tests whether a connection has sent no request yet
+     * @param idle tests whether a connection has no request in flight
+     */
     FairConnectionLimit(int max, Predicate<C> idle, Predicate<C> silent) {
         this.silent = silent;
         this.max = max;
         this.idle = idle;
     }
 
-    /** Adds a connection. Returns the one that must be closed for it, which may be the new one itself, or null. */
+    /**
+     * Registers a new connection. If that exceeds the limit, returns the connection that the caller must close, which
+     * may be the new one. Otherwise returns null.
+     */
     @Nullable
     C admit(C connection, InetAddress address) {
         byte[] bytes = address.getAddress();

@@ -56,7 +56,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** The largest Content-Length of an unread request body for which the connection is kept alive. */
     private static final long MAX_UNWANTED_BYTES = 16 << 20;
-    /** Shorter chunks are joined, because each one needs far more memory than its bytes. */
+    /**
+     * The size below which received body chunks are coalesced, because a queued chunk needs far more memory than its
+     * few bytes.
+     */
     private static final int SHORT_CHUNK_BYTES = 1 << 10;
     /** The maximum number of queued decoded HTTP messages. Only pipelining hundreds of requests reaches it. */
     private static final int MAX_ARRIVED = 1024;
@@ -195,8 +198,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Copies as many bytes as fit into {@code space}, or all bytes into a new buffer if {@code space} has none
-     * remaining.
+     * Copies received body bytes out of a Netty buffer, and returns the copy. Copies as much as fits into
+     * {@code space}. If {@code space} is full, copies everything into a new buffer.
      */
     private static Bytes copy(ByteBuf data, ByteBuffer space) {
         if (!data.isReadable()) {
@@ -386,8 +389,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Reads the unread rest of the body, then continues with the next request or closes the connection. A socket that
-     * is closed while data arrives is reset, and many clients read no response before they have sent their whole body.
+     * Drains the unread rest of a request body, then continues with the next request or closes the connection. Without
+     * draining, the client could miss the response: many clients send their whole body before they read, and closing a
+     * socket with unread data resets it.
      */
     private void finish(ChannelHandlerContext context, RequestBody source, boolean keep) {
         unusedSinceNanos = context.executor().ticker().nanoTime();

@@ -132,7 +132,10 @@ public final class HttpFrontend implements AutoCloseable {
         return !channel.equals(evicted);
     }
 
-    /** Returns a handler that counts the connection for the sender of its last request. */
+    /**
+     * Wraps a handler so that each connection counts against the connection share of the user who sent its latest
+     * request.
+     */
     private static HttpHandler assigning(HttpHandler handler, FairConnectionLimit<Channel> shares, Channel channel) {
         return request -> {
             CompletableFuture<Response> response = handler.handle(request);

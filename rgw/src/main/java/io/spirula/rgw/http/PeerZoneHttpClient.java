@@ -38,9 +38,15 @@ public final class PeerZoneHttpClient implements ZoneTransport, AutoCloseable {
 
     private boolean closed;
 
-    /** The connections to one endpoint. They have a client of their own, which is the only way to close them. */
+    /**
+     * The connections to one endpoint of another zone. Each endpoint has its own HttpClient, because the JDK can close
+     * connections only by closing the whole client.
+     */
     private final class ConnectionPool {
-        /** Another thread creates the client, because that reads the JDK's trusted certificates. */
+        /**
+         * The HTTP client for this endpoint. It is created off the reactor thread, because that reads the JDK's trusted
+         * certificates from disk.
+         */
         final CompletableFuture<HttpClient> client =
                 CompletableFuture.supplyAsync(PeerZoneHttpClient.this::newClient, Thread::startVirtualThread);
 
@@ -52,7 +58,11 @@ public final class PeerZoneHttpClient implements ZoneTransport, AutoCloseable {
         }
     }
 
-    /** @param verify whether the certificates of endpoints with TLS must be valid (rgw_verify_ssl) */
+    /**
+     * Creates the HTTP client for multisite calls, whose futures complete on {@code reactor}.
+     *
+     * @param verify whether the certificates of endpoints with TLS must be valid (rgw_verify_ssl)
+     */
     public PeerZoneHttpClient(Reactor reactor, boolean verify) {
         this.reactor = reactor;
         this.verify = verify;

@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 
 /** Converts response headers to their wire format: canonical capitalization and only valid characters. */
 final class ResponseHeaders {
-    /** The names that S3 does not write in lower case. Some clients, such as Fluent Bit, find no other spelling. */
+    /**
+     * The usual capitalization of the response headers that S3 does not send in lower case. Some clients, such as
+     * Fluent Bit, look these headers up case-sensitively.
+     */
     private static final Map<String, String> SPELLINGS = Stream.of(
                     "Accept-Ranges",
                     "Access-Control-Allow-Credentials",

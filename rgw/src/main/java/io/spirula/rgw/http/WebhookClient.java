@@ -36,17 +36,22 @@ import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Posts events to the HTTP endpoints of topics, each on a connection of its own.
+ * Posts bucket notification events to HTTP endpoints, with a new connection for each event.
  *
- * <p>Any user can name such an endpoint, so the connection must go to the very address that was checked. That rules out
- * {@code java.net.http}: it resolves the host name again, and takes an address with another Host header only if a
- * property of the whole JVM allows that. Its limits for headers and idle connections are such properties, too.
+ * <p>Any user can name an endpoint, so the connection must go to exactly the IP address that passed the allowlist
+ * check. That is why this class uses Netty. The JDK's {@code java.net.http} would resolve the host name again, and it
+ * can connect by address with a separate Host header only if a JVM-wide property allows that. Its limits for headers
+ * and idle connections are JVM-wide, too.
  */
 public final class WebhookClient {
     /** Checks the address that a host name has resolved to, before the connection is opened. */
     @FunctionalInterface
     public interface AddressCheck {
-        /** @throws IOException if the address is not allowed */
+        /**
+         * Checks that notifications may be sent to an IP address.
+         *
+         * @throws IOException if the address is not allowed
+         */
         void check(InetAddress address) throws IOException;
     }
 
@@ -54,7 +59,11 @@ public final class WebhookClient {
     private final Duration timeout;
     private final AddressCheck addresses;
 
-    /** @param timeout the time for one request, from the lookup of the host name to the status of the response */
+    /**
+     * Creates a client that posts events only to addresses that pass the check {@code addresses}.
+     *
+     * @param timeout the time for one request, from the lookup of the host name to the status of the response
+     */
     public WebhookClient(NettyReactor reactor, Duration timeout, AddressCheck addresses) {
         this.reactor = reactor;
         this.timeout = timeout;

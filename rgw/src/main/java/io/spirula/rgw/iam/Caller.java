@@ -53,7 +53,10 @@ public record Caller(
         return identity() instanceof Identity.User ? user : null;
     }
 
-    /** Returns whether the credentials come from GetSessionToken. They must not lead to any that last longer. */
+    /**
+     * Returns whether the caller uses temporary credentials from GetSessionToken. Such a caller must not be able to
+     * obtain longer-lived credentials.
+     */
     public boolean isUserSession() {
         return temporary && ownUser() != null;
     }
@@ -65,8 +68,8 @@ public record Caller(
     }
 
     /**
-     * Returns whether this is a user outside of IAM accounts who may read or change all entities of a type, such as
-     * roles or user-policy.
+     * Returns whether the caller has the admin capability of a type, such as {@code roles} or {@code user-policy}: for
+     * writing if {@code changes} is set, otherwise for reading. Members of IAM accounts never qualify.
      */
     public boolean isAdministratorOf(String type, boolean changes) {
         if (user == null || !(identity() instanceof Identity.User) || identity().account() != null) {

@@ -16,10 +16,13 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The groups, the roles or the identity providers of all accounts, by their ID and by a unique key. */
+/**
+ * Stores the IAM entities of one type (groups, roles or OIDC providers) for all accounts. Finds an entity by its ID, or
+ * by its account and name.
+ */
 public record IamEntityRegistry<T extends IamEntityRegistry.Entity>(
         MetadataDocumentStore settings, String kind, Class<T> type) {
-    /** A record that is stored under its ID, which never changes. */
+    /** An IAM group, role or OIDC provider. It is stored under its ID, which never changes. */
     public interface Entity {
         String id();
 

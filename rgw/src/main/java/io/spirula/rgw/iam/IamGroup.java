@@ -37,7 +37,7 @@ public record IamGroup(String id, String account, String path, String name, long
         return user.settings().containsKey(MEMBERSHIP + id);
     }
 
-    /** Returns the key of the group with a name in an account. */
+    /** Returns the unique lookup key of an IAM group, which consists of its account and its name. */
     public static String key(String account, String name) {
         return account + "/" + name.toLowerCase(Locale.ROOT);
     }

@@ -63,7 +63,10 @@ public record IdentityPolicies(SortedMap<String, String> inline, SortedSet<Strin
         return new IdentityPolicies(inline, changed);
     }
 
-    /** Returns whether there is no policy. A name such as isEmpty would become a property in JSON. */
+    /**
+     * Returns whether there are no inline or attached policies. The method is not named isEmpty, because Jackson would
+     * serialize that as a property.
+     */
     public boolean none() {
         return inline.isEmpty() && attached.isEmpty();
     }

@@ -7,7 +7,8 @@ import io.spirula.rgw.policy.Action;
 import io.spirula.rgw.policy.Permission;
 
 /**
- * The limits of a user's operation mask and a subuser's access, which apply whatever policies and ACLs say.
+ * The restrictions on an access key: its user's op_mask and, for a subuser's key, the subuser's access level. They
+ * apply in addition to policies and ACLs.
  *
  * @param subuser the subuser whose key signs the request; empty for the user's own keys
  * @param access the subuser's access, such as read-write
@@ -31,7 +32,10 @@ public record KeyPermissions(OperationMask mask, String subuser, String access) 
         return hasFullControl() && mask.write();
     }
 
-    /** Returns whether the key may do an action. Settings of buckets can give data away, so they need full control. */
+    /**
+     * Returns whether the op_mask and the subuser's access level permit an action. Changing a bucket's policy, ACL or
+     * similar settings needs full control, because it can expose the data to others.
+     */
     public boolean allows(Action action) {
         Permission needed = switch (action) {
             case DELETE_BUCKET, PUT_OBJECT_RETENTION, PUT_OBJECT_LEGAL_HOLD -> Permission.WRITE;

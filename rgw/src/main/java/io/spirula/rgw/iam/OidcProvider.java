@@ -33,7 +33,10 @@ public record OidcProvider(
                 "The provider has too many or too long values.");
     }
 
-    /** Returns the key of the provider with a URL, which may lack its scheme. */
+    /**
+     * Returns the unique lookup key of an OIDC provider, which consists of its owner and its URL. The URL may be given
+     * without its scheme.
+     */
     public static String key(String owner, String url) {
         return owner + "/" + url.substring(url.indexOf("://") < 0 ? 0 : url.indexOf("://") + 3);
     }

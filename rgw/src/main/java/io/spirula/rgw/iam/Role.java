@@ -27,7 +27,7 @@ public record Role(
         IdentityPolicies policies,
         SortedMap<String, String> tags)
         implements IamEntityRegistry.Entity {
-    /** Returns the key of the role with a name in an account or a tenant. */
+    /** Returns the unique lookup key of a role, which consists of its account or tenant and its name. */
     public static String key(String owner, String name) {
         return owner + "/" + name.toLowerCase(Locale.ROOT);
     }

@@ -22,17 +22,24 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /** Kafka's producer, configured for one endpoint. All its calls can block, so no reactor may make them. */
 final class BlockingProducer {
     /**
-     * The producer's {@code buffer.memory}: twice the event queue's limit for one user, because batches are not full.
-     * Kafka allocates it on demand.
+     * The Kafka producer's {@code buffer.memory}, which Kafka allocates on demand. It is twice the size of the events
+     * that one user may have queued, because Kafka's batches are only partly filled.
      */
     private static final long BUFFER_BYTES = 8 << 20;
 
-    /** Kafka registers each producer with JMX by its client id, and warns of duplicates. */
+    /**
+     * The counter for unique Kafka client ids. Kafka registers each producer with JMX by its client id, and warns of
+     * duplicates.
+     */
     private static final AtomicLong CLIENT_IDS = new AtomicLong();
 
     private final KafkaProducer<byte[], byte[]> producer;
 
-    /** @param timeout the time for finding a topic's partitions, and then the time for delivering a record */
+    /**
+     * Creates a Kafka producer for the brokers and credentials of an endpoint.
+     *
+     * @param timeout the time for finding a topic's partitions, and then the time for delivering a record
+     */
     BlockingProducer(KafkaEndpoint endpoint, Duration timeout) {
         producer = new KafkaProducer<>(config(endpoint, timeout), new ByteArraySerializer(), new ByteArraySerializer());
     }
@@ -73,7 +80,10 @@ final class BlockingProducer {
         return config;
     }
 
-    /** Returns a string literal of JAAS. Users choose the text, and must not be able to add options or modules. */
+    /**
+     * Quotes a user name or password for the JAAS configuration of SASL. Escaping prevents a user from injecting JAAS
+     * options or login modules.
+     */
     private static String quoted(String text) {
         return '"'
                 + text.replace("\\", "\\\\")

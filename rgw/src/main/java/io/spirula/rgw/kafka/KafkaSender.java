@@ -47,7 +47,11 @@ public final class KafkaSender {
 
     private boolean closed;
 
-    /** @param timeout the time for finding a topic's partitions, and then the time for delivering an event */
+    /**
+     * Creates a sender that opens Kafka producers on demand.
+     *
+     * @param timeout the time for finding a topic's partitions, and then the time for delivering an event
+     */
     public KafkaSender(Reactor reactor, Duration timeout) {
         this.reactor = reactor;
         this.timeout = timeout;
@@ -75,8 +79,8 @@ public final class KafkaSender {
     }
 
     /**
-     * Evicts an idle producer if {@code limit} producers match {@code counts}. Returns false if the limit is reached
-     * and all of them are busy.
+     * Makes room for a new Kafka producer. If {@code limit} open producers match the filter {@code counts}, closes an
+     * idle one of them. Returns false if none of them is idle.
      */
     private boolean evictIfFull(Predicate<OpenProducer> counts, int limit) {
         List<OpenProducer> counted = producers.values().stream().filter(counts).toList();
@@ -119,8 +123,9 @@ public final class KafkaSender {
         private final CompletableFuture<BlockingProducer> producer;
 
         /**
-         * By topic: the latest call of the producer's blocking {@code send}. The next call for the topic waits for it,
-         * which keeps events in order, while a topic that waits for its partition metadata blocks no other.
+         * The latest call of the producer's blocking {@code send} for each Kafka topic. The next call for the same
+         * topic waits for it, which keeps events in order. A topic that waits for its partition metadata does not block
+         * other topics.
          */
         private final Map<String, CompletableFuture<?>> lastCalls = new HashMap<>();
 

@@ -28,16 +28,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the lifecycle rules of one bucket to all its versions and uploads, page by page. Each page starts with the
- * bucket's present rules. The next page is read before the versions of the last one are deleted, because it continues
- * after the last of them, and because an object's last version on a page may not be its only one.
+ * Applies the lifecycle rules of one bucket to all its object versions and multipart uploads, page by page. The rules
+ * are reloaded for each page.
+ *
+ * <p>The next listing page is read before the versions on the current page are deleted, for two reasons. The listing
+ * continues after the last of these versions. And the next page shows whether the last object has further versions.
  */
 final class BucketLifecyclePass {
     private static final int PAGE = 1000;
 
     /**
-     * The limit on the entries of a page times the length of the lifecycle configuration in characters. It bounds the
-     * duration of one reactor task.
+     * The bound on the work for one listing page: the number of entries multiplied by the length of the lifecycle
+     * configuration in characters. It limits how long one task occupies the reactor.
      */
     private static final int STEP_CHARS = 20_000_000;
 

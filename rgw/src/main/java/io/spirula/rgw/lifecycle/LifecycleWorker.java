@@ -20,7 +20,10 @@ public record LifecycleWorker(ObjectGateway gateway, Duration day) {
     private static final String KIND = "lifecycle";
     private static final String PROGRESS = "progress";
 
-    /** Another gateway takes a bucket over if its progress has not been renewed for this time. */
+    /**
+     * The duration of a gateway's lease on a bucket's lifecycle pass. Another gateway takes over if the stored progress
+     * has not been renewed for this time.
+     */
     private static final Duration LEASE = Duration.ofMinutes(10);
 
     /** Returns the time after which to call {@link #run} again. */

@@ -12,7 +12,10 @@ public enum TransitionMinimumSize {
     /** Objects below 128 KiB are transitioned only to GLACIER and DEEP_ARCHIVE. */
     BY_CLASS;
 
-    /** The name of the header, and of the bucket's document that keeps its value. */
+    /**
+     * The name of the S3 header with the minimum object size for transitions. The bucket stores the header's value
+     * under the same name.
+     */
     public static final String HEADER = "x-amz-transition-default-minimum-object-size";
 
     private static final long BYTES = 128 << 10;

@@ -3,8 +3,8 @@ package io.spirula.rgw.message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An error code that can be thrown when a check fails. Messages should be constants, so that a passing check allocates
- * nothing.
+ * An error code, such as an {@link S3Error}, with helpers that throw it when a check fails. Callers should pass
+ * constant messages, so that a passing check allocates nothing.
  */
 public interface ErrorKind {
     RuntimeException exception(String message);

@@ -107,8 +107,8 @@ public final class UriEncoding {
     }
 
     /**
-     * Returns an encoded path in the one form that {@link #encodePath} gives it, whatever its sender encoded. Bytes
-     * that are no UTF-8 stay as they are.
+     * Normalizes a percent-encoded path to the form that {@link #encodePath} produces, whichever characters the client
+     * chose to escape. Bytes that are not valid UTF-8 are preserved.
      */
     public static String normalPath(String encoded) {
         return normal(encoded, true);

@@ -45,8 +45,8 @@ public final class EventQueue implements ObjectChangeObserver {
     private static final long MAX_HELD_BYTES = 16 << 20;
 
     /**
-     * One topic may use 1/SHARES of {@link #MAX_ACTIVE} and {@link #MAX_HELD_BYTES}, so that a slow endpoint does not
-     * delay the others.
+     * The divisor for one topic's share of {@link #MAX_ACTIVE} and {@link #MAX_HELD_BYTES}. The share keeps a slow
+     * endpoint from delaying the events of other topics.
      */
     private static final int SHARES = 16;
 
@@ -62,7 +62,10 @@ public final class EventQueue implements ObjectChangeObserver {
     /** The time slice for resending the stored events of one bucket in a retry pass. */
     private static final Duration BUCKET_TIME_SLICE = Duration.ofMinutes(1);
 
-    /** The total time in a retry pass after which the remaining buckets of one owner get no events resent. */
+    /**
+     * The time that one retry pass may spend on resending the events of one bucket owner. The pass then skips that
+     * owner's remaining buckets.
+     */
     private static final Duration OWNER_TIME_SLICE = Duration.ofMinutes(5);
 
     /** The maximum number of undelivered events stored per bucket. Further ones are discarded. */
@@ -83,7 +86,12 @@ public final class EventQueue implements ObjectChangeObserver {
 
     /** Sends a document to the endpoint of a topic. Fails unless the endpoint accepts it. */
     public interface Sender {
-        /** @param key the key of the object. New events of a topic are passed in the order of their changes. */
+        /**
+         * Sends an event document to a topic's endpoint. The future fails unless the endpoint accepts the event. New
+         * events of a topic are passed in the order of the object changes.
+         *
+         * @param key the key of the object that the event is about
+         */
         CompletableFuture<Void> send(Topic topic, Bytes key, Bytes document);
     }
 
@@ -119,8 +127,8 @@ public final class EventQueue implements ObjectChangeObserver {
     private final LinkedHashSet<String> refused = new LinkedHashSet<>();
 
     /**
-     * By topic ARN: a future that completes when the topic's latest event has been handed to the sender. It keeps
-     * events in order while the topic is read.
+     * For each topic ARN, a future that completes when the topic's latest event has been handed to the sender. The next
+     * event waits for this future, so events stay in order although the topic's metadata is read asynchronously.
      */
     private final Map<String, CompletableFuture<?>> lastStarts = new HashMap<>();
 
@@ -218,10 +226,10 @@ public final class EventQueue implements ObjectChangeObserver {
     }
 
     /**
-     * Sends an event and removes it from the store. It stays there if the endpoint does not accept it.
+     * Sends a notification event, and removes it from the store if the endpoint accepts it.
      *
-     * @param latest the time after which the event is not sent, and only removed if it has expired
-     * @param lives the times to live of the topics read so far, so that events that only wait need no further reads
+     * @param latest the deadline for sending. After it, the event is only removed if it has expired.
+     * @param lives a cache of the topics' times to live, which saves reading the topic for an event that is not sent
      */
     private CompletableFuture<Void> send(QueuedEvent event, Instant latest, Map<String, Duration> lives) {
         String arn = event.event.topic();

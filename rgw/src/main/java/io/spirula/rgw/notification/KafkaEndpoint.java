@@ -29,7 +29,10 @@ public record KafkaEndpoint(
 
     private static final List<String> MECHANISMS = List.of(PLAIN, "SCRAM-SHA-256", "SCRAM-SHA-512");
 
-    /** With these attributes, any user could have the gateway read the files of its host. */
+    /**
+     * The topic attributes that name local files. They are rejected, because any user could make the gateway read files
+     * of its host with them.
+     */
     private static final List<String> FILE_ATTRIBUTES =
             List.of("ca-location", "ssl-certificate-location", "ssl-key-location");
 
@@ -68,7 +71,11 @@ public record KafkaEndpoint(
         return endpoint;
     }
 
-    /** Reads an attribute that has two possible values. */
+    /**
+     * Parses a topic attribute that is a switch, such as {@code verify-ssl}. Returns true if the attribute is missing
+     * or equals {@code byDefault}, and false if it equals {@code other}. Fails with InvalidArgument for any other
+     * value.
+     */
     private static boolean isDefault(Map<String, String> attributes, String name, String byDefault, String other) {
         String value = attributes.getOrDefault(name, byDefault).toLowerCase(Locale.ROOT);
         if (!value.equals(byDefault) && !value.equals(other)) {

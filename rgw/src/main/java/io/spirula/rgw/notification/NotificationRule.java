@@ -31,8 +31,8 @@ public record NotificationRule(
     public static final String DOCUMENT = "notification";
 
     /**
-     * The name of the bucket document that maps topic ARNs to their owners at the time when the rules were set, as a
-     * query string. It keeps events from another user who reuses the name of a deleted topic.
+     * The name of the bucket attribute that records who owned each topic when the notification rules were set, as a
+     * query string keyed by ARN. If a topic is deleted and another user reuses its name, that user gets no events.
      */
     public static final String OWNERS = "notification-owners";
 

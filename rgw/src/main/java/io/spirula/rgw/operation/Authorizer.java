@@ -27,7 +27,8 @@ public final class Authorizer {
     public static final String POLICY = "policy";
 
     /**
-     * The name of the bucket attribute that is set if the policy may also deny the owner access to the policy itself.
+     * The name of the bucket attribute that records {@code x-amz-confirm-remove-self-bucket-access}. If it is set, the
+     * bucket policy can stop even the bucket's owner from reading or changing the policy.
      */
     public static final String POLICY_BINDS_OWNER = "policy-binds-owner";
 
@@ -85,8 +86,8 @@ public final class Authorizer {
     }
 
     /**
-     * Returns the error for an object that does not exist. Only senders that may list the bucket learn that the object
-     * is missing.
+     * Returns the error for a request to an object that does not exist, such as NoSuchKey. A caller without
+     * s3:ListBucket gets AccessDenied instead, so that it does not learn which keys exist.
      */
     private S3Exception missing(RequestContext call) {
         Bucket bucket = call.bucket();
@@ -251,14 +252,17 @@ public final class Authorizer {
                 bucket, Action.PUT_OBJECT_TAGGING, object, ConditionContextBuilder.ofCopy(call, tags)));
     }
 
-    /** Fails with AccessDenied if a policy denies an action on the request's object or version, whichever it names. */
+    /**
+     * Fails with AccessDenied if a policy explicitly denies an action. If the request has a version ID, checks the
+     * versioned form of the action, such as s3:GetObjectVersion.
+     */
     public void requireNotDeniedForVersion(RequestContext call, Action action) {
         requireNotDenied(call, exact(call, action));
     }
 
     /**
-     * Fails with AccessDenied if a policy denies an action because of the tags of the version that it deletes or
-     * replaces. Such actions are authorized before the version is read.
+     * Fails with AccessDenied if a policy denies deleting or overwriting an object because of the object's existing
+     * tags. The normal authorization of these actions cannot check that, because it runs before the object is read.
      */
     public void requireNotDeniedByTags(RequestContext call, Action action, @Nullable ObjectVersion present) {
         if (present != null
@@ -268,7 +272,10 @@ public final class Authorizer {
         }
     }
 
-    /** Fails with AccessDenied if the sender's policies deny an action that the creation of a resource includes. */
+    /**
+     * Fails with AccessDenied if the caller's identity policies explicitly deny an action that is implied by creating a
+     * resource, such as setting the ACL of a new bucket.
+     */
     public void requireNotDenied(RequestContext call, Action action, Arn created) {
         S3Error.ACCESS_DENIED.throwIf(!call.caller().isAdministrator()
                 && call.caller().requester().decide(action, created, ConditionContextBuilder.of(call))

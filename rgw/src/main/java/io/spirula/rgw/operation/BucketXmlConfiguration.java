@@ -50,7 +50,10 @@ public record BucketXmlConfiguration(String name, String root, S3Error missing, 
         return call.updateBucket(204, bucket -> bucket.withDocument(name, null));
     }
 
-    /** Returns a document as it is stored. Gateways keep it in memory with its bucket, so its length is limited. */
+    /**
+     * Serializes a bucket configuration for storage. Fails if the text is too long, because gateways keep it in memory
+     * with the bucket.
+     */
     public String text(XmlElement document) {
         return checked(document.toDocument(), root, name.equals("lifecycle") ? MAX_LIFECYCLE_CHARS : MAX_CHARS);
     }

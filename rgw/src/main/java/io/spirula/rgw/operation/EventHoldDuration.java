@@ -9,7 +9,10 @@ import java.time.Period;
 import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;
 
-/** The time for which a version stays protected after its event hold is released: either days or years. */
+/**
+ * The duration of an Object Lock event hold, in days or years: the time for which an object version stays protected
+ * after the hold is released.
+ */
 public record EventHoldDuration(Period period) {
     private static final String DAYS = "x-amz-object-lock-event-hold-duration-days";
     private static final String YEARS = "x-amz-object-lock-event-hold-duration-years";

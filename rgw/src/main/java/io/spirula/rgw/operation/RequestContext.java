@@ -199,7 +199,8 @@ public record RequestContext(
     }
 
     /**
-     * Reads the whole body without verifying checksum headers, which in CompleteMultipartUpload describe the object.
+     * Reads the whole request body without verifying the x-amz-checksum-* headers. CompleteMultipartUpload needs this,
+     * because its checksum headers describe the assembled object and not the body.
      */
     public CompletableFuture<Bytes> documentAboutObject() {
         return memory.read(request().body(), MAX_DOCUMENT_BYTES);

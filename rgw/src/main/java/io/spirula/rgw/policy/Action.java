@@ -8,10 +8,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actions that policies allow or deny. Actions of S3 name the permission that allows them in an ACL, and whether
- * that is the ACL of the object or the one of the bucket: the latter also guards writing and deleting objects. Ceph:
- * {@code op_to_perm} in rgw_common.cc. Unlike there, and as on S3, the permission to write objects neither deletes the
- * bucket nor changes a lock.
+ * The IAM actions that policies allow or deny. Each S3 action also names the ACL permission that grants it, and whether
+ * the object's or the bucket's ACL applies. The bucket's ACL governs writing and deleting objects.
+ *
+ * <p>Ceph: {@code op_to_perm} in rgw_common.cc. Unlike in Ceph, and as on S3, the WRITE permission allows neither
+ * deleting the bucket nor changing an Object Lock.
  */
 public enum Action {
     GET_OBJECT("s3:GetObject", Permission.READ, true),
@@ -211,7 +212,10 @@ public enum Action {
         return ofObject && this != PUT_OBJECT_RETENTION && this != PUT_OBJECT_LEGAL_HOLD;
     }
 
-    /** Returns the action that a request for one version needs: some actions have another name then. */
+    /**
+     * Returns the action that a request with a version ID needs, such as s3:GetObjectVersion for s3:GetObject. Returns
+     * this action if it has no versioned form.
+     */
     public Action ofVersion() {
         return switch (this) {
             case GET_OBJECT -> GET_OBJECT_VERSION;

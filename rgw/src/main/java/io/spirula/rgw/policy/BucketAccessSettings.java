@@ -3,8 +3,10 @@ package io.spirula.rgw.policy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a bucket that decide who may use it. {@code policyBindsOwner} is whether the policy was set with the
- * header {@code x-amz-confirm-remove-self-bucket-access}: otherwise it cannot keep the owner from changing the policy.
+ * The settings of a bucket that decide who may use it, such as its ACL, its policy and its public access block.
+ *
+ * @param policyBindsOwner whether the policy was set with {@code x-amz-confirm-remove-self-bucket-access}. Only then
+ *     can the policy stop the bucket's owner from changing the policy.
  */
 public record BucketAccessSettings(
         AccessControlList acl,
@@ -30,7 +32,10 @@ public record BucketAccessSettings(
         return block.ignorePublicAcls() ? of.withoutPublicGrants() : of;
     }
 
-    /** Returns whether the bucket is closed to a requester because its policy is public. */
+    /**
+     * Returns whether RestrictPublicBuckets blocks a requester, because the bucket has a public policy and the
+     * requester is outside the owner's account.
+     */
     boolean isRestricted(Identity identity) {
         return block.restrictPublicBuckets() && policy != null && policy.isPublic() && !identity.owns(owner());
     }

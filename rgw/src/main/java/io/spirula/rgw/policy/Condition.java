@@ -19,8 +19,8 @@ record Condition(ConditionOperator operator, Quantifier quantifier, boolean ifEx
     record Value(String source, ConditionOperator.ValueMatcher parsed) {}
 
     /**
-     * The keys that can keep a statement for everyone from being public. Taken from "The meaning of public" in the
-     * documentation of S3.
+     * The condition keys, such as {@code aws:SourceIp}, that can make a statement with the principal "*" non-public.
+     * Taken from "The meaning of public" in the documentation of S3.
      */
     private static final Set<String> RESTRICTING = Set.of(
             "aws:sourceip",

@@ -44,7 +44,10 @@ enum ConditionOperator {
     ARN_LIKE("ArnLike", false, ConditionOperator::arn),
     ARN_NOT_EQUALS("ArnNotEquals", true, ConditionOperator::arn),
     ARN_NOT_LIKE("ArnNotLike", true, ConditionOperator::arn),
-    /** Compares {@code true} with whether the request lacks the key. */
+    /**
+     * The operator Null, which tests for the presence of a condition key. The value {@code true} matches if the request
+     * lacks the key.
+     */
     NULL("Null", false, ordered(ConditionOperator::truth, order -> order == 0));
 
     /** A value of the policy, ready to be compared with one of a request. */
@@ -137,7 +140,10 @@ enum ConditionOperator {
         return ordered(ConditionOperator::instant, accepted);
     }
 
-    /** Compares values of a type. {@code accepted} gets the order of the request's value relative to the policy's. */
+    /**
+     * Returns a parser for an operator that compares ordered values, such as numbers or dates. {@code accepted} tests
+     * the result of comparing the request's value with the policy's value.
+     */
     private static <T extends Comparable<T>> Parser ordered(Function<String, T> type, IntPredicate accepted) {
         return (source, variables) -> {
             T value = type.apply(source);

@@ -87,8 +87,9 @@ public final class PolicyDocument {
     }
 
     /**
-     * Evaluates the policy without the statements that allow something to the identity's IAM account as a whole. These
-     * delegate: the account passes the right on with its own policies (IAM User Guide, "AWS account principals").
+     * Evaluates the policy, but ignores Allow statements that name only the identity's whole IAM account. Such a
+     * statement delegates to the account, whose identity policies must then grant the access (IAM User Guide, "AWS
+     * account principals").
      */
     PolicyDecision evaluateWithoutDelegation(
             Identity identity, Action action, Arn resource, ConditionContext environment) {
@@ -96,7 +97,10 @@ public final class PolicyDocument {
         return evaluate(identity, action, resource, environment, considered);
     }
 
-    /** Evaluates only statements that deny, or that name the session of a role itself. */
+    /**
+     * Evaluates the policy for a role session. Considers all Deny statements, but only those Allow statements whose
+     * principal is this very session.
+     */
     PolicyDecision evaluateForSession(Identity identity, Action action, Arn resource, ConditionContext environment) {
         Predicate<Statement> considered = s -> s.effect() == PolicyDecision.DENY || s.namesSession(identity);
         return evaluate(identity, action, resource, environment, considered);

@@ -44,7 +44,10 @@ sealed interface Principal {
         };
     }
 
-    /** Returns whether this stands for a member's whole IAM account or tenant, and not for the member itself. */
+    /**
+     * Returns whether this principal names the whole IAM account or tenant of an identity, rather than the identity
+     * itself.
+     */
     default boolean delegatesFor(Identity identity) {
         return identity.account() != null
                 && (this instanceof Account

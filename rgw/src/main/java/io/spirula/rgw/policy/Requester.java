@@ -14,8 +14,8 @@ public record Requester(Identity identity, List<PolicyDocument> policies, List<P
     private static final Pattern ACCOUNT_ID = Pattern.compile("RGW[0-9]{17}");
 
     /**
-     * Returns whether a policy must allow what this requester does with resources of its own account: so for members of
-     * IAM accounts and sessions of roles, but not for other users.
+     * Returns whether this requester needs an explicit Allow even for the resources of its own account. That is true
+     * for members of IAM accounts and for role sessions, and false for other users.
      */
     public boolean needsPolicy() {
         return identity.account() != null || identity instanceof Identity.RoleSession;

@@ -46,7 +46,10 @@ record Statement(
                 && principals.includes(principal -> principal.matches(identity));
     }
 
-    /** Returns whether this statement names an identity in another way than by its IAM account. */
+    /**
+     * Returns whether a principal of this statement matches an identity directly, and not just through the identity's
+     * IAM account or tenant.
+     */
     boolean namesDirectly(Identity identity) {
         return principals.includes(principal -> !principal.delegatesFor(identity) && principal.matches(identity));
     }

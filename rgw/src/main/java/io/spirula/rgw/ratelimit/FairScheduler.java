@@ -30,8 +30,8 @@ public final class FairScheduler {
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
-     * The total penalty for long steps that a user may accumulate before being paused. Every user has some long steps,
-     * especially before JIT compilation.
+     * The scheduler pauses a user whose tasks occupy the reactor for too long. This is the total pause time that is
+     * waived first, because every user has some long tasks, especially before JIT compilation.
      */
     private static final long WAIVED_NANOS = TimeUnit.SECONDS.toNanos(6);
 
@@ -51,7 +51,11 @@ public final class FairScheduler {
 
     private boolean inTurn;
 
-    /** @param cpuNanos the processor time of the reactor's thread; null to delay nothing, as in a simulation */
+    /**
+     * Creates a scheduler that shares the reactor thread between users.
+     *
+     * @param cpuNanos returns the CPU time of the reactor thread; null turns scheduling off, as in a simulation
+     */
     public FairScheduler(Reactor reactor, @Nullable LongSupplier cpuNanos) {
         this.reactor = reactor;
         this.cpuNanos = cpuNanos;

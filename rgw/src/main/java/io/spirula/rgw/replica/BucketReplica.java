@@ -27,10 +27,13 @@ import org.jspecify.annotations.Nullable;
 
 /** This zone's replica of one bucket in a multisite setup: its object versions, tombstones and sync log. */
 public final class BucketReplica implements ReplicationHooks.SyncLogWriter {
-    /** The result of {@link #merge} if the version needs no more data. */
+    /** The result of {@link #merge} if this zone needs no more of the version's data from the sending zone. */
     public static final long COMPLETE = -1;
 
-    /** The size of a page that another zone can fetch over a slow link before its call times out. */
+    /**
+     * The maximum size of a page of index entries that is sent to another zone. It is small enough to cross a slow link
+     * before the call times out.
+     */
     public static final int PAGE_BYTES = 400_000;
 
     private static final int PAGE = 1000;
@@ -184,7 +187,7 @@ public final class BucketReplica implements ReplicationHooks.SyncLogWriter {
                         : ReplicatedVersionState.of(entry.row(), ObjectVersion.CODEC.fromBytes(entry.value())));
     }
 
-    /** Reads a page of the bucket's sync log, which is stored in the section PENDING. */
+    /** Reads a page of the bucket's sync log, which lists the changes that other zones have not acknowledged yet. */
     public CompletableFuture<Page<SyncLogEntry>> marks(ScanPosition from) {
         return page(from, SyncLogEntry::of);
     }
@@ -196,7 +199,7 @@ public final class BucketReplica implements ReplicationHooks.SyncLogWriter {
                         page -> new Page<>(page.entries().stream().map(decode).toList(), from.after(page)));
     }
 
-    /** Returns whether a section has an entry. */
+    /** Returns whether the bucket index has any entry of one kind, such as a current version or a sync log entry. */
     public CompletableFuture<Boolean> has(TableSection section) {
         return ScanPosition.start(section)
                 .scan(table, 1)

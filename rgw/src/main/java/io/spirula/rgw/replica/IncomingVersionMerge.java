@@ -26,12 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges one {@link VersionTransfer} with this zone's state of the version. Like every change of a key, it reads the
- * row, decides, and commits if the row is still the same.
+ * Applies an object version that another zone has sent ({@link VersionTransfer}) to this zone's bucket index. Reads the
+ * key's index entries, resolves any conflict, and commits only if the entries are unchanged.
  *
- * <p>The data of a large version arrives in many transfers. Until the last one, its new blobs are listed as garbage,
- * together with the number of pieces that have arrived. So any gateway can continue the transfer, and the blobs of a
- * transfer that nobody continues are collected.
+ * <p>The data of a large version arrives in many transfers. Until the last one, a garbage collection entry lists the
+ * data and the number of pieces received. So any gateway can continue the transfer, and the data of an abandoned
+ * transfer is collected.
  */
 final class IncomingVersionMerge {
 

@@ -7,13 +7,12 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Resolves conflicts between zones in the metadata edits of a version: those of its tags, its ACL, its retention, its
- * event hold and its legal hold. Each has a stamp among the version's attributes, and the greater stamp wins. A stamp
- * is the time of the edit, but always greater than the stamp before it, so a wrong clock decides only between edits
- * that did not know of each other.
+ * Resolves conflicts when zones concurrently edit an object version's tags, ACL, retention, event hold or legal hold.
+ * The version stores an edit timestamp for each of these fields, and the greater timestamp wins. A new timestamp is
+ * always greater than the one that it replaces, so clock skew affects only concurrent edits.
  *
- * <p>The stamp of a retention begins with the latest end that a COMPLIANCE retention has had. So no edit in another
- * zone can shorten one.
+ * <p>A retention's timestamp is prefixed with the latest end date of any COMPLIANCE retention that the version has had.
+ * So an edit in another zone can never shorten such a retention.
  */
 final class MetadataEditTimestamps {
     private static final String LOCKED = "stamp-lock";

@@ -76,8 +76,8 @@ public record ReplicatedVersionState(
     }
 
     /**
-     * Returns whether merging this state into a zone with the state {@code local} would make a change that its clients
-     * can see.
+     * Returns whether replicating this version state would cause a change that clients can see, in a zone whose state
+     * of the version is {@code local}.
      */
     public boolean isNewsTo(@Nullable ReplicatedVersionState local) {
         ReplicatedVersionState joined = join(local);

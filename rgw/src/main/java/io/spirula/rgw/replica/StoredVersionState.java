@@ -15,13 +15,16 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of the bucket index cells that make up one version's replication state.
+ * The bucket index entries that make up one object version's multisite replication state, as read at one moment.
  *
- * @param cells the values of the cells that were read
- * @param older the cell that the version has, or would have, if it is not the current one
+ * @param cells the values that were read, by their address in the index
+ * @param older the address of the version's entry if it is, or becomes, noncurrent
  */
 record StoredVersionState(Bytes key, String id, Map<TableCell, Bytes> cells, TableCell older) {
-    /** Reads the state of a version together with further cells of its row. */
+    /**
+     * Reads the bucket index entries of an object version, and in the same atomic read the entries {@code more} of the
+     * same object key.
+     */
     static CompletableFuture<StoredVersionState> read(Table table, Bytes key, String id, List<TableCell> more) {
         return read(table, key, id, more, BucketIndexEntry.older(id));
     }

@@ -13,9 +13,9 @@ import java.time.Instant;
 import java.util.function.Consumer;
 
 /**
- * An entry of a bucket's sync log, called a mark: the state of a version has changed, and a zone has not confirmed the
- * change yet. It does not contain the state, which is read when it is sent. So the log cannot name an object that is
- * gone.
+ * An entry of a bucket's multisite sync log, also called a mark. It records that an object version has changed and that
+ * one peer zone has not acknowledged the change yet. The entry holds no data: the version's current state is read when
+ * the change is sent.
  *
  * @param zone the id of the zone that lacks the change
  * @param id the version's id

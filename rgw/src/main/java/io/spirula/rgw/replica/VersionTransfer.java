@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 public record VersionTransfer(ReplicatedVersionState item, Bytes body, long first, List<Bytes> pieces) {
 
-    /** One piece of a blob. */
+    /** Identifies one piece (stripe) of an object's data, by its blob and its index within that blob. */
     record Piece(BlobRef blob, long index) {
         int length() {
             return (int) Math.min(blob.pieceBytes(), blob.length() - index * blob.pieceBytes());
@@ -33,7 +33,10 @@ public record VersionTransfer(ReplicatedVersionState item, Bytes body, long firs
         }
     }
 
-    /** Returns the blobs of a version, given the value of its cell in the section BODY. */
+    /**
+     * Returns the blobs that hold an object version's data. For a multipart object, {@code body} is its encoded list of
+     * parts.
+     */
     static List<BlobRef> blobs(ObjectVersion version, Bytes body) {
         return version.content().place() == ObjectVersion.DataLayout.PARTS
                 ? UploadedPart.all(body).stream().map(UploadedPart::blob).toList()

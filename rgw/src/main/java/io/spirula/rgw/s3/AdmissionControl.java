@@ -213,7 +213,10 @@ final class AdmissionControl {
                 : CompletableFuture.failedFuture(error);
     }
 
-    /** Returns the memory that a request may need for documents and lists; 0 for plain requests for an object. */
+    /**
+     * Estimates the bytes of memory that a request needs for XML documents, listings or a copy. Returns 0 for a plain
+     * read or upload of an object.
+     */
     private static long estimate(AuthenticatedRequest sender, RequestTarget target) {
         Request request = sender.request();
         String subresource = Routes.subresource(request.query());

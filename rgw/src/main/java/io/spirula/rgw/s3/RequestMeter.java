@@ -43,7 +43,11 @@ final class RequestMeter {
     private final Request request;
     private @Nullable String signer;
 
-    /** @param log whether to add the request to the usage log */
+    /**
+     * Starts to meter a request that has just arrived.
+     *
+     * @param log whether to add the request to the usage log
+     */
     RequestMeter(Request request, ObjectGateway gateway, RateLimiter limiter, boolean log, RequestCounters counters) {
         this.gateway = gateway;
         this.limiter = limiter;

@@ -86,7 +86,11 @@ public final class S3Service {
     private final AdmissionControl admission;
     private final RequestBodyBudget anonymousDocuments = new RequestBodyBudget();
 
-    /** @param reactor the reactor on which the gateway's store completes its futures */
+    /**
+     * Creates the S3 request handler without fair scheduling between users.
+     *
+     * @param reactor the reactor on which the gateway's store completes its futures
+     */
     public S3Service(
             ObjectGateway gateway,
             Reactor reactor,
@@ -97,6 +101,8 @@ public final class S3Service {
     }
 
     /**
+     * Creates the S3 request handler, optionally with fair scheduling of the reactor thread between users.
+     *
      * @param cpuNanos the CPU time of the reactor thread, for fair scheduling of users; null disables fair scheduling
      */
     public S3Service(

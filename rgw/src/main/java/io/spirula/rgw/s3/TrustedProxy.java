@@ -27,7 +27,7 @@ public record TrustedProxy(boolean https, String addressHeader) {
         return new TrustedProxy(https, name.startsWith("http-") ? name.substring("http-".length()) : "");
     }
 
-    /** Returns a request as the proxy received it. */
+    /** Returns the request with the client's address and TLS state taken from the proxy's forwarding headers. */
     Request original(Request request) {
         if (equals(NONE)) {
             return request;
@@ -45,7 +45,10 @@ public record TrustedProxy(boolean https, String addressHeader) {
                 request.secure() || https && usedTls(headers));
     }
 
-    /** Returns whether all headers about the protocol say HTTPS. A proxy may set one and pass the other one on. */
+    /**
+     * Returns whether the forwarding headers say that the client used HTTPS. If both Forwarded and X-Forwarded-Proto
+     * are present, both must say so, because the proxy may set only one and pass on a forged other one.
+     */
     private static boolean usedTls(Headers headers) {
         List<String> protocols = new ArrayList<>();
         if (headers.has("x-forwarded-proto")) {

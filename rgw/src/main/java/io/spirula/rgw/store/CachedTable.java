@@ -49,6 +49,8 @@ public final class CachedTable implements Table {
     private volatile CacheInvalidationChannel.@Nullable Subscription subscription;
 
     /**
+     * Wraps a table with a read cache that is off until {@link #enableCache} is called.
+     *
      * @param isOnlyListed tests whether a cell is read only by scans, which bypass the cache. Changes of such a cell
      *     need no invalidation.
      */

@@ -26,9 +26,9 @@ public interface GatewayStore extends AutoCloseable {
     BlobStore blobs(String place);
 
     /**
-     * Rejects a new object if the pool of its index table or of its placement target is known to be full. The check is
-     * needed because a full store still accepts small table writes, for deletions, and a small object is only such a
-     * write.
+     * Rejects a new object if the pool of its bucket index or of its data is known to be full. A full store still
+     * accepts small index writes, so that deletions work. Without this check it would also accept small objects, which
+     * are stored inline in the index.
      *
      * @throws StoreException.Full if there is no space
      */

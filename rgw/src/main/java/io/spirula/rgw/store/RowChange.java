@@ -72,7 +72,10 @@ public final class RowChange {
         return row;
     }
 
-    /** Returns the expected values; an empty one stands for a cell without a value. */
+    /**
+     * Returns the preconditions of this change: the expected value of each cell, or an empty Optional if the cell must
+     * have no value.
+     */
     public Map<TableCell, Optional<Bytes>> expected() {
         return expected;
     }

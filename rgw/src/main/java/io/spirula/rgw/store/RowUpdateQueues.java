@@ -34,7 +34,10 @@ public final class RowUpdateQueues {
         }
     }
 
-    /** The queued changes of each row that has a change in flight. Each belongs to a request in flight. */
+    /**
+     * The waiting updates of each table row that has an update in flight. The queues are bounded, because each update
+     * belongs to a client request in flight.
+     */
     private final Map<RowKey, Queue<QueuedUpdate<?>>> queues;
 
     private final String table;
@@ -61,8 +64,8 @@ public final class RowUpdateQueues {
     }
 
     /**
-     * Runs an update of a row after the updates already queued for it. If one of them fails with a
-     * {@link StoreException}, this one fails too, so that their timeouts do not add up.
+     * Runs an update of a table row after the updates already queued for that row. If an earlier update fails with a
+     * {@link StoreException}, the queued ones fail too, instead of each waiting for its own timeout.
      */
     public <T> CompletableFuture<T> add(Bytes row, Supplier<CompletableFuture<T>> change) {
         RowKey rowKey = new RowKey(table, row);

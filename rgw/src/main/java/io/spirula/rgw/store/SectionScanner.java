@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one section of a table in order, page by page. */
+/**
+ * Iterates in key order over one kind of entries ({@link TableSection}) in a {@link Table}, and fetches them page by
+ * page.
+ */
 public final class SectionScanner {
     private static final Bytes AFTER = Bytes.wrap(new byte[1]);
     /** The size of the first page after a seek, in entries. It is small because often only one entry is needed. */
@@ -29,7 +32,7 @@ public final class SectionScanner {
         this(table, section, fromRow, Bytes.EMPTY, pageSize);
     }
 
-    /** Starts at the first entry that is not below a column of a row. */
+    /** Creates a scanner that starts at the first entry at or after the given row and column. */
     public SectionScanner(Table table, TableSection section, Bytes fromRow, Bytes fromColumn, int pageSize) {
         this.table = table;
         this.section = section;
@@ -46,8 +49,8 @@ public final class SectionScanner {
     }
 
     /**
-     * Returns the next entry like {@link #peek}, but reads only up to the last row that {@code leader}, another scanner
-     * of the table, has fetched. Returns null if there is no entry up to that row.
+     * Returns the next entry like {@link #peek}, but never reads further ahead than another scanner of the same table.
+     * Returns null if there is no entry up to the last row that {@code leader} has fetched.
      */
     public CompletableFuture<@Nullable Entry> peekBehind(SectionScanner leader) {
         List<Entry> read = leader.page.entries();

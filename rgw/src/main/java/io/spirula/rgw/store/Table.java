@@ -12,9 +12,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ordered map from (section, row, column) to values, with atomic changes of one row. Rows and columns are ordered by
- * their unsigned bytes, and a row sorts before all rows that it is a prefix of. A driver may divide a table between two
- * rows and never within one.
+ * An ordered key-value table of the gateway's storage driver, such as a bucket index. A key consists of a
+ * {@link TableSection} (the kind of entry), a row (such as an object key) and a column. Changes within one row are
+ * atomic.
+ *
+ * <p>Rows and columns are ordered by their unsigned bytes, and a row sorts before all rows that it is a prefix of. A
+ * driver may shard a table between two rows, but never within one.
  */
 public interface Table {
     /** The size limit of a scan page in bytes. The entry that reaches the limit is the page's last. */
@@ -34,7 +37,10 @@ public interface Table {
      * @param revisions the table revisions that were read; while all are current, the same scan returns the same page
      */
     record Page(List<Entry> entries, boolean more, Set<TableRevision> revisions) {
-        /** Creates a page of an unknown revision. */
+        /**
+         * Creates a page of scan results whose table revision is unknown, so that a cached copy is never taken as
+         * current.
+         */
         public Page(List<Entry> entries, boolean more) {
             this(entries, more, Set.of(TableRevision.UNKNOWN));
         }
@@ -108,9 +114,9 @@ public interface Table {
     CompletableFuture<Boolean> commit(RowChange change);
 
     /**
-     * Seals the table if a section is empty: from then on, changes that put values fail with
-     * {@link StoreException.TableSealed}, and others are applied. Succeeds if the table is sealed already. If the
-     * future fails, the table may have been sealed.
+     * Closes the table to new values if one section has no entries, as the deletion of an empty bucket needs. From then
+     * on, changes that put values fail with {@link StoreException.TableSealed}, while removals still work. Succeeds if
+     * the table is sealed already. If the future fails, the table may have been sealed.
      *
      * @return false if the section has entries
      */

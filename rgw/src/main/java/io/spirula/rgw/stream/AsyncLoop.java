@@ -14,7 +14,10 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Loops whose steps are asynchronous. The stack does not grow with the steps. */
+/**
+ * Loops whose steps return futures, such as reading page after page. The call stack does not grow with the number of
+ * steps, even if they complete immediately.
+ */
 public final class AsyncLoop {
     private final Supplier<CompletableFuture<Boolean>> step;
     private final CompletableFuture<Void> done = new CompletableFuture<>();

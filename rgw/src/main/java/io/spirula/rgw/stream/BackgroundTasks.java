@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs background tasks, and logs and counts its failures. The count is the performance counter
+ * Runs background tasks, and logs and counts their failures. The count is the performance counter
  * {@code rgw.background_failures}. Thread-safe.
  *
- * <p>A task is named by the words that follow "cannot" in the log, such as "collect garbage". A task that keeps failing
- * for the same reason is logged once, and once more when it succeeds again.
+ * <p>A task's name is a verb phrase such as "collect garbage", which is logged as "cannot collect garbage". A task that
+ * keeps failing for the same reason is logged once, and once more when it succeeds again.
  */
 public final class BackgroundTasks {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundTasks.class);

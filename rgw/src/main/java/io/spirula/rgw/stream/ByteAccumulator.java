@@ -14,7 +14,11 @@ public final class ByteAccumulator {
     private byte[] array;
     private int size;
 
-    /** @param capacity the expected number of bytes. For more of them, the array grows to a power of two. */
+    /**
+     * Creates an empty accumulator.
+     *
+     * @param capacity the expected number of bytes. If more arrive, the array grows to a power of two.
+     */
     public ByteAccumulator(int capacity) {
         array = new byte[capacity];
     }

@@ -27,7 +27,10 @@ public interface ByteSource {
         return next();
     }
 
-    /** Returns this stream with a step that each piece passes, which may inspect the piece, delay it or fail. */
+    /**
+     * Returns a view of this stream that passes the future of each read through {@code step}. The step may inspect the
+     * bytes, delay them or fail the read.
+     */
     default ByteSource through(UnaryOperator<CompletableFuture<Bytes>> step) {
         ByteSource source = this;
         return new ByteSource() {

@@ -46,7 +46,11 @@ record BucketComparison(BucketReplica replica, ZoneRpc.BucketName bucket, ZoneRp
             List<ReplicatedVersionState> lacking,
             @Nullable ScanPosition next) {}
 
-    /** @param prefixes the prefixes of the object keys to compare */
+    /**
+     * Creates the comparison of a bucket with its replica in the peer zone {@code zone}.
+     *
+     * @param prefixes the prefixes of the object keys to compare
+     */
     BucketComparison(RealmView zones, Bucket bucket, String zone, List<String> prefixes) {
         this(zones.replica(bucket), ZoneRpc.BucketName.of(bucket), zones.link(zone), prefixes);
     }

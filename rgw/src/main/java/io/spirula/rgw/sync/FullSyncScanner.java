@@ -111,8 +111,8 @@ final class FullSyncScanner {
     }
 
     /**
-     * Finishes an interrupted bucket deletion if {@code error} says that the bucket's index is sealed. Otherwise fails
-     * with the error.
+     * Handles an error from comparing a bucket. If the bucket index was sealed by an interrupted bucket deletion,
+     * finishes that deletion. Otherwise fails with the error.
      */
     private CompletableFuture<Void> endDeletion(Bucket bucket, Throwable error) {
         return FutureFailures.cause(error) instanceof StoreException.TableSealed
@@ -121,8 +121,9 @@ final class FullSyncScanner {
     }
 
     /**
-     * Returns a string whose change restarts the bucket's full sync: the period, the sync policy revision, and the
-     * bucket's name, by which a zone group's policy may select it.
+     * Returns a fingerprint of the settings that decide which objects of a bucket are replicated. The bucket's full
+     * sync restarts when the fingerprint changes. It covers the period, the revision of the bucket's sync policy, and
+     * the bucket's name, because a zone group's policy may select buckets by name.
      */
     private String scope(Bucket bucket) {
         Period period = zones.membership().period();
@@ -215,7 +216,12 @@ final class FullSyncScanner {
                         }));
     }
 
-    /** @param next the next page; null at the end of the comparison */
+    /**
+     * Returns the progress of a bucket's comparison with the peer zone after one more page. At the end of the
+     * comparison, also sets the pause before the next one: short after a repair, and otherwise at least doubled.
+     *
+     * @param next the next page; null at the end of the comparison
+     */
     private Progress advance(Progress progress, @Nullable ScanPosition next, boolean hasRepaired) {
         long interval = hasRepaired ? SHORTEST_INTERVAL.toMillis() / 2 : progress.intervalMs;
         if (next != null) {

@@ -27,13 +27,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps users, buckets and settings the same in all zones. Only the master zone commits changes of them. Another zone
- * forwards each conditional change to it as it is, so every operation works in every zone: those of S3, IAM and SNS,
- * and those of administrators. It then copies the master's values of the cells, so its clients see their own changes
- * immediately. All other changes arrive by comparing pages, whenever the master's count of changes has changed.
+ * Keeps users, buckets and settings the same in all zones. Only the master zone commits changes of this metadata.
  *
- * <p>A copy always expects the values that this zone had before it asked the master. So a late answer cannot replace a
- * newer one.
+ * <p>A secondary zone forwards each conditional write unchanged to the master, so all S3, IAM, SNS and admin operations
+ * work in every zone. The secondary then copies the resulting values, so its clients see their own changes immediately.
+ * It fetches all other changes by comparing its metadata with the master's, page by page, whenever the master's change
+ * counter has moved.
+ *
+ * <p>Each copied value is stored only if the local value has not changed since the request to the master. So a late
+ * reply cannot overwrite a newer value.
  */
 final class MetadataSync {
     private static final String CHANGES = "changes";
@@ -43,7 +45,10 @@ final class MetadataSync {
     private static final Bytes SETTINGS = Bytes.of("setting.");
     private static final Bytes GLOBAL = Bytes.of("setting." + ObjectGateway.GLOBAL);
 
-    /** The sections, in an order in which a record arrives before those that refer to it. */
+    /**
+     * The start positions of the kinds of metadata to sync. They are ordered so that a record, such as a user, is
+     * copied before the records that refer to it.
+     */
     private static final List<ScanPosition> SECTIONS = List.of(
             ScanPosition.start(TableSection.USER),
             ScanPosition.start(TableSection.USER_ALIAS),
@@ -51,7 +56,10 @@ final class MetadataSync {
             ScanPosition.start(TableSection.BUCKET),
             ScanPosition.start(TableSection.OWNED_BUCKET));
 
-    /** The time after which all pages are compared even if the master has counted no change. */
+    /**
+     * The time after which all metadata is compared with the master zone even if the master's change counter has not
+     * moved.
+     */
     private static final Duration LONGEST_TRUST = Duration.ofMinutes(1);
 
     private final RealmView zones;

@@ -32,10 +32,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs multisite replication in one gateway. Each gateway sends its own changes and answers other zones. One gateway of
- * a zone, the worker, also runs metadata sync, full sync and retries. It shows that it is alive by rewriting the zone's
- * status, and another one takes over if that stays the same for ten seconds. Two workers at a time only do some work
- * twice.
+ * Runs multisite replication in one gateway. Each gateway sends its own changes and answers other zones. One gateway
+ * per zone, called the worker, also runs metadata sync, full sync and retries.
+ *
+ * <p>The worker shows that it is alive by rewriting the zone's sync status. Another gateway takes over if the status
+ * has not changed for ten seconds. Two simultaneous workers are harmless: they only duplicate some work.
  */
 public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
     private static final Duration TAKEOVER = Duration.ofSeconds(10);
@@ -45,8 +46,8 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
     private static final Duration DRAINING = Duration.ofSeconds(20);
 
     /**
-     * The pause after counting the sync logs is this many times the duration of the count. This bounds the load of many
-     * buckets.
+     * The factor between the time that computing the sync backlog took and the pause before it is computed again. The
+     * pause bounds the load in a zone with many buckets.
      */
     private static final int REST = 20;
 
@@ -171,7 +172,11 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
                 : AsyncLoop.whileTrue(() -> isDraining(bucket, others, start));
     }
 
-    /** Fails if any zone has objects in the bucket. Returns true, after a pause, while changes are being replicated. */
+    /**
+     * Checks once whether a bucket is empty in all zones, before its deletion. Returns false if it is empty. Returns
+     * true, after a pause, if changes are still being replicated and the check must be repeated. Fails with
+     * BucketNotEmpty if a zone has objects or the wait has timed out.
+     */
     private CompletableFuture<Boolean> isDraining(Bucket bucket, List<String> others, long startNanos) {
         return SyncRpcServer.contents(zones.replica(bucket)).thenCompose(own -> {
             if (own.objects()) {
@@ -255,7 +260,10 @@ public final class MultisiteAgent implements ReplicationHooks, AutoCloseable {
         }
     }
 
-    /** Starts the tasks for zones that have joined the period, stops those of removed zones, and elects the worker. */
+    /**
+     * Adapts to the current period: starts replication to zones that have joined, and stops it for removed zones. Also
+     * decides whether this gateway runs the zone's metadata sync, full sync and retries.
+     */
     private CompletableFuture<Void> follow(RealmMembership membership) {
         for (String zone : List.copyOf(peers.keySet())) {
             if (!zones.peers().contains(zone)) {

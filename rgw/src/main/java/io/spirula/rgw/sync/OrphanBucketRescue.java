@@ -25,10 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes orphan buckets, which this zone has and the master zone no longer has. An orphan may hold objects: a client
- * stored one just after all zones had agreed that the bucket was empty, or a lost master zone created the bucket and
- * its successor never learned of it. These writes were acknowledged, so the objects move to a new bucket with the same
- * settings, and the same name if that is free.
+ * Removes orphan buckets, which still exist in this zone but not in the master zone, and saves their objects.
+ *
+ * <p>An orphan can hold acknowledged writes in two cases. A client may have stored an object just after all zones had
+ * agreed that the bucket was empty. Or a master zone that was later lost may have created the bucket without the new
+ * master learning of it. The objects move to a new bucket with the same settings, and with the same name if that is
+ * free.
  */
 record OrphanBucketRescue(RealmView zones) {
     private static final Logger LOG = LoggerFactory.getLogger(OrphanBucketRescue.class);
@@ -51,8 +53,9 @@ record OrphanBucketRescue(RealmView zones) {
     };
 
     /**
-     * Removes orphan buckets and rescues their objects. A metadata sync must have completed since they were listed,
-     * because some may only have been renamed.
+     * Removes buckets that the master zone no longer has, and moves their objects to new buckets. A metadata sync must
+     * have completed since {@code orphans} was listed. Otherwise a bucket that was only renamed would be taken for a
+     * deleted one.
      */
     CompletableFuture<Void> run(List<Bucket> orphans) {
         Set<String> renamed = new HashSet<>();
@@ -79,7 +82,10 @@ record OrphanBucketRescue(RealmView zones) {
                                 .thenApply(x -> false));
     }
 
-    /** Finds or creates the bucket for an orphan's objects. Several zones may do so at the same time. */
+    /**
+     * Finds or creates the bucket that receives the objects of a bucket that the master zone no longer has. Uses
+     * another name if {@code name} is taken. Several zones may do this at the same time.
+     */
     private CompletableFuture<Bucket> successor(Bucket orphan, String name, int taken) {
         return zones.buckets().find(orphan.tenant(), name).thenCompose(found -> {
             if (found != null) {

@@ -20,7 +20,9 @@ final class PeerZoneReplicator {
     /** The time between two probes of a link that is down. */
     private static final Duration PROBING = Duration.ofMillis(250);
 
-    /** The round-trip time of a HELLO call from which the sync status reports the peer zone as slow. */
+    /**
+     * The round-trip time of a {@link ZoneRpc#HELLO} call above which the sync status reports the peer zone as slow.
+     */
     private static final Duration SLOW = Duration.ofSeconds(3);
 
     private final RealmView zones;
@@ -37,7 +39,10 @@ final class PeerZoneReplicator {
     private String periodProblem = "";
 
     /**
-     * @param isWorker whether this gateway runs its zone's background tasks. Otherwise it only sends its own changes.
+     * Creates the replication tasks of this gateway for one peer zone.
+     *
+     * @param isWorker returns whether this gateway is the one that runs its zone's full sync and retries. Other
+     *     gateways only send their own changes.
      */
     PeerZoneReplicator(RealmView zones, String zone, SyncLimits limits, BooleanSupplier isWorker) {
         this.zones = zones;
@@ -110,8 +115,8 @@ final class PeerZoneReplicator {
     }
 
     /**
-     * Sends HELLO to the peer zone to exchange periods. The zone's worker gateway also sends the sync backlog, if it
-     * has been recounted.
+     * Sends the periodic {@link ZoneRpc#HELLO} call, with which two zones exchange their periods. If this gateway runs
+     * its zone's background sync ({@code isWorker}), the call also carries any newly computed sync backlog.
      */
     private CompletableFuture<Duration> greet(boolean isWorker) {
         SyncBacklog reported = backlog;
@@ -153,7 +158,8 @@ final class PeerZoneReplicator {
     }
 
     /**
-     * Returns the sync status of this peer zone, and adds the task failures that it does not cover to {@code problems}.
+     * Returns the status of the replication to this peer zone. Failures of background tasks that the status has no
+     * field for are added to {@code problems}.
      */
     SyncStatus.Peer status(Map<String, String> problems) {
         tasks.problems().forEach((task, problem) -> {

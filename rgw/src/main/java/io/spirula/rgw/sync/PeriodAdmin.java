@@ -76,8 +76,9 @@ public final class PeriodAdmin {
     }
 
     /**
-     * Prepares this zone's promotion to master: fetches the latest period from the zones that answer, and the latest
-     * metadata if the master is among them. The realm loses any metadata that its new master lacks.
+     * Prepares this zone's promotion to master. Fetches the latest period from all reachable zones, and the latest
+     * metadata from the old master if it is reachable. Any metadata that this zone lacks at the promotion is lost to
+     * the realm.
      */
     public CompletableFuture<Void> preparePromotion() {
         Set<String> answered = new HashSet<>();

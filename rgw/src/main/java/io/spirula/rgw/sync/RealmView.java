@@ -35,7 +35,11 @@ final class RealmView implements ReplicationTargets {
     private volatile List<String> peers = List.of();
     private volatile List<String> neighbours = List.of();
 
-    /** @param marked is called with each new sync log entry once it is durable */
+    /**
+     * Creates this zone's view of its realm, which reaches the other zones through {@code transport}.
+     *
+     * @param marked is called with each new sync log entry once it is durable
+     */
     RealmView(
             ObjectGateway gateway, Reactor reactor, ZoneTransport transport, BiConsumer<Bucket, SyncLogEntry> marked) {
         this.gateway = gateway;
@@ -111,8 +115,9 @@ final class RealmView implements ReplicationTargets {
     }
 
     /**
-     * Adopts another zone's period if it descends from the local one. Ignores the period of a removed zone that has
-     * made itself the master: it would bring back its old users and send its deletions.
+     * Adopts another zone's period if it descends from the local period. Ignores a period whose master is a zone that
+     * was removed from the realm. Following such a master would bring back its outdated users and replicate its
+     * deletions.
      */
     CompletableFuture<RealmMembership> adopt(Period other) {
         return other.follows(membership.period())
@@ -181,7 +186,10 @@ final class RealmView implements ReplicationTargets {
         marked.accept(bucket, mark);
     }
 
-    /** Returns a small copy of a bucket for queues, with only the documents that {@link #prefixes} reads. */
+    /**
+     * Returns a small copy of a bucket for queues. The copy keeps only the configuration that decides where the bucket
+     * is replicated, which {@link #prefixes} reads.
+     */
     static Bucket brief(Bucket bucket) {
         return bucket.withOnly(Period.BUCKET_GROUP, SyncPolicy.DOCUMENT, SyncPolicy.DISABLED);
     }

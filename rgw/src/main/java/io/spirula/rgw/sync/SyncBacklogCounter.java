@@ -66,7 +66,12 @@ final class SyncBacklogCounter {
             changes = 0;
         }
 
-        /** @param complete false if a log could not be read. Then no backlog is published. */
+        /**
+         * Passes the computed sync backlog, and the buckets that are behind, to the peer zone's
+         * {@link PeerZoneReplicator}.
+         *
+         * @param complete false if a bucket's sync log could not be read. Then only the buckets are passed on.
+         */
         void publish(long countedMs, boolean complete) {
             buckets.sort(Comparator.comparingLong(SyncBacklog.BucketBacklog::oldestMs));
             long total = buckets.stream()
@@ -83,7 +88,11 @@ final class SyncBacklogCounter {
     private final RealmView zones;
     private final Map<String, ZoneCounts> counts = new TreeMap<>();
 
-    /** @param peers the other zones by their ids */
+    /**
+     * Creates one pass that computes the sync backlog of each peer zone.
+     *
+     * @param peers the replicators for the other zones, by zone id
+     */
     SyncBacklogCounter(RealmView zones, Map<String, PeerZoneReplicator> peers) {
         this.zones = zones;
         peers.forEach((zone, peer) -> counts.put(zone, new ZoneCounts(peer)));
@@ -110,8 +119,9 @@ final class SyncBacklogCounter {
     }
 
     /**
-     * Counts a page of sync log entries, and removes those that the sync policy no longer selects. Reads the policy
-     * again first, because a new full sync may rely on them.
+     * Adds a page of a bucket's sync log entries to the backlog, and removes the entries that the sync policy no longer
+     * selects. Reloads the bucket's sync policy first. With a stale policy, it could remove entries that a new full
+     * sync has just added.
      */
     private CompletableFuture<Void> count(Bucket listed, List<SyncLogEntry> marks) {
         if (marks.isEmpty()) {
@@ -136,8 +146,8 @@ final class SyncBacklogCounter {
     }
 
     /**
-     * Creates a bucket's missing index table again. A new master zone may bring back a bucket whose table is being
-     * dropped here; the other zones then refill it.
+     * Recreates the missing index of a bucket that still exists. The index can be missing if a new master zone has
+     * brought back a bucket that this zone was deleting. The other zones then replicate the objects again.
      */
     private CompletableFuture<Void> restoreTable(Bucket bucket) {
         return zones.buckets()

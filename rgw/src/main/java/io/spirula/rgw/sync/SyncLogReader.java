@@ -36,7 +36,10 @@ final class SyncLogReader {
     /** The scan positions in partly read sync logs, by bucket id. */
     private final Map<String, ScanPosition> positions = new HashMap<>();
 
-    /** The times since which sync logs have been skipped in backoff after failures, by bucket id. */
+    /**
+     * The time at which the backoff began, by bucket id, for buckets whose sync log is skipped after a replication
+     * failure.
+     */
     private final Map<String, Long> backoffSinceNanos = new HashMap<>();
 
     private final Deque<Bucket> round = new ArrayDeque<>();

@@ -23,12 +23,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends changed object versions to one zone, and removes their marks (the entries of the sync log) when that zone has
- * stored them. It only holds copies of marks, so it may drop any of them: the {@link SyncLogReader} brings them back
- * from the log.
+ * Sends changed object versions to one peer zone, and removes their sync log entries when that zone has stored them.
+ * The queue is only in memory and may drop entries, because the {@link SyncLogReader} reads them from the stored log
+ * again.
  *
- * <p>Small versions are batched. Large ones are sent piece by piece, in only some of the requests in flight, so that
- * they never delay the small ones. If there is only one request at a time, both kinds alternate.
+ * <p>Small versions are batched. Large versions are sent piece by piece, and may use only some of the concurrent
+ * requests, so that they never delay small versions. If only one request at a time is allowed, small and large versions
+ * take turns.
  */
 final class SyncOutbox {
     private static final int MAX_MARKS = 10_000;
@@ -56,12 +57,15 @@ final class SyncOutbox {
     private static final Duration PAUSE = Duration.ofMillis(250);
 
     /**
-     * The number of requests in flight that saturates most links. Further ones mostly queue, and then all complete
-     * together.
+     * The number of concurrent requests that saturates most links between zones. Further requests mostly wait in
+     * network queues and add no throughput.
      */
     private static final int USUAL_WINDOW = 4;
 
-    /** The window of requests in flight grows beyond {@link #USUAL_WINDOW} only while requests take less than this. */
+    /**
+     * The request latency below which the number of concurrent requests to the peer zone may grow beyond
+     * {@link #USUAL_WINDOW}.
+     */
     private static final Duration QUICK = Duration.ofSeconds(1);
 
     /** The longest time after which the changes of a bucket are sent again if one of them has failed. */
@@ -101,7 +105,10 @@ final class SyncOutbox {
 
     /** The latest replication failure in a bucket, with the times of the first and of the latest failure. */
     record BucketFailure(String text, long sinceNanos, long atNanos) {
-        /** A failure that has not recurred for this time is over, even if its bucket has new changes all the time. */
+        /**
+         * The time after which a bucket's replication failure counts as resolved if it has not recurred. This applies
+         * even if the bucket's sync log never becomes empty.
+         */
         private static final Duration LIFE = Duration.ofMinutes(1);
 
         boolean isOver(long nowNanos) {
@@ -127,15 +134,15 @@ final class SyncOutbox {
     private final Map<String, BucketFailure> problems = new HashMap<>();
 
     /**
-     * The nonces of the sync log entries that were removed during the current read of a log page; null if no read is in
-     * flight.
+     * The unique ids (nonces) of the sync log entries that were removed while a page of the log is being read. They are
+     * left out of that page, so that they are not sent again. Null if no read is in flight.
      */
     private @Nullable Set<String> removed;
 
     private int window;
     /**
-     * The link's outage count when the in-flight counters were last reset. Requests from before that no longer count as
-     * in flight.
+     * The number of link outages at the time when the counts of requests in flight were last reset. Requests sent
+     * before the latest outage are presumed lost and no longer count.
      */
     private int outages;
 
@@ -210,8 +217,8 @@ final class SyncOutbox {
     }
 
     /**
-     * Returns whether sending is paused: after a failure, after close, or while the link is down, when a lost request
-     * would block its versions until its timeout.
+     * Returns whether sending to the peer zone is paused: after a failure, after close, or while the link is down. A
+     * request sent over a dead link would hold up its object versions until it timed out.
      */
     private boolean isPaused() {
         return closed || !link.problem().isEmpty() || zones.nanoTime() - pausedUntilNanos < 0;

@@ -318,8 +318,9 @@ final class SyncRpcServer {
     }
 
     /**
-     * Merges a received version into a bucket. If the bucket's index is sealed, finishes the interrupted bucket
-     * deletion and fails; the sending zone then rescues its objects.
+     * Applies an object version that a peer zone has sent to a bucket. If an interrupted bucket deletion has sealed the
+     * bucket index, finishes that deletion and fails. The sending zone then moves its objects to a new bucket (see
+     * {@link OrphanBucketRescue}).
      */
     private CompletableFuture<Long> merge(Bucket bucket, VersionTransfer shipment, CallingZone sender) {
         return zones.replica(bucket)

@@ -26,9 +26,9 @@ final class SyncTasks {
     }
 
     /**
-     * Runs a task until these tasks are closed.
+     * Runs a background replication task repeatedly, first after {@code delay}, until {@code close} is called.
      *
-     * @param name the words that follow "cannot" if it fails
+     * @param name a verb phrase for the task, which a failure is reported with as "cannot NAME"
      * @param task returns the pause before its next run
      */
     void repeat(String name, Duration delay, Supplier<CompletableFuture<Duration>> task) {

@@ -102,8 +102,9 @@ public final class SyncVerifier {
     }
 
     /**
-     * Waits until this zone has all versions that another zone has in a bucket. Each page is compared until it lacks
-     * nothing, so later changes hold up only their own page. Returns false on timeout.
+     * Waits until this zone has all object versions that another zone has in a bucket. Returns false on timeout. The
+     * bucket is checked page by page, and a page that has caught up is not checked again. So the wait can end even
+     * while clients keep writing.
      */
     public CompletableFuture<Boolean> catchUp(Bucket bucket, String zone, Duration pause, Duration timeout) {
         List<String> prefixes =

@@ -22,8 +22,9 @@ import java.util.function.Supplier;
  */
 final class ZoneRpcClient {
     /**
-     * The HTTP status that rejects a request for clock skew. Its body is the receiver's time in milliseconds, encrypted
-     * and authenticated so that an attacker cannot obtain requests that are valid in the future.
+     * The HTTP status with which a peer zone rejects a request for clock skew. The response body is the peer's time in
+     * milliseconds, which the sender then uses for its requests. The body is encrypted and authenticated, because a
+     * forged time could make the sender sign requests that an attacker can replay later.
      */
     static final int SKEWED = 412;
 
@@ -34,13 +35,18 @@ final class ZoneRpcClient {
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-    /** The link is probed if a call is in flight and none has been answered for this time. */
+    /**
+     * The time without any reply from the peer zone after which the link is probed with a ping, if calls are in flight.
+     */
     private static final Duration SILENCE = Duration.ofSeconds(1);
 
     /** The number of probes that must fail in a row for an outage. */
     private static final int OUTAGE_PROBES = 4;
 
-    /** The time after the end of an outage at which calls from before it are failed. */
+    /**
+     * The time for which calls sent before a link outage may still be answered after the link is back. Then they are
+     * failed.
+     */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
     /** An RPC in flight. */
@@ -181,9 +187,11 @@ final class ZoneRpcClient {
     }
 
     /**
-     * Fails the calls from before an outage. They may only be slow, and then share the link with their retries. So no
-     * new outage is assumed until the retries have had their full timeout. Otherwise each flap of a slow link would add
-     * to its load, until no call could end.
+     * Fails the calls that were sent before a link outage, so that their callers retry.
+     *
+     * <p>The failed calls may only be slow, and then compete with their retries for the link. So no new outage is
+     * declared until the retries have had their full timeout. Otherwise each outage of a slow link would add to its
+     * load, until no call could complete.
      */
     private void abandonBefore(long number) {
         for (InFlightCall lost : List.copyOf(inFlight.headMap(number).values())) {

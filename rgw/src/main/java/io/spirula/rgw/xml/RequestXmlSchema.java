@@ -19,10 +19,11 @@ import java.util.regex.Pattern;
  */
 public final class RequestXmlSchema {
     /**
-     * The allowed elements of each document type. Children follow their element in parentheses, and an asterisk marks
-     * elements that may be repeated. Only these have no effect: DisplayName, which an ID determines; BucketKeyEnabled
-     * and RecordsBatchSize, which tune costs; and TargetGrants, which upstream Ceph ignores, too, so that logs stay
-     * private.
+     * The allowed elements of each XML request body. Children follow their element in parentheses, and an asterisk
+     * marks elements that may be repeated.
+     *
+     * <p>Three kinds of elements are accepted but ignored. DisplayName follows from the ID. BucketKeyEnabled and
+     * RecordsBatchSize only tune costs. TargetGrants is also ignored by upstream Ceph, so that logs stay private.
      */
     private static final String ELEMENTS = """
             AccelerateConfiguration(Status)

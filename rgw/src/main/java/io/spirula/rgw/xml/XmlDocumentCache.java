@@ -15,7 +15,12 @@ final class XmlDocumentCache {
 
     private int chars;
 
-    /** @param maxChars the length of all texts together. The elements need about ten times as many bytes. */
+    /**
+     * Creates an empty cache of parsed XML documents.
+     *
+     * @param maxChars the maximum total length of the cached texts. The parsed elements need about ten bytes per
+     *     character.
+     */
     XmlDocumentCache(int maxChars) {
         this.maxChars = maxChars;
     }

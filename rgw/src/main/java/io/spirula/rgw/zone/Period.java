@@ -8,12 +8,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of a realm. All zones have its users and buckets, and the zones of one zone group have a bucket's
- * objects. The master zone of the master zone group changes the period, and raises the epoch each time. When another
- * zone takes its place, a new period with another id begins.
+ * A multisite period: the configuration of a realm with its zone groups and zones. All zones share the realm's users
+ * and buckets, while a bucket's objects are stored in the zones of one zone group. Only the master zone of the master
+ * zone group commits changes, and each commit raises the epoch. When another zone becomes the master, a new period with
+ * a new id begins.
  *
  * @param ancestors the ids of the periods before this one, the oldest one first
- * @param groups the zone zone groups, the oldest one first
+ * @param groups the zone groups, the oldest one first
  */
 public record Period(
         String realmId,

@@ -25,7 +25,10 @@ public record RealmMembership(Period period, ZoneIdentity self) {
         return !isInRealm() || period.master().equals(self.id);
     }
 
-    /** Returns a text that changes with the master, and when this cluster joins the realm again as a new zone. */
+    /**
+     * Returns an identifier of the current pairing of this zone with its master zone. It changes when another zone
+     * becomes the master, and when this cluster rejoins the realm as a new zone.
+     */
     public String term() {
         return period.id() + " " + self.id;
     }

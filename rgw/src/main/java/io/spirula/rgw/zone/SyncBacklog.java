@@ -3,8 +3,8 @@ package io.spirula.rgw.zone;
 import java.util.List;
 
 /**
- * The changes of one zone that have not arrived in another one. The other zone keeps a copy, so that it can tell what
- * it lacks if the first one is destroyed. Times are milliseconds since 1970 by the first zone's clock.
+ * The changes that one zone has not yet replicated to a peer zone. The peer keeps a copy of the backlog, so that it can
+ * tell what it lacks if the source zone is destroyed. Times are milliseconds since 1970 by the source zone's clock.
  *
  * @param countedMs the time at which the counting began. All changes that were acknowledged before have arrived or are
  *     counted. It is 0 before the first count.
@@ -44,8 +44,9 @@ public record SyncBacklog(
     }
 
     /**
-     * Returns a time before which all changes have arrived, or 0 if none is known. The sync log entries of a full sync
-     * are younger than their versions, so a zone that is a minute behind may lack versions of any age.
+     * Returns a time such that all earlier changes have reached the peer zone. Returns 0, for unknown, during a full
+     * sync or if the peer is more than a minute behind. The backlog may then contain entries from a full sync, which
+     * are recent but refer to object versions of any age.
      */
     public long arrivedUntilMs() {
         return uncompared > 0 || behindSeconds() > 60 ? 0 : oldestMs;

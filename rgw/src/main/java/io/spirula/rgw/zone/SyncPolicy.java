@@ -81,8 +81,9 @@ public record SyncPolicy(List<Group> groups) {
     }
 
     /**
-     * Returns the pipes by which objects flow from one zone to another. This is the zone group's policy; if it is
-     * empty, everything flows.
+     * Returns the sync pipes that replicate a bucket's objects from one zone to another. Must be called on the zone
+     * group's policy, which it combines with the bucket's own. An empty zone group policy replicates everything that
+     * the bucket's policy does not forbid.
      *
      * @param bucket the bucket's name, with its tenant and a slash before it if it has one
      * @param own the bucket's policy

@@ -28,12 +28,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that no acknowledged write is lost. When a write is acknowledged, it must be durable on min_size acting OSDs,
- * counting the shards that a partial write skips. Every later primary must have it in its PG log before it activates,
- * and none may revert it.
+ * Checks that no acknowledged write is lost. When a write is acknowledged, it must be durable on min_size acting OSDs.
+ * In an erasure-coded pool, the shards that a partial write does not touch count towards min_size. Every later primary
+ * must have the write in its PG log before it activates, and must not revert it.
  */
 final class AcknowledgedWriteChecker {
-    /** The acknowledged writes of a pool since its PGs last merged, which clears their logs. */
+    /**
+     * The acknowledged writes of a pool since its last PG merge. Older writes cannot be checked, because a merge clears
+     * the PG logs.
+     */
     private static final class PoolWrites {
         private int pgNum;
         /** The hashes of the written objects, by version. */
@@ -87,8 +90,8 @@ final class AcknowledgedWriteChecker {
     }
 
     /**
-     * Checks that the active primary of a newer interval, if there is one, has the write that an old primary
-     * acknowledges.
+     * Checks a write that the primary of an old interval acknowledges. If a newer interval already has an active
+     * primary, that primary must have the write, too.
      */
     private void hasReachedNewer(PlacementGroup pg, EVersion version) {
         for (SimOsd osd : cluster.osds()) {
@@ -111,7 +114,12 @@ final class AcknowledgedWriteChecker {
                 && log.entries().stream().noneMatch(entry -> entry.version().equals(version));
     }
 
-    /** @param pgNum the pool's number of PGs, as the primary knows it */
+    /**
+     * Returns whether an OSD has made a write durable: its stored log of the PG, or of a child PG after a split, has
+     * the entry. A disk that the OSD has since lost counts, too.
+     *
+     * @param pgNum the pool's number of PGs, as the primary knows it
+     */
     private boolean isDurable(SimOsd osd, ShardPgId pg, int pgNum, PgLogEntry entry) {
         // A member's reply may arrive after its disk was lost.
         return isInLog(osd.contents(), pg, entry.version())
@@ -120,8 +128,8 @@ final class AcknowledgedWriteChecker {
     }
 
     /**
-     * Returns whether an OSD's stored log has a version, or had it before the log was trimmed. The reply to a repeated
-     * request may be that late.
+     * Returns whether the PG log on an OSD's disk contains a version, or has already trimmed it. Trimmed versions count
+     * because the reply to a resent request may be sent long after the write.
      */
     private static boolean isInLog(MemoryStore.Disk disk, ShardPgId pg, EVersion version) {
         CollectionId collection = CollectionId.of(pg);

@@ -4,8 +4,8 @@ import io.spirula.common.encoding.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to a bucket of an S3 gateway. The state is that of the whole bucket: its omap has the ETag of each object
- * by the object's key. The result of a write is the status of the response.
+ * An S3 request to a bucket, modeled for the linearizability checker. The model represents the whole bucket as one
+ * {@link ObjectState}, whose omap maps each object key to its ETag. The result of a write is the HTTP status.
  */
 public sealed interface BucketOp extends ModeledOperation {
     /** The result of a read from a bucket that does not exist. */
@@ -20,7 +20,11 @@ public sealed interface BucketOp extends ModeledOperation {
     /** Deletes the bucket if it is empty, or does nothing if it does not exist. */
     record DeleteBucket() implements BucketOp {}
 
-    /** @param exclusively whether the object must not exist, as with If-None-Match: * */
+    /**
+     * A PutObject request that stores an object with this ETag.
+     *
+     * @param exclusively whether the object must not exist, as with If-None-Match: *
+     */
     record Put(Bytes key, Bytes etag, boolean exclusively) implements BucketOp {}
 
     record Delete(Bytes key) implements BucketOp {}

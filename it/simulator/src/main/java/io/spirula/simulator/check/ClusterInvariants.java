@@ -113,8 +113,9 @@ public final class ClusterInvariants {
     }
 
     /**
-     * Fails if a scrub reports a mismatch of a PG's statistics. Statistics are stored together with the writes that
-     * they count, so they match even after a disk has lost data.
+     * Inspects a cluster log entry, and fails the run if a scrub reports a PG stat mismatch. No injected fault excuses
+     * a mismatch, because PG stats are stored in the same transaction as the writes that they count. After
+     * {@link #expectNoDamage}, a report of a damaged replica fails the run, too.
      */
     private void logged(LogEntry entry) {
         if (entry.text().contains(" : stat mismatch")

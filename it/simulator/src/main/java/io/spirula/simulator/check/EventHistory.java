@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Compares the events of a pool with the acknowledged writes to some objects, each of which has one client that writes
- * to it. The events of all objects must be in the order of their versions.
+ * Checks a pool's event feed, which has an event for each write, against the writes that were acknowledged. Each object
+ * has only one writing client. The events must be in the order of their object versions.
  */
 public final class EventHistory {
     private final TreeMap<Bytes, TreeSet<Long>> written = new TreeMap<>();
@@ -23,7 +23,7 @@ public final class EventHistory {
     }
 
     /**
-     * Records a page of a pool's events.
+     * Records a page of events read from the pool's event feed.
      *
      * @throws SimulationFailure if events were dropped or are out of order
      */

@@ -69,7 +69,10 @@ public final class FinalStateChecker {
         return info != null && info.hasFlag(ObjectInfo.FLAG_WHITEOUT);
     }
 
-    /** Returns the size of a whole object, of which the store may have a shard only. */
+    /**
+     * Returns the logical size of an object. In an erasure-coded pool, that differs from the size of the shard in this
+     * store.
+     */
     private static long size(ObjectStore store, CollectionId collection, ObjectId object) {
         ObjectInfo info = ObjectInfo.read(store.attribute(collection, object, ObjectInfo.ATTRIBUTE));
         return info == null ? 0 : info.size();

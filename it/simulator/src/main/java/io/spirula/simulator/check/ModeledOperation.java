@@ -2,7 +2,10 @@ package io.spirula.simulator.check;
 
 import org.jspecify.annotations.Nullable;
 
-/** An operation of a workload as a simple model of its effect, which {@link ObjectHistory} needs. */
+/**
+ * A client operation with a sequential model of its effect and its result. The linearizability checker
+ * {@link ObjectHistory} compares the real replies with this model.
+ */
 public interface ModeledOperation {
     /**
      * The result of an operation.

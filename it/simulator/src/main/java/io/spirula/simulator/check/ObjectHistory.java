@@ -13,13 +13,14 @@ import java.util.TreeMap;
 
 /**
  * A linearizability checker for one object. It keeps all histories that are consistent with the clients' operations and
- * the replies. An operation in progress may have taken effect or not. Those of several clients take effect in any
- * order, and those of one client in its own order of writes. (A read may see a later write of the same client: as in
- * Ceph, a repeated read is carried out again, and that reply counts.) A reply removes the histories in which it would
- * be wrong. If none is left, the reply was wrong.
+ * replies so far. Each reply removes the histories that contradict it. If no history is left, the reply was wrong.
  *
- * <p>This is the linearizability test of Wing and Gong, made step by step: each answered operation took effect at one
- * moment between its begin and its reply, and an abandoned one before it was abandoned, or never.
+ * <p>An operation in progress may or may not have taken effect. Operations of different clients take effect in any
+ * order, and the writes of one client in the order in which it sent them. A read may see a later write of the same
+ * client, because an OSD executes a resent read again, as in Ceph.
+ *
+ * <p>This is an incremental form of Wing and Gong's test. An answered operation took effect at one moment between its
+ * invocation and its reply. An abandoned operation took effect before it was abandoned, or never.
  */
 public final class ObjectHistory {
     /**
@@ -56,9 +57,11 @@ public final class ObjectHistory {
     private Set<Linearization> pasts = Set.of(new Linearization(ObjectState.ABSENT, new TreeMap<>(), new TreeMap<>()));
 
     /**
-     * @param inClientsOrder whether a client's operations take effect in the order in which it began them. They do
-     *     unless a disk is full: as in Ceph, an OSD then drops a write, which the client repeats when there is space,
-     *     and later operations of the client may overtake it
+     * Creates the linearizability checker for the object with this name.
+     *
+     * @param inClientsOrder whether a client's operations must take effect in the order in which it sent them. Pass
+     *     false if disks may fill up: as in Ceph, an OSD then drops a write, and later operations may overtake the
+     *     resent write.
      */
     public ObjectHistory(String object, boolean inClientsOrder) {
         this.object = object;
@@ -145,9 +148,11 @@ public final class ObjectHistory {
     }
 
     /**
-     * Merges histories that differ only in what reads in progress have seen. Otherwise a read that waits for long,
-     * while others write, has more and more of them. With several reads in progress, merged histories allow
-     * combinations of results that no single history has, so they are merged only if there are many.
+     * Reduces the number of candidate histories, by merging those that differ only in the possible results of pending
+     * reads. Without merging, their number would keep growing while a read waits and other clients write.
+     *
+     * <p>If several reads are pending, merging weakens the check: it accepts combinations of results that no single
+     * history has. In that case histories are merged only if there are many.
      */
     private Set<Linearization> merged(Set<Linearization> all) {
         long reads = inFlight.values().stream().filter(one -> !one.op.writes()).count();

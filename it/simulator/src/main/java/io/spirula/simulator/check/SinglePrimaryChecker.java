@@ -7,9 +7,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks that no two OSDs serve a PG in one interval, and that a primary of an older interval answers no read after a
- * newer one has acknowledged a write. It may still acknowledge a write: then all members had it when its interval
- * ended, and {@link AcknowledgedWriteChecker} checks that the newer primary has it, too.
+ * Checks that a PG has only one serving primary per interval. Also checks for stale reads: once a newer primary has
+ * acknowledged a write, an older primary must not answer reads.
+ *
+ * <p>An older primary may still acknowledge a write that all replicas had stored when its interval ended.
+ * {@link AcknowledgedWriteChecker} checks that the newer primary has such a write.
  */
 final class SinglePrimaryChecker {
     private record Interval(PgId pg, int since) {}
@@ -31,6 +33,9 @@ final class SinglePrimaryChecker {
     }
 
     /**
+     * Checks and records a reply of a PG's primary. Fails the run if the primary answers a read after the primary of a
+     * newer interval has acknowledged a write.
+     *
      * @param ofWrite whether the request may write, rather than only read
      * @param wrote whether the reply acknowledges a write
      */

@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * A write, a call of an object class or a guard (a comparison) within a {@link ModelOp.Compound} request, as it is sent
- * and as a model. As in Ceph, a part sees whether earlier parts have created the object or changed its size, but it
- * reads the data, attributes and omap from before the request.
+ * One sub-operation of a {@link ModelOp.Compound} request: a write, an object class call or a comparison. Provides both
+ * the real operation and a model of its effect. As in Ceph, a sub-operation sees whether earlier ones in the request
+ * have created or resized the object. But it reads the data, xattrs and omap as they were before the request.
  */
 public sealed interface SubOp {
     /** The omap key of the number that the class {@code numops} changes. */
@@ -37,9 +37,11 @@ public sealed interface SubOp {
     record IfVersionBelow(int limit) implements SubOp {}
 
     /**
-     * Calls {@code hello.turn_it_to_11}, which reads the data and writes it in capital letters. Removes the attribute
-     * in which the method notes the client's address. The object must exist before the request: otherwise the result
-     * depends on whether the OSD still stores it for its clones.
+     * Calls the object class method {@code hello.turn_it_to_11}, which converts the object's data to upper case. Also
+     * removes the xattr in which the method stores the client's address.
+     *
+     * <p>The object must exist before the request. Otherwise the result would depend on whether the OSD still keeps a
+     * whiteout for the object's clones.
      */
     record Capitalize() implements SubOp {
         private static final int MOST_READ_BYTES = 1100;

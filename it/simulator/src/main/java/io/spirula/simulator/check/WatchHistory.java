@@ -24,10 +24,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches on one object, and their invariants: a completed notification has reached every client that watched from
- * before until after it, or names it as missing; no client gets the same notification twice over one registration; no
- * client loses a watch if the OSD got its pings in time; and the object's list contains the current watchers, without
- * those that have ended their watch.
+ * Tracks the watches on one object and checks these invariants:
+ *
+ * <p>A completed notify has reached every client that watched throughout, or reports that client as missed. No watch
+ * gets the same notify twice. No client loses a watch if the OSD got its pings in time. The object's list of watchers
+ * contains the current watchers, and none that has unwatched.
  */
 public final class WatchHistory {
     private static final int LAST_EVENTS = 60;
@@ -178,7 +179,9 @@ public final class WatchHistory {
     }
 
     /**
-     * @param client the process's number in the cluster
+     * Starts to track a watch that a client is registering on the object.
+     *
+     * @param client the client's global ID
      * @param seconds the requested timeout; 0 for the OSD's default
      */
     public TrackedWatch begin(String process, long client, int seconds) {

@@ -95,7 +95,11 @@ final class ClientCache {
 
     private record DentryKey(long directory, Bytes name) {}
 
-    /** @param covered whether the directory's capability Fs has been held since the name was learnt */
+    /**
+     * A cached dentry, with the MDS rank that issued its lease and the time at which the lease ends.
+     *
+     * @param covered whether the client has held the directory's Fs capability ever since it cached the dentry
+     */
     private record CachedDentry(long ino, int rank, long leaseEndNanos, boolean covered) {
         CachedDentry withoutLease() {
             return new CachedDentry(ino, rank, 0, covered);
@@ -106,7 +110,10 @@ final class ClientCache {
 
     final Map<Long, CachedInode> nodes = new TreeMap<>();
 
-    /** Whether a migration may end the capabilities of open files, because they exceed a limit. */
+    /**
+     * Whether the test tolerates that a subtree migration drops the capabilities of open files, as it may if they
+     * exceed a limit.
+     */
     boolean mayLoseOpenFiles;
 
     /** Whether the client behaves like the kernel client (Linux's fs/ceph) instead of libcephfs. */
@@ -121,7 +128,12 @@ final class ClientCache {
     /** The number of capabilities that have moved to another rank. */
     long imports;
 
-    /** @param send sends a message to a rank */
+    /**
+     * Creates an empty inode and dentry cache for a simulated CephFS client.
+     *
+     * @param send sends a message to an MDS rank
+     * @param isLost returns whether the client has crashed or was evicted
+     */
     ClientCache(BiConsumer<Integer, Message> send, BooleanSupplier isLost) {
         this.isLost = isLost;
         this.send = send;

@@ -23,10 +23,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated application on a CephFS client, which runs one file operation at a time. It publishes rising numbers as
- * the owner of a file, by chown or by renaming a new file over it, and reads those of all users. All users also extend
- * one file. Now and then the new file is in another directory, the shared file is reached by a second link, or a user
- * truncates its own file.
+ * A simulated application on a CephFS client, which runs one file operation at a time to test cache coherence.
+ *
+ * <p>Each application has a file whose uid serves as a counter. The application raises the counter by chown, or by
+ * renaming a new file over the old one, and reads the counters of all applications. All applications also extend one
+ * shared file. Sometimes they rename across directories, use a second hard link to the shared file, or truncate their
+ * own file.
  */
 final class FileWorkload {
     private static final RequestArgs.Open CREATE = open(RequestArgs.Open.CREATE | RequestArgs.Open.EXCLUSIVE);
@@ -43,7 +45,11 @@ final class FileWorkload {
     private boolean stopping;
     private long operations;
 
-    /** @param owners the registers of all users, to which this one's is added */
+    /**
+     * Creates a simulated application that uses one CephFS client.
+     *
+     * @param owners the checkers of each application's file uid; this application adds its own
+     */
     FileWorkload(
             SimCephFsClient client,
             RandomGenerator random,
@@ -121,7 +127,10 @@ final class FileWorkload {
         });
     }
 
-    /** Sends a request with one path, whose durability does not matter. */
+    /**
+     * Sends an MDS request that has one path. Passes the first reply to {@code answered}, without waiting for the safe
+     * reply.
+     */
     private void call(MdsOp op, int uid, RequestArgs args, FilePath path, Consumer<ClientReply> answered) {
         client.call(op, uid, args, path, FilePath.NONE, answered, () -> {});
     }

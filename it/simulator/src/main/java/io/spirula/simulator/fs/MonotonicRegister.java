@@ -7,9 +7,11 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 
 /**
- * A value in the file system that only grows, and the check that reads of it are linearizable: a read returns at least
- * what was written or read before it began, and no more than has been written. A write may be lost only together with
- * its client, and only if it was neither confirmed as durable nor read by another client.
+ * Checks that reads of a file attribute that only grows, such as a size, are linearizable. A read must return at least
+ * the highest value that was written or read before the read began, and at most the highest value written so far.
+ *
+ * <p>A write may be lost only if its client crashes or is evicted. Even then, it must survive if it was confirmed as
+ * durable or read by another client.
  */
 final class MonotonicRegister {
     /** The inode numbers of the directories that have a link to the file. The first one is used most often. */

@@ -23,15 +23,19 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Quiesces directories again and again, as a backup program does, and checks each release that succeeds: since the set
- * was reported as quiesced, no client has held a write capability below its roots, and a reader has found the same tree
- * at the start and at the end. It also sends commands to MDS daemons that have been replaced and do not know that yet.
- * Some sets are left to expire, so the users finish only if the expiration frees them.
+ * Simulates a backup program that quiesces and releases CephFS directories repeatedly, and checks each successful
+ * release. While a set was quiesced, no client may have held a write capability below its roots, and the tree must not
+ * have changed.
+ *
+ * <p>Some commands go to MDS daemons that have been replaced and do not know that yet. Some sets are never released, so
+ * the applications can finish only if quiesce expiration works.
  */
 final class QuiesceOperator {
     private static final List<String> PINNED = List.of("a", "b", "a/inner", "spread", "spread/x");
 
-    /** The time after which a round counts as stuck, because a daemon or the reader has failed. */
+    /**
+     * The time after which one quiesce-and-release cycle is given up, because an MDS or the reading client has failed.
+     */
     private static final Duration ROUND_TIMEOUT = Duration.ofSeconds(60);
 
     private record FileStat(long ino, int uid, long bytes, int links) {}
@@ -47,7 +51,11 @@ final class QuiesceOperator {
     private int releases;
     private boolean stopping;
 
-    /** @param users a view of all users */
+    /**
+     * Creates the simulated backup program that quiesces directories.
+     *
+     * @param users a live view of the simulated applications that use the file system
+     */
     QuiesceOperator(SimCluster cluster, List<SimMds> servers, List<FileWorkload> users, boolean hasPinnedTree) {
         this.cluster = cluster;
         this.servers = servers;

@@ -352,8 +352,8 @@ final class SimCephFsClient implements Dispatcher, MonClientListener {
     }
 
     /**
-     * Drops the session with a rank. Returns whether no state is lost: the session was not open yet, or its rank has
-     * stopped.
+     * Drops the session with an MDS rank. Returns true if that loses no client state, such as a capability in use or a
+     * request that has only an unsafe reply. Closing an open session with rank 0 always counts as a loss.
      */
     private boolean close(int rank) {
         RankSession session = requireNonNull(sessions.remove(rank));

@@ -15,8 +15,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Damages an object, or several, on one OSD's disk; another OSD may be down for a moment then. A read or a write
- * detects the damage, or otherwise a repair that the operator requests at the end.
+ * The fault that corrupts one or more objects on one OSD's disk, sometimes while another OSD is briefly down. A
+ * client's read or write must detect the damage, or else the PG repair that the simulated administrator requests at the
+ * end.
  */
 record BitRotFault(Damage damage) implements Nemesis.Fault {
     private static final Duration BETWEEN_REPAIRS = Duration.ofSeconds(20);
@@ -35,13 +36,20 @@ record BitRotFault(Damage damage) implements Nemesis.Fault {
         }
     }
 
-    /** Damages an object, and returns a description; null if that is not possible. */
+    /**
+     * A way to corrupt an object on an OSD. Returns a description of the damage for the log, or null if this object
+     * cannot be damaged in this way.
+     */
     interface Damage {
         @Nullable
         String inject(FaultContext context, SimOsd osd, ObjectLocation place, RandomGenerator random);
     }
 
-    /** @param parts the parts of objects that it damages, each as likely as the others */
+    /**
+     * Returns a fault that corrupts one of the given parts of an object, chosen at random.
+     *
+     * @param parts the parts of objects that it damages, each as likely as the others
+     */
     static BitRotFault of(MemoryStore.DamageTarget... parts) {
         return new BitRotFault((context, osd, place, random) -> {
             MemoryStore.DamageTarget part = parts.length == 1 ? parts[0] : parts[random.nextInt(parts.length)];
@@ -49,7 +57,10 @@ record BitRotFault(Damage damage) implements Nemesis.Fault {
         });
     }
 
-    /** Puts another OSD's shard of an object in the place of an OSD's own. */
+    /**
+     * Overwrites an OSD's erasure-coded shard of an object with a different shard from another OSD. Returns a
+     * description of the damage, or null if nothing was changed.
+     */
     static @Nullable String misplace(FaultContext context, SimOsd osd, ObjectLocation place, RandomGenerator random) {
         List<SimOsd> others = new ArrayList<>(context.osds());
         others.removeIf(other -> other == osd || shardOf(other, place) == null);
@@ -107,7 +118,10 @@ record BitRotFault(Damage damage) implements Nemesis.Fault {
                                 there -> !Objects.equals(version, other.store().attribute(there, place.object, INFO))));
     }
 
-    /** Crashes an OSD for a while, so that it misses writes. It must recover them, and not from the damaged replica. */
+    /**
+     * Crashes an OSD for a while, so that it misses writes. This tests that its recovery does not copy data from the
+     * corrupted replica.
+     */
     private static void fallBehind(FaultContext context, SimOsd osd, Duration away) {
         context.note("osd." + osd.id() + " crashes");
         osd.crash();

@@ -161,9 +161,9 @@ final class CrashFaults {
     }
 
     /**
-     * Crashes the OSDs of a PG alternately: first one, while the others accept writes; then the others, while the first
-     * one restarts alone, or with OSDs that replace the others. The first one must not treat its stale data as
-     * complete.
+     * Crashes the OSDs of a PG in turns, to test that peering does not accept stale data. One OSD crashes while the
+     * remaining OSDs accept writes. Then the remaining OSDs crash, and the stale OSD restarts, alone or with
+     * replacement OSDs. The stale OSD must not treat its data as complete.
      */
     static void alternately(FaultContext context, RandomGenerator random) {
         OsdMap map = context.cluster().osdMap();

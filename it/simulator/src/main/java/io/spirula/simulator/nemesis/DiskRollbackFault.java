@@ -19,11 +19,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores an OSD's disk to an earlier state, as from a backup or a snapshot. Ceph then treats the PG logs of the other
- * replicas as authoritative, so the fault is injected only while those are complete.
+ * The fault that restores an OSD's disk to an earlier state, as from a backup. Ceph then treats the PG logs of the
+ * other replicas as authoritative, so the fault is injected only while those logs are complete.
  *
- * @param ofSettledWrites whether the fault waits until, in each erasure-coded PG, the first write that the disk loses
- *     has settled (can no longer be rolled back). Then no acknowledged write may be lost, whichever OSDs are down.
+ * @param ofSettledWrites whether to wait until erasure-coded PGs can no longer roll back the first write that the disk
+ *     will lose. With this wait, no acknowledged write may be lost, whichever OSDs are down.
  */
 record DiskRollbackFault(boolean ofSettledWrites) implements Nemesis.Fault {
     private static final Duration AGAIN = Duration.ofMillis(200);
@@ -75,7 +75,12 @@ record DiskRollbackFault(boolean ofSettledWrites) implements Nemesis.Fault {
         return osd.isUp() && osd.pgs().stream().allMatch(pg -> hasSettled(context, pg, heads.get(pg.id())));
     }
 
-    /** @param then the head of the PG log when the backup was made, or null if the OSD did not have the PG */
+    /**
+     * Returns whether no shard of the PG can still roll back the first write that restoring the disk's backup would
+     * lose. Always true for a replicated PG.
+     *
+     * @param then the head of the PG log when the backup was made, or null if the OSD did not have the PG
+     */
     private static boolean hasSettled(FaultContext context, PlacementGroup pg, @Nullable EVersion then) {
         PgLog log = pg.members().log();
         EVersion lacked = then == null || then.compareTo(log.tail()) < 0

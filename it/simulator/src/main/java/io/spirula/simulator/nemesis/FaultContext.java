@@ -136,8 +136,8 @@ public final class FaultContext {
     }
 
     /**
-     * Registers an active fault that damages replicas. They count as damaged until the cluster is clean after the fault
-     * was healed.
+     * Registers an active fault that damages replicas, and runs {@code healing} after {@code lasts}. The cluster counts
+     * as damaged until the fault has ended and all PGs are clean.
      */
     void damage(Duration lasts, Runnable healing) {
         damaged = true;
@@ -176,7 +176,10 @@ public final class FaultContext {
         }
     }
 
-    /** Counts a replica as damaged until {@code cured} holds. The cluster repairs it by itself. */
+    /**
+     * Registers a damaged replica that the cluster must repair by itself. The damage counts as pending until
+     * {@code cured} returns true.
+     */
     void expectRepair(BooleanSupplier cured) {
         cures.add(cured);
     }

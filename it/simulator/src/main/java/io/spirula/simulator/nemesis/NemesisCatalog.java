@@ -57,8 +57,8 @@ public final class NemesisCatalog {
             new Nemesis("pools", TRANSIENT, 1, AdminCommandFaults::otherPools));
 
     /**
-     * The additional nemeses for clusters whose OSDs share hosts. They are not in {@link #ALL}, because the length of
-     * that list affects the runs of all seeds.
+     * The additional kinds of faults for clusters with several OSDs per host. They are not in {@link #ALL}, because a
+     * longer list would change which faults every existing seed draws.
      */
     public static final List<Nemesis> OF_SHARED_HOSTS = List.of(
             new Nemesis("map-by-hand", MOVES_DATA, 1, DataMovementFaults::mapByHand),
@@ -68,9 +68,9 @@ public final class NemesisCatalog {
             new Nemesis("balancer", MOVES_DATA, 1, DataMovementFaults::balance));
 
     /**
-     * The additional kinds of faults for erasure-coded pools. Only there can they be detected: a shard has a known size
-     * and position, whereas replicas of different sizes do not show which one is right, and settled writes cannot be
-     * rolled back.
+     * The additional kinds of faults for erasure-coded pools: shards of the wrong size, in the wrong position, or with
+     * old data. Replicated pools could not detect such damage. A shard has a known size and position, and knows which
+     * writes can no longer be rolled back. Replicas of different sizes do not show which one is right.
      */
     public static final List<Nemesis> OF_ERASURE_CODES = List.of(
             new Nemesis(

@@ -19,9 +19,10 @@ final class NetworkFaults {
     private NetworkFaults() {}
 
     /**
-     * Separates an OSD and some clients from the rest of the cluster, so that they get no new map. They continue with
-     * each other as long as the OSD's lease allows, often so long that the other OSDs continue without it. At the end
-     * both may crash, so that no client repeats the requests that only the OSD has processed.
+     * Partitions an OSD and some clients from the rest of the cluster, so that they get no new OSD map. The OSD serves
+     * these clients until its read lease ends. The partition often lasts until the other OSDs have peered without it.
+     * At the end the OSD and its clients may crash, so that nobody resends the requests that only this OSD has
+     * processed.
      */
     static void split(FaultContext context, RandomGenerator random) {
         SimOsd osd = context.anyOsd(random);
@@ -57,8 +58,8 @@ final class NetworkFaults {
     }
 
     /**
-     * Breaks a client's connections to all OSDs, with the requests and replies in flight, and keeps it from
-     * reconnecting for a while in which the others continue: the requests that it then resends may have been executed
+     * Breaks a client's connections to all OSDs, and drops the requests and replies in flight. The client cannot
+     * reconnect for a while, and other clients keep writing. So it later resends requests that may have been executed
      * long ago.
      */
     static void loseLink(FaultContext context, RandomGenerator random) {

@@ -13,12 +13,13 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes an OSD lose the latest writes to some shards, although its log has them. A stale shard is an earlier version as
- * a whole. A torn one has the onode of one version and the data of another.
+ * The fault that makes an OSD lose the latest writes to some erasure-coded shards, although its PG log has these
+ * writes. A stale shard is an earlier version as a whole. A torn shard has the onode of one version and the data of
+ * another.
  *
- * <p>A primary that reads its own shard alone has only the log to tell it that the shard is old. So the log must keep
- * the object's last entry: runs with this nemesis have long logs, and it is not injected while PGs merge. Nor does it
- * take the newest clones out of the first shard's snap set, because the primary would not find them when it trims.
+ * <p>A primary that reads only its own shard can detect the loss only from the PG log, which must still have the
+ * object's last entry. So runs with this fault have long logs, and the fault is not injected while PGs merge. The fault
+ * also never removes clones from the snap set of shard 0, because snap trimming would then miss these clones.
  */
 public record StaleShardFault(boolean tears) implements Nemesis.Fault {
     @Override

@@ -41,8 +41,8 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
 
     static final String POOL = "data";
     /**
-     * The key, among the counts of injected faults, for how often unfound objects were marked lost. Those may have held
-     * events.
+     * The key under which the run's fault counts record how often {@code mark_unfound_lost} was run. The lost objects
+     * may have held entries of the pool's event feed.
      */
     private static final String GIVEN_UP = "given-up";
 
@@ -272,7 +272,7 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
         await("the data of all removed snapshots is deleted", () -> FinalStateChecker.hasNoClones(cluster), SETTLE);
     }
 
-    /** Reads the remaining events, and checks that each acknowledged write has one. */
+    /** Reads the rest of the pool's event feed, and checks that the feed has an event for each acknowledged write. */
     private void checkEvents() {
         for (PoolEventClient one : events) {
             one.readToTheEnd();
@@ -427,8 +427,8 @@ public final class ClusterRun implements RandomOpClient.OperationTracker {
     }
 
     /**
-     * Ends the histories of operations that their clients have abandoned. An abandoned operation has taken effect, or
-     * never will, when no operation of its client is in progress in the cluster.
+     * Tells the linearizability checker about timed-out or crashed operations that can no longer take effect. That is
+     * certain once no request of their client is in flight anywhere in the cluster.
      */
     private void adoptOrphans() {
         orphans.removeIf(orphan -> {

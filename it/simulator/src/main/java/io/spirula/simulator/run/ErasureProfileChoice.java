@@ -10,7 +10,10 @@ import java.util.random.RandomGenerator;
  * @param overwrites whether most changes are small overwrites, which skip shards
  */
 record ErasureProfileChoice(Plugin plugin, int dataShards, int codingShards, boolean overwrites) {
-    /** The values of {@code --plugin}, from 1 on. */
+    /**
+     * The erasure code plugins that a simulated pool can use. The option {@code --plugin} selects one by its position,
+     * counted from 1.
+     */
     enum Plugin {
         JERASURE,
         ISA,
@@ -59,7 +62,7 @@ record ErasureProfileChoice(Plugin plugin, int dataShards, int codingShards, boo
         return dataShards + codingShards + (plugin == Plugin.LRC ? 2 : 0);
     }
 
-    /** Returns the number of shards that may be lost, whichever they are. */
+    /** Returns how many arbitrary shards of an object can be lost without losing its data. */
     private int losses() {
         return plugin == Plugin.SHEC ? Math.max(1, codingShards - 1) : codingShards;
     }

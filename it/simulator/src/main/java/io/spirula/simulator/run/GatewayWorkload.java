@@ -114,8 +114,8 @@ final class GatewayWorkload {
     }
 
     /**
-     * Records that the result of an operation is unknown. If a gateway dies while it deletes a bucket, the next write
-     * to the bucket may complete the deletion, at any time.
+     * Records an S3 request whose result is unknown, because its gateway crashed or gave no definite answer. An
+     * interrupted DeleteBucket stays undecided, because any later write to the bucket may complete the deletion.
      */
     void orphaned(int id, ObjectHistory history, BucketOp op, ClientProcess client) {
         if (op instanceof BucketOp.DeleteBucket) {
@@ -250,7 +250,10 @@ final class GatewayWorkload {
     record Listing(Map<String, String> etags, Set<String> prefixes) {
         private static final Listing NO_BUCKET = new Listing(Map.of(), Set.of("there is no bucket"));
 
-        /** Returns the list's result for an object, or null if the object is hidden below a common prefix. */
+        /**
+         * Returns what this listing says about one object, as a read result for the linearizability checker. Returns
+         * null if the object's key is rolled up into a common prefix.
+         */
         ModeledOperation.@Nullable Result found(WorkloadObject target) {
             if (this == NO_BUCKET) {
                 return BucketOp.NO_BUCKET;

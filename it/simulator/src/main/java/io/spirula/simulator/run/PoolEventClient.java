@@ -8,8 +8,8 @@ import io.spirula.simulator.check.EventHistory;
 import java.util.random.RandomGenerator;
 
 /**
- * A client that writes to objects of its own, and reads the pool's events at the same time. Sometimes it acknowledges
- * the events, so that the pool removes them.
+ * A simulated client that tests a pool's event feed, which has an event for each write. The client writes to objects of
+ * its own and reads the feed at the same time. Sometimes it acknowledges events, so that the pool trims them.
  */
 final class PoolEventClient extends SimClient {
     private static final int OBJECTS = 3;
@@ -80,7 +80,7 @@ final class PoolEventClient extends SimClient {
         expect(host + ": acknowledge events", connected().async().acknowledgeEvents(position), done -> reading = false);
     }
 
-    /** Reads the pool's remaining events. The client must be stopped and idle. */
+    /** Reads the remaining events of the pool's event feed. The client must be stopped and idle. */
     void readToTheEnd() {
         atTheEnd = false;
         read();

@@ -45,7 +45,7 @@ final class RandomOpClient extends SimClient implements FaultContext.CrashableCl
     /** The factor by which a client's pauses grow once it has run its planned number of operations. */
     private static final int SELDOM = 5;
 
-    /** The denominator of a client's share of reads: {@code reads} of this many operations are reads. */
+    /** The scale of the field {@code reads}: out of this many operations of a client, {@code reads} are reads. */
     private static final int READS_OF = 20;
 
     private static final List<Integer> READS = List.of(3, 3, 3, 12, READS_OF, READS_OF);
@@ -63,10 +63,15 @@ final class RandomOpClient extends SimClient implements FaultContext.CrashableCl
 
     private final int reads;
     private int begun;
-    /** The number of remaining operations at short intervals. */
+    /** The number of operations that the client still starts at its full rate, before it slows down. */
     private int left;
 
-    /** @param hasty whether the client has short deadlines, and a low limit of operations in flight */
+    /**
+     * Creates a simulated client that runs {@code operations} random operations at its full rate, and further ones
+     * rarely.
+     *
+     * @param hasty whether the client has short timeouts and a low limit of operations in flight
+     */
     RandomOpClient(
             int number,
             SimCluster cluster,

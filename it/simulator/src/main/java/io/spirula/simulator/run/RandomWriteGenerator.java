@@ -21,7 +21,10 @@ record RandomWriteGenerator(boolean coded, boolean overwrites, boolean calls, bo
     private static final int MOST_PARTS = 4;
     private static final int BLOCK = 4 << 10;
 
-    /** The sizes from which the real store writes directly, moves and stages data, and splits an extent map. */
+    /**
+     * The write sizes in bytes at which the production object store changes its behaviour, for example by bypassing its
+     * journal or splitting an extent map. Large writes are generated at or a little above these sizes.
+     */
     private static final int[] LIMITS = {32 << 10, 32 << 10, 64 << 10, 64 << 10, 256 << 10};
 
     /**
@@ -79,7 +82,10 @@ record RandomWriteGenerator(boolean coded, boolean overwrites, boolean calls, bo
         return bytes & -List.of(1, 1, BLOCK, 16 * BLOCK).get(random.nextInt(4));
     }
 
-    /** Returns a text in which each sector has {@code unique} and its own number. */
+    /**
+     * Returns {@code length} bytes of test data. Each 512-byte sector starts with {@code unique} and the sector's
+     * number, so that misplaced sectors are detected.
+     */
     private static Bytes numbered(Bytes unique, int length) {
         int sector = 512;
         byte[] text = new byte[length + sector];

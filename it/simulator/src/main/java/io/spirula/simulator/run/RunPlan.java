@@ -37,7 +37,10 @@ final class RunPlan {
         }
     }
 
-    /** The distribution of OSDs over hosts, and the faults that need shared hosts. Uses a random source of its own. */
+    /**
+     * The number of hosts that a run's OSDs share, and whether the run injects the faults that need shared hosts. Has
+     * its own random generator, so that it does not affect the rest of the plan.
+     */
     private record HostLayout(int count, int moreOsds, SplittableRandom random, boolean injectsFaults) {
         private static final int LEAST = 3;
 
@@ -51,8 +54,8 @@ final class RunPlan {
         }
 
         /**
-         * Returns the given injection or, in half of the cases if OSDs share hosts, one of a fault that needs shared
-         * hosts.
+         * Returns the fault injection to carry out. If OSDs share hosts, half of the planned injections are replaced by
+         * a fault from {@link NemesisCatalog#OF_SHARED_HOSTS}.
          */
         FaultInjection injection(FaultInjection injection) {
             List<Nemesis> own = NemesisCatalog.OF_SHARED_HOSTS;
@@ -85,7 +88,10 @@ final class RunPlan {
     final int watchers;
     /** The number of clients that take snapshots of objects. */
     final int snapshots;
-    /** Whether the pool has events, which a client reads. */
+    /**
+     * Whether the pool records an event feed, with an event for each write, and a {@link PoolEventClient} reads that
+     * feed.
+     */
     final boolean events;
     /** Whether the pool is erasure-coded. */
     final boolean erasure;
@@ -105,8 +111,8 @@ final class RunPlan {
      */
     final int recoveryChunk;
     /**
-     * The numbers of missing objects above which an OSD is not chosen as primary, or is recovered asynchronously: a
-     * few, or the defaults, which no run reaches.
+     * The numbers of missing objects above which an OSD is not chosen as primary, or is recovered asynchronously. They
+     * are either very low or Ceph's defaults, which no run reaches.
      */
     final ActingSetThresholds actingCosts;
     /** The greatest delay of messages while there are no faults. */

@@ -44,8 +44,8 @@ public record RunSettings(
     }
 
     /**
-     * Returns settings that, if the run has S3 gateways, default to a minimal RADOS workload, which leaves the time to
-     * the gateways.
+     * Returns these settings with defaults for a run with S3 gateways: the plain RADOS workload is minimal, so that the
+     * run spends its time on S3. Changes nothing if the run has no gateways.
      */
     RunSettings withoutOthers() {
         TreeMap<RunOption, Integer> all = new TreeMap<>(numbers);

@@ -14,7 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A client on a host of its own, which acts at random intervals until it is stopped. */
 abstract class SimClient {
-    /** @param number the number of a client process in the cluster */
+    /**
+     * One process of a simulated client, from its start to its crash.
+     *
+     * @param number the client's global ID
+     */
     record ClientProcess(SimHost host, long number) {}
 
     final SimCluster cluster;
@@ -66,7 +70,10 @@ abstract class SimClient {
         });
     }
 
-    /** Opens the pool of a {@link ClusterRun} without any deadlines. */
+    /**
+     * Connects to the cluster and opens the pool of the {@link ClusterRun}, with a client whose operations never time
+     * out.
+     */
     void connectPatiently() {
         expect(
                 "the connection of " + host,

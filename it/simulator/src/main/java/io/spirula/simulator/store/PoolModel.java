@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * The transactions of one pool in a {@link StoreRun}, and the contents that they lead to. Each transaction stores its
- * number in an object of the pool's first collection, so they become durable in order, and a restart tells how many
- * did.
+ * Generates the transactions of one pool in an object store simulation ({@link StoreRun}), and models the contents that
+ * they produce. Each transaction also stores its sequence number in one fixed object. That makes the transactions
+ * durable in order, and shows after a crash how many have survived.
  */
 final class PoolModel {
     private static final Bytes NUMBER = Bytes.of("number");
@@ -29,7 +29,7 @@ final class PoolModel {
 
     final CollectionId first;
 
-    /** The collection that the first one splits into. It has the objects with an odd hash. */
+    /** The child collection that a simulated PG split creates. It holds the objects with an odd hash. */
     private final CollectionId half;
 
     private final long pool;
@@ -78,7 +78,9 @@ final class PoolModel {
         return object("o" + number, number);
     }
 
-    /** Returns an object that is always in the same collection as another one. */
+    /**
+     * Returns a random object that stays in the same collection as {@code object}, even after the collection splits.
+     */
     ObjectId besides(ObjectId object) {
         int number = random.nextInt(OBJECTS / 2) * 2 + object.hash() % 2;
         return object("o" + number, number);
@@ -128,7 +130,9 @@ final class PoolModel {
         latest = durable.copy();
     }
 
-    /** Returns a transaction that leaves an empty first collection. */
+    /**
+     * Returns a transaction that removes all collections of the pool and creates its initial collection again, empty.
+     */
     Transaction clearing() {
         Transaction transaction = new Transaction();
         latest.ids().forEach(id -> transaction.add(new Transaction.RemoveCollection(id)));
@@ -140,7 +144,12 @@ final class PoolModel {
         return new Transaction().add(collectionOf(object), new ObjectChange.Remove(object));
     }
 
-    /** @param smallShare the share of the changes that are small overwrites, from 0 to 1 */
+    /**
+     * Returns a random transaction that changes a few objects, and occasionally splits, merges or clears the pool's
+     * collections.
+     *
+     * @param smallShare the share of the changes that are small overwrites, from 0 to 1
+     */
     Transaction anyTransaction(double smallShare) {
         if (!latest.contains(first) || random.nextInt(200) == 0) {
             return clearing();

@@ -64,7 +64,10 @@ public final class StoreRun {
     private final boolean isRaw;
     private final boolean rots;
 
-    /** Whether objects are listed between the transactions. Only some runs do so, because it hastens the commits. */
+    /**
+     * Whether this run lists objects between transactions. Only some runs do so, because a listing makes the store
+     * commit sooner, which could hide bugs.
+     */
     private final boolean lists;
 
     private final SortedMap<String, Integer> counts = new TreeMap<>();
@@ -243,7 +246,10 @@ public final class StoreRun {
         return ready.isEmpty() ? ObjectStore.StagedWrites.NONE : ready.getFirst();
     }
 
-    /** Writes the same data to two objects, and tells the store so, as recovery does with clones. */
+    /**
+     * Copies the data of one object to another, and then tells the store that both may share their blocks. Recovery
+     * does the same with clones.
+     */
     private void share(PoolModel pool, ObjectId one, ObjectId other) {
         MemoryObject source = pool.latest().find(pool.collectionOf(one), one);
         if (source == null || one.equals(other) || source.data.size() > 400_000) {

@@ -47,7 +47,7 @@ final class MultisiteWorkload {
     /** The bucket whose versioning is switched on and off. */
     private static final String MIXED = "mixed";
 
-    /** The bucket with versions that is created and deleted. */
+    /** The name of the versioned bucket that clients repeatedly create and delete. */
     private static final String FLEETING = "fleeting";
 
     /** The ids of the acknowledged versions of buckets with versions. */

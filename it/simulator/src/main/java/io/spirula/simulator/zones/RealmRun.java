@@ -275,8 +275,8 @@ final class RealmRun {
     }
 
     /**
-     * Returns whether all zones have the same period. Forces a period pull in each zone whose history has diverged
-     * because two zones became master.
+     * Returns whether all zones have the same multisite period as the first zone. If two zones both became master,
+     * their periods have diverged. This method then forces the diverged zone to pull the first zone's period.
      */
     private boolean agree() {
         SimZone.Gateway winner = realm.zones.getFirst().gateways.getFirst();
@@ -329,8 +329,9 @@ final class RealmRun {
     }
 
     /**
-     * Checks that full comparisons of the zones have repaired nothing, because they would hide bugs in the replication
-     * logs. That holds only for two zones: a third one may forward a change that is still in another zone's log.
+     * Checks that the sync logs replicated every change, so that the periodic full comparisons of buckets had nothing
+     * to repair. Such repairs would hide bugs in the logs. The check applies only to realms of two zones. With three, a
+     * comparison may legitimately find a change that is still waiting in the third zone's log.
      */
     private void checkLogs() {
         long repaired = realm.zones.stream()

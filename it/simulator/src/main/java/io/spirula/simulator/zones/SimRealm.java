@@ -131,7 +131,10 @@ final class SimRealm {
                 .thenCompose(x -> site.periods().commit(false));
     }
 
-    /** Runs until the status of each zone says that it has sent everything, by a count that began after this call. */
+    /**
+     * Runs the simulation until each zone's sync status shows an empty backlog. Only a status that was computed after
+     * this call counts.
+     */
     void untilCaughtUp() {
         Map<SimZone, Long> since = new HashMap<>();
         zones.forEach(zone -> since.put(zone, zone.gateways.getFirst().now().toEpochMilli()));

@@ -58,7 +58,7 @@ final class SimZone {
     boolean isFlaky;
     Duration clockAhead = Duration.ZERO;
 
-    /** The most entries that a scan returns. */
+    /** The maximum number of entries that a table scan in this zone's store returns. Small values test paging. */
     int pageEntries = Integer.MAX_VALUE;
 
     SyncLimits limits = SyncLimits.DEFAULT;

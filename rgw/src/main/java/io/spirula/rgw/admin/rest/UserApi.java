@@ -44,7 +44,9 @@ record UserApi(AdminApiRequest call) {
         };
     }
 
-    /** Refuses the flags system and admin unless the sender has one of them. */
+    /**
+     * Rejects a request that sets a user's system or admin flag, unless the caller is itself a system or admin user.
+     */
     private void checkFlags() {
         User sender = call.user();
         for (String flag : List.of(UserSettingNames.SYSTEM, UserSettingNames.ADMIN)) {

@@ -93,8 +93,8 @@ final class AccessKeyActions {
     }
 
     /**
-     * Prevents privilege escalation: only a user with admin rights or capabilities may create access keys for that
-     * user.
+     * Fails with AccessDenied if {@code user} has admin rights or admin capabilities and the caller is a different
+     * user. A new access key for {@code user} would give the caller these rights.
      */
     private static void requireNoGain(IamRequest request, User user) {
         boolean privileged = user.isAdministrator()

@@ -36,7 +36,11 @@ public final class AwsQueryProtocol implements S3Operation {
 
     private final BiFunction<RequestContext, QueryParameters, CompletableFuture<Response>> others;
 
-    /** @param others runs the forms of SNS; fails with NotImplemented if it does not know the operation */
+    /**
+     * Creates the dispatcher for those of the IAM, STS and SNS APIs that are in {@code apis}.
+     *
+     * @param others runs SNS requests; fails with NotImplemented if it does not know the operation
+     */
     public AwsQueryProtocol(
             Set<GatewayApi> apis, BiFunction<RequestContext, QueryParameters, CompletableFuture<Response>> others) {
         this.others = (call, form) -> {
@@ -90,7 +94,10 @@ public final class AwsQueryProtocol implements S3Operation {
         });
     }
 
-    /** Returns whether a request expects errors in this protocol, if its host names no bucket. */
+    /**
+     * Returns whether a request is a POST to "/", and so expects errors in the format of IAM, STS and SNS. The caller
+     * must check that the Host header names no bucket.
+     */
     public static boolean includes(Request request) {
         return request.method().equals("POST") && request.path().equals("/");
     }

@@ -192,7 +192,7 @@ record IamRequest(RequestContext call, QueryParameters form) {
         return S3Error.NO_SUCH_ENTITY.throwIfNull(entity, "There is no %s.", otherwise);
     }
 
-    /** Returns the response of an operation without a result. */
+    /** Returns the success response of an IAM operation that has no result element. */
     Response done() {
         return answer(null);
     }

@@ -36,7 +36,11 @@ public final class ListObjects implements S3Operation {
 
     private final ListingCache cache;
 
-    /** @param reactor the reactor on which the gateway's store completes its futures */
+    /**
+     * Creates the ListObjects operation with an empty cache of listing pages.
+     *
+     * @param reactor the reactor on which the gateway's store completes its futures
+     */
     public ListObjects(Executor reactor) {
         cache = new ListingCache(reactor, Runtime.getRuntime().maxMemory() / HEAP_PER_CACHE);
     }

@@ -18,10 +18,10 @@ import java.util.concurrent.Executor;
 /**
  * Prefetches and caches pages of bucket listings.
  *
- * <p>A page that was read before its request arrived is used only if the store confirms, after the arrival, that its
- * index revisions are current. So a listing shows every change that any gateway has acknowledged before. Pages are
- * cached and prefetched only where the index did not change between two reads, so a constantly changing bucket wastes
- * no work.
+ * <p>Before a cached page is served, the store must confirm that the bucket index has not changed since the page was
+ * read (see {@link TableRevision}). So a listing shows every change that any gateway has acknowledged. Pages are cached
+ * and prefetched only for parts of the index that did not change between two reads, so a constantly changing bucket
+ * wastes no work.
  */
 final class ListingCache {
     /** The number of pages that are read ahead of a client. */
@@ -123,8 +123,8 @@ final class ListingCache {
         /**
          * Prefetches {@code count} listing pages from {@code first} on, except those that are cached or in flight.
          *
-         * @param before the revisions of the page before the first one. A known page that has none of them is likely to
-         *     be out of date.
+         * @param before the bucket index revisions of the preceding page. A cached page that shares none of them is
+         *     probably stale, and is read again.
          */
         private void readAhead(PageKey first, int count, Set<TableRevision> before) {
             if (count == 0) {

@@ -25,7 +25,10 @@ record ListingPage(
 
     /** The listing parameters that determine a page. Serves as the key of the {@link ListingCache}. */
     record PageKey(String bucketId, ObjectListing.Query range, ListingKeyEncoding text, boolean withOwner) {
-        /** Returns the selection of the page after one that ends with this key or common prefix. */
+        /**
+         * Returns the cache key of the next listing page, given the last object key or common prefix of the current
+         * page.
+         */
         PageKey behind(Bytes last) {
             return new PageKey(bucketId, range.nextPage(last.compact()), text, withOwner);
         }

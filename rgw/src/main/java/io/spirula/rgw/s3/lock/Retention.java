@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Object Lock retention of a version: the time until which it cannot be deleted. While an event hold is on, the
- * retention lasts at least until the current time plus the hold's duration.
+ * The Object Lock retention of an object version: the time until which it cannot be deleted. An event hold extends the
+ * retention until a fixed duration after the hold is released.
  *
  * @param until the earliest end
  * @param hold the duration of the event hold; null unless one is on

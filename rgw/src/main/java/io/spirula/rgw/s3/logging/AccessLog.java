@@ -54,7 +54,10 @@ public record AccessLog(LogObjectWriter objects) {
     /** The operations that succeed even if their journal log record cannot be written. */
     private static final Set<String> DELETIONS = Set.of("REST.DELETE.OBJECT", "REST.POST.DELETE_MULTI_OBJECT");
 
-    /** The parameters with which a reader of the log could use a presigned URL. */
+    /**
+     * Matches the query parameters that are redacted in access logs, because a reader of the log could reuse a
+     * presigned URL with them.
+     */
     private static final Pattern SECRETS =
             Pattern.compile("(?i)((?:signature|x-amz-security-token|customer-key)=)[^&]*");
 
@@ -116,7 +119,10 @@ public record AccessLog(LogObjectWriter objects) {
         });
     }
 
-    /** If a record is optional, logs and counts a failure to store it, and returns null instead. */
+    /**
+     * Handles the failure of a step that stores an access log record. If the record is {@code optional}, reports the
+     * failure as a background failure and returns null. Otherwise passes the failure on.
+     */
     private static <T> CompletableFuture<@Nullable T> tolerating(
             boolean optional, RequestContext call, CompletableFuture<@Nullable T> step) {
         if (!optional) {

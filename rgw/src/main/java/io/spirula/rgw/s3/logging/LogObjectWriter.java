@@ -62,7 +62,10 @@ public final class LogObjectWriter {
 
     private final ObjectGateway gateway;
     private final Authorizer access;
-    /** The times at which this gateway last compared the age of records with the roll time, by the ID of the bucket. */
+    /**
+     * The time at which this gateway last checked whether a bucket's pending log records are older than the roll time,
+     * by bucket ID.
+     */
     private final Map<String, Instant> compared = new LruMap<>(MAX_COMPARED);
 
     private int unawaited;
@@ -157,7 +160,10 @@ public final class LogObjectWriter {
                 .thenCompose(x -> log.journal() ? finishIfEnded(source, log) : CompletableFuture.allOf());
     }
 
-    /** Flushes the records if journal logging was turned off during the request, because no later flush will. */
+    /**
+     * Flushes the pending log records if the bucket's logging was turned off or redirected while the request ran. No
+     * later flush would pick up these records.
+     */
     private CompletableFuture<Void> finishIfEnded(Bucket source, LoggingConfiguration log) {
         return gateway.buckets().find(source.tenant(), source.name()).thenCompose(now -> {
             LoggingConfiguration current = now == null ? null : LoggingConfiguration.of(now);
@@ -182,7 +188,10 @@ public final class LogObjectWriter {
                 source, () -> target(source, log).thenCompose(target -> flush(source, target, log, evenIfEmpty)));
     }
 
-    /** Writes one log object at a time for each owner, because that takes memory which no request has reserved. */
+    /**
+     * Runs the writing of a log object after all earlier ones of the same bucket owner. This bounds their memory, which
+     * no request's budget covers.
+     */
     private <T> CompletableFuture<T> serializedPerOwner(Bucket source, Supplier<CompletableFuture<T>> work) {
         return gateway.queues("logs").add(Bytes.of(source.owner()), work);
     }
@@ -211,9 +220,11 @@ public final class LogObjectWriter {
     }
 
     /**
-     * Flushes the pending records when logging ends. Permission is not checked again, because the target bucket
-     * accepted them earlier; only an empty log object in another owner's bucket needs it. Does nothing if the target
-     * bucket is gone.
+     * Flushes a bucket's pending log records when its logging ends. Returns the key of the log object, or an empty
+     * string if none was written.
+     *
+     * <p>The target bucket's policy is not checked again for pending records, because it allowed them when they were
+     * logged. It is checked only before an empty log object is written to another owner's bucket.
      */
     CompletableFuture<String> finish(Bucket source, LoggingConfiguration log, boolean evenIfEmpty) {
         return serializedPerOwner(

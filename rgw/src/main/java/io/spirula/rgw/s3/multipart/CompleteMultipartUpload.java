@@ -50,7 +50,10 @@ public final class CompleteMultipartUpload implements S3Operation {
         });
     }
 
-    /** Verifies the SSE-C key. As on S3, the key is required only if parts have checksums; other clients send none. */
+    /**
+     * Verifies the SSE-C key of a CompleteMultipartUpload request. As on S3, the request may omit the key unless the
+     * parts have checksums.
+     */
     private static void checkKey(RequestContext call, MultipartUpload upload, List<UploadedPart> parts) {
         if (ServerSideEncryption.isRequested(call.headers())
                 || parts.stream().anyMatch(part -> !part.checksums().isEmpty())) {

@@ -75,8 +75,8 @@ public final class BucketNotification {
     }
 
     /**
-     * Removes all rules, or with {@code ?notification=ID} one of them. An empty document stays, so that events that are
-     * still stored are sent.
+     * Removes all notification rules, or with {@code ?notification=ID} one of them. Keeps an empty configuration on the
+     * bucket, so that its undelivered events are still retried.
      */
     public static CompletableFuture<Response> delete(RequestContext call) {
         String id = call.query().get(NotificationRule.DOCUMENT, "");

@@ -96,7 +96,10 @@ public final class TopicOperations {
         }
     }
 
-    /** Refuses invalid settings for Kafka, and a request or response that would carry a password without TLS. */
+    /**
+     * Rejects invalid Kafka attributes of a topic, and keeps endpoint passwords off unencrypted connections. If the
+     * endpoint has a password, it must not be a plain HTTP URL, and this request must have come over TLS.
+     */
     private static void checkPassword(RequestContext call, Map<String, String> attributes) {
         KafkaEndpoint kafka = KafkaEndpoint.of(attributes);
         String url = attributes.getOrDefault(Topic.ENDPOINT, "");

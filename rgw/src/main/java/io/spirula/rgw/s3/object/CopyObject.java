@@ -108,7 +108,7 @@ public final class CopyObject implements S3Operation {
                 : null;
     }
 
-    /** Returns whether a directive says REPLACE and not COPY, which is the default. */
+    /** Returns whether a header such as x-amz-metadata-directive says REPLACE. The default is COPY. */
     private static boolean directive(Headers headers, String name) {
         String value = headers.get(name, "COPY");
         if (!value.equals("COPY") && !value.equals("REPLACE")) {

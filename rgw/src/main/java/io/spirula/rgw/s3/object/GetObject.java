@@ -71,7 +71,9 @@ public final class GetObject implements S3Operation {
         return since != null && modified <= since.getEpochSecond() ? S3Error.NOT_MODIFIED : null;
     }
 
-    /** Returns whether the header If-Range, if there is one, allows a part of the object. */
+    /**
+     * Returns whether the Range header is to be honoured: either there is no If-Range header, or it matches the object.
+     */
     private static boolean rangeApplies(Headers headers, ObjectVersion version) {
         String condition = headers.get("if-range");
         if (condition == null || condition.contains("\"")) {

@@ -32,7 +32,8 @@ public final class PostObject implements S3Operation {
             NotificationEventResolver.REQUEST_ID);
 
     /**
-     * Returns an authenticated form with the headers that a PUT request for the same object would have.
+     * Converts an authenticated POST form upload to the equivalent PutObject request, by mapping the form's fields to
+     * headers.
      *
      * @param form the form, whose fields are its request's headers
      * @param request the request that contains the form

@@ -59,7 +59,10 @@ final class CommitBatch implements AutoCloseable {
         known.put(key, Optional.empty());
     }
 
-    /** Removes all keys from {@code first} (inclusive) to {@code last} (exclusive). The batch is full afterwards. */
+    /**
+     * Removes all keys from {@code first} (inclusive) to {@code last} (exclusive). The batch must then be written
+     * before it takes another change; see {@link #isFull}.
+     */
     void removeRange(Bytes first, Bytes last) {
         try {
             writes.deleteRange(first.toReadOnlyArray(), last.toReadOnlyArray());

@@ -16,7 +16,11 @@ final class DirectorySync {
     private final AtomicLong asked = new AtomicLong();
     private long synced;
 
-    /** @param parent the parent directory; null if this directory's own entry is already durable */
+    /**
+     * Creates the object through which all threads fsync one directory.
+     *
+     * @param parent the parent directory; null if this directory's own entry is already durable
+     */
     DirectorySync(Path path, @Nullable DirectorySync parent) {
         this.path = path;
         this.parent = parent;

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * The blobs of one storage class. A piece is written to a file with a temporary name, which is renamed when the data is
- * durable. So a piece with its final name is complete.
+ * Stores the object data of one storage class in local files, one file per piece (stripe) of a blob. Each file is
+ * written under a temporary name and renamed once its data is durable. So a file with its final name is complete.
  */
 final class FileBlobStore implements BlobStore {
     private static final int DIRECTORIES = 256;

@@ -111,7 +111,10 @@ public final class FileStore implements GatewayStore {
         }
     }
 
-    /** Refuses a directory with other files: a store would not serve them, and it removes the files in {@code new}. */
+    /**
+     * Refuses to create a store in a directory that contains unrelated files. The gateway would not serve these files,
+     * and would delete any in the subdirectory {@code new}.
+     */
     private static void requireEmpty(Path directory) throws IOException {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             for (Path entry : entries) {
@@ -141,8 +144,8 @@ public final class FileStore implements GatewayStore {
     }
 
     /**
-     * Deletes temporary files of interrupted writes and creates the subdirectories. That for blobs is created last: it
-     * marks a complete store.
+     * Deletes the temporary files of interrupted writes, and creates the store's subdirectories. The blob directory is
+     * created last, because its existence marks the store as completely created.
      */
     private static void prepareDirectories(Path directory, boolean durable) throws IOException {
         Path newFiles = Files.createDirectories(directory.resolve(NEW_FILES), OWNER_ONLY);

@@ -49,9 +49,10 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
     }
 
     /**
-     * Throws {@link StoreException.Missing} if there is no table.
+     * Checks that this table exists, given the value of its marker key in RocksDB.
      *
-     * @param mark the value of {@link TableKeys#table}
+     * @param mark the value of the key {@link TableKeys#table}; null if that key is missing
+     * @throws StoreException.Missing if the table does not exist
      */
     private void requireTable(@Nullable Bytes mark) {
         if (mark == null) {
@@ -82,7 +83,10 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
         return store.readers.run(() -> Objects.requireNonNull(read(row, cells, store.db::findAll)));
     }
 
-    /** Returns the cells that have a value, or null if the reader returns null. */
+    /**
+     * Reads cells of one row with {@code reader}, which looks keys up in RocksDB, and returns those that have a value.
+     * Returns null if {@code reader} does, which means that the values are not in memory.
+     */
     private @Nullable Map<TableCell, Bytes> read(
             Bytes row, Collection<TableCell> cells, Function<Collection<Bytes>, @Nullable Map<Bytes, Bytes>> reader) {
         Map<Bytes, TableCell> wanted = new HashMap<>();
@@ -183,8 +187,8 @@ record FileTable(String name, TableKeys keys, FileStore store) implements Table 
     }
 
     /**
-     * Returns whether a change removes no cell and grows the table. Only such changes are rejected on a full disk,
-     * because deletions and garbage collection must continue.
+     * Returns whether a change only adds data to the table and removes nothing. On a full disk only such changes are
+     * rejected, because deletions and garbage collection must continue.
      */
     static boolean onlyAdds(RowChange change) {
         long growth = 0;

@@ -23,8 +23,8 @@ final class OmapChange {
     final Map<Bytes, Bytes> values = new HashMap<>();
     final Set<Bytes> removed = new HashSet<>();
     /**
-     * The change in the shard's estimated size ({@link ShardCounters#weight}). It is too high if the caller does not
-     * state the values that it replaces.
+     * The number of bytes by which this change grows the index shard's estimated size ({@link ShardCounters#weight}).
+     * It is an overestimate if the change overwrites values that it does not list as preconditions.
      */
     final long weight;
 
@@ -66,9 +66,10 @@ final class OmapChange {
     }
 
     /**
-     * Adds this change to a shard write.
+     * Adds this change's preconditions and values to a write of an index shard.
      *
-     * @param log the key prefix of the split log that must also record the change; null if none
+     * @param log the omap key prefix of the log that records changes during a shard split; null if the change is not
+     *     logged
      */
     void addTo(ShardWrite write, @Nullable Bytes log) {
         write.expect(expected).put(values).remove(removed);

@@ -5,16 +5,18 @@ import io.spirula.rgw.store.TableCell;
 import io.spirula.rgw.store.TableSection;
 
 /**
- * The keys of a shard's omap. The key of an entry is the code of its section, the row, a zero byte, and the column with
- * another zero byte unless it is empty. In the row, the bytes 0 and 1 are written as 1 1 and 1 2. So the order of the
- * keys is that of the entries, and a key without its last byte is the greatest one that may precede it.
+ * Encodes the keys of table entries, such as those of a bucket index, as omap keys that sort in the same order.
  *
- * <p>The keys that start with a zero byte belong to the driver itself.
+ * <p>An omap key consists of the section's code, the row and a zero byte. A non-empty column follows with another zero
+ * byte. Within the row, the byte 0 is escaped as 1 1, and the byte 1 as 1 2. Every key ends with a zero byte, so
+ * dropping that byte gives the {@code start_after} value for listing from that key.
+ *
+ * <p>Keys that start with a zero byte hold the storage driver's own metadata.
  */
 final class OmapKeys {
     /** The key of the {@link ShardState}. */
     static final Bytes STATE = Bytes.of("\0s");
-    /** The prefix of the keys of {@link ShardCounters tallies}. */
+    /** The omap key prefix of a shard's counters, of which each gateway stores its own set ({@link ShardCounters}). */
     static final Bytes TALLIES = Bytes.of("\0c");
     /**
      * The key prefix of the shard directory, which a table's first shard keeps and which lists all other shards. The
@@ -22,21 +24,23 @@ final class OmapKeys {
      */
     static final Bytes SHARDS = Bytes.of("\0d");
     /**
-     * The key prefixes of the two logs of a shard that is being split. The rest of a key is that of an entry that has
-     * changed; the value is its new value, and empty if the entry was removed.
+     * The omap key prefixes of the two logs that record writes while an index shard is being split (see
+     * {@link ShardSplit}). The prefix is followed by the key of the changed entry. The value is the entry's new value,
+     * or empty if the entry was removed.
      */
     static final Bytes FIRST_LOG = Bytes.of("\0l1");
 
     static final Bytes SECOND_LOG = Bytes.of("\0l2");
-    /** The first omap key after both logs of a shard split. */
+    /** The first omap key after the two logs that record writes during a shard split. */
     static final Bytes END_OF_LOGS = Bytes.of("\0m");
     /**
-     * The key under which a shard, while it absorbs the next one, stores the state that it will have after the merge.
+     * The omap key that holds the state that a shard will have after a merge. It is set while the next shard is being
+     * merged into this one.
      */
     static final Bytes MERGED_STATE = Bytes.of("\0ms");
-    /** The key under which a shard, while it absorbs the next one, stores the sum of that shard's counters. */
+    /** The omap key that holds the summed counters of the next shard while that shard is being merged into this one. */
     static final Bytes MERGED_TALLY = Bytes.of("\0mt");
-    /** The greatest key before all entries. */
+    /** The omap key that sorts after the storage driver's own metadata keys and before all table entries. */
     static final Bytes BEFORE_ENTRIES = Bytes.wrap(new byte[] {0, (byte) 0xff});
 
     private static final int ESCAPE = 1;

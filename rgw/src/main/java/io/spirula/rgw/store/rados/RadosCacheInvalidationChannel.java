@@ -21,11 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends notices between gateways with RADOS watch/notify on one object, which all gateways watch.
+ * Sends cache invalidation notices between gateways with RADOS watch/notify on one object, which all gateways watch.
  *
- * <p>The cluster waits for the replies of all watches, and ends one that has been silent for {@link #WATCH_TIMEOUT}. A
- * gateway trusts its cache only for a shorter time after its watch was last confirmed. So when a notice has been sent,
- * every gateway has received it or knows that it may have missed some.
+ * <p>A notify waits for all watchers, except for those that have been silent for {@link #WATCH_TIMEOUT}. A gateway
+ * stops trusting its cache before its watch can time out. So when a notify completes, every gateway has either received
+ * the notice or stopped using its cache.
  */
 final class RadosCacheInvalidationChannel implements CacheInvalidationChannel {
     private static final Logger LOG = LoggerFactory.getLogger(RadosCacheInvalidationChannel.class);

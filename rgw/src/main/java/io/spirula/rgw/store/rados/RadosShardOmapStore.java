@@ -20,7 +20,10 @@ import java.util.function.Function;
 
 /** Reads and writes the omaps of table shards, which are objects in a RADOS pool. */
 record RadosShardOmapStore(AsyncIoCtx io) implements ShardOmapStore {
-    /** An object's version in RADOS. Each write raises it, also one that creates a removed object again. */
+    /**
+     * The RADOS version of an index shard's object, used to check whether a cached listing is still current. Every
+     * write raises the version, even a write that recreates a removed object.
+     */
     private record RadosObjectRevision(AsyncIoCtx io, Bytes object, long number) implements TableRevision {
         @Override
         public CompletableFuture<Boolean> isCurrent() {

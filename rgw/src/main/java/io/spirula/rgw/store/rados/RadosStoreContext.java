@@ -8,7 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** The services that all tables of a store share. */
+/**
+ * The services that all tables of one {@link RadosStore} share: the reactor, random numbers, the settings and the
+ * resharder.
+ */
 record RadosStoreContext(Reactor reactor, RandomGenerator random, RadosStoreSettings settings, Resharder resharder) {
     /** Starts an asynchronous call on the reactor thread, which owns all state of the store. */
     <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> start) {

@@ -18,13 +18,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table on RADOS.
+ * A {@link Table}, such as a bucket index, that is stored in the omaps of RADOS objects (shards).
  *
- * <p>A commit is a part of one write operation on the object of the row's shard. The client library repeats an
- * operation whose reply was lost, and the OSDs recognize it, so it is carried out once. If no reply comes until the
- * deadline, the commit fails, and it may still be carried out later; its counters are then right, too. A caller that
- * wants to know must read the row, and one that tries again must expect a value that only one of the two attempts can
- * find.
+ * <p>A commit is part of one write operation on the shard that holds the row. If a reply is lost, librados resends the
+ * operation and the OSD detects the duplicate, so the commit is applied once.
+ *
+ * <p>A commit that times out may still be applied later, together with its counter updates. The caller must read the
+ * row to learn the outcome. A caller that retries must use a precondition that only one of the two attempts can
+ * satisfy.
  */
 record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements Table {
     private <T> CompletableFuture<T> onShard(
@@ -72,7 +73,12 @@ record RadosTable(RadosStoreContext context, Supplier<ShardMap> map) implements 
         return collect(section, fromRow, fromColumn, lastRow, max);
     }
 
-    /** @param lastRow the last row that is wanted; null for the end of the section */
+    /**
+     * Reads a page of up to {@code max} entries of a section, from the given row and column on, across as many shards
+     * as needed.
+     *
+     * @param lastRow the last row that is wanted; null for the end of the section
+     */
     private CompletableFuture<Page> collect(
             TableSection section, Bytes fromRow, Bytes fromColumn, @Nullable Bytes lastRow, int max) {
         return context.call(() -> {

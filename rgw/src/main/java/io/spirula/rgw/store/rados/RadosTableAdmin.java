@@ -62,8 +62,8 @@ record RadosTableAdmin(ShardOmapStore objects, Bytes first) {
     }
 
     /**
-     * Marks a shard DROPPED and returns its new state, which links to the following shards. Returns a state without
-     * links if the shard is already gone.
+     * Marks a shard as DROPPED while its table is being removed. Returns the shard's new state, whose links lead to the
+     * following shards. If the shard's object is already gone, the returned state has no links.
      */
     private CompletableFuture<ShardState> mark(Bytes object, Deque<DroppedShard> marked) {
         return objects.read(object, Set.of(OmapKeys.MERGED_STATE))

@@ -16,12 +16,12 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Splits shards that have grown too large or too busy and merges small ones, in the background, and finishes the splits
- * and merges that other gateways have abandoned. A failure is logged and counted, and a later change of the shard
- * starts the work again.
+ * Reshards tables, such as bucket indexes, in the background. Splits shards that are too large or too busy, merges
+ * small ones, and finishes splits and merges that other gateways have abandoned. A failure is logged and counted, and a
+ * later write to the shard triggers another attempt.
  *
- * <p>Shards are merged if both together have less than a quarter of the size from which a shard is split. So neither is
- * undone by a few changes. For the same reason, a busy shard is split only if it has that quarter.
+ * <p>Two shards are merged if their total size is below a quarter of the split threshold. A busy shard is split only if
+ * it has at least that size. These margins keep shards from being split and merged in turn.
  */
 final class Resharder {
     private static final int PARALLEL = 2;
@@ -30,7 +30,10 @@ final class Resharder {
     private final RadosStoreSettings settings;
     private final Reactor reactor;
     private final BackgroundTasks background;
-    /** The pending timers that wait for the takeover timeout; cancelled on close. */
+    /**
+     * The timers that wait before this gateway takes over another gateway's stalled split, merge or seal. They are
+     * cancelled on close.
+     */
     private final IdentityHashMap<CompletableFuture<Boolean>, Reactor.Timer> timers = new IdentityHashMap<>();
 
     private int running;
@@ -76,7 +79,10 @@ final class Resharder {
         }
     }
 
-    /** Waits until the shard has left a transient state. Takes over if the gateway that set it makes no progress. */
+    /**
+     * Waits until another gateway's split, merge or seal of a shard has ended. Takes over the operation if that gateway
+     * makes no progress.
+     */
     private CompletableFuture<Boolean> watch(ShardMap shards, TableShard shard, ShardState state) {
         return AsyncLoop.follow(
                         Bytes.EMPTY,
@@ -97,8 +103,8 @@ final class Resharder {
     }
 
     /**
-     * Returns a value that changes while another gateway's split is copying entries, to tell whether it has stalled. It
-     * is empty in all other phases, in which a takeover is harmless.
+     * Returns a progress marker of another gateway's shard split. If the marker stops changing while entries are being
+     * copied, the split has stalled. In all other phases the marker is empty, because taking over is harmless then.
      */
     private CompletableFuture<Bytes> progress(ShardMap shards, TableShard shard, ShardState state) {
         ShardRef target = state.moving();
@@ -117,7 +123,10 @@ final class Resharder {
         };
     }
 
-    /** Finishes a merge if the preceding shard has joined it. Otherwise rolls it back and reopens this shard. */
+    /**
+     * Resolves an abandoned merge of this shard into the preceding shard. Finishes the merge if the preceding shard has
+     * begun to absorb this one. Otherwise cancels the merge and reopens this shard for writes.
+     */
     private CompletableFuture<Boolean> finishMerge(ShardMap shards, TableShard shard, ShardState state) {
         TableShard lower = shards.before(shard);
         ShardMerge merge = new ShardMerge(random, shards, lower);

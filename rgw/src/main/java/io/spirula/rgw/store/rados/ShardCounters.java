@@ -9,9 +9,12 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * One gateway's share of a table's counters, stored in a shard's omap. Each gateway has a tally in each shard that it
- * writes, and a counter is the sum of all tallies. The tally is compared and set in the same RADOS operation as the
- * row, so a change counts exactly once, and gateways do not contend.
+ * One gateway's contribution to a table's counters, such as a bucket's object count, stored in an index shard's omap.
+ * Such a record is called a tally. Each gateway has its own tally in each shard that it writes, so gateways do not
+ * contend. A counter is the sum of all tallies.
+ *
+ * <p>A tally is compared and set in the same RADOS operation as the changed entries, so each change counts exactly
+ * once.
  *
  * @param weight the estimated size of the shard's entries: see {@link #weight}
  */
@@ -60,9 +63,9 @@ record ShardCounters(long weight, Map<String, Long> counters) {
     }
 
     /**
-     * Decodes a stored tally. An empty value stands for a missing key and yields {@link #ZERO}.
+     * Decodes one gateway's counters from a shard's omap value. Returns {@link #ZERO} for an empty value.
      *
-     * @param value the stored value; empty if there is none
+     * @param value the stored value; empty if the key is missing
      */
     static ShardCounters decode(Bytes value) {
         if (value.isEmpty()) {

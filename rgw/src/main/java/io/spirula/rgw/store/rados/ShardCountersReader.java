@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
 /** Sums the per-gateway counters ({@link ShardCounters}) of one shard. */
 record ShardCountersReader(ShardOmapStore objects, RandomGenerator random) {
     /**
-     * The number of per-gateway tallies in a shard at which they are compacted into one. Each gateway leaves some
-     * behind when it exits.
+     * The number of per-gateway counter records in a shard at which they are compacted into one. They accumulate
+     * because each gateway process leaves its records behind when it exits.
      */
     private static final int MANY_TALLIES = 256;
 
@@ -38,8 +38,8 @@ record ShardCountersReader(ShardOmapStore objects, RandomGenerator random) {
     }
 
     /**
-     * Compacts a shard's per-gateway tallies into one, unless one of them has changed. A gateway that was using one of
-     * them switches to a new key.
+     * Compacts a shard's per-gateway counter records into one, unless any of them has changed since it was read. A
+     * gateway whose record is removed starts a new record under a new omap key.
      */
     private CompletableFuture<Boolean> merge(
             Bytes object, ShardState state, Map<Bytes, Bytes> tallies, ShardCounters sum) {

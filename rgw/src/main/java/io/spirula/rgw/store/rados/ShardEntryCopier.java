@@ -21,6 +21,8 @@ final class ShardEntryCopier {
     private long weight;
 
     /**
+     * Creates a copier that writes entries to the shard object {@code target}.
+     *
      * @param state the state that each write expects in the target shard
      * @param tally the omap key in the target that records the estimated size copied so far; null for none
      */

@@ -9,14 +9,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads the source shard of a split or a merge page by page: either its entries, including those of sections that this
- * release does not know, or the log of their changes.
+ * Reads the source shard of a split or a merge page by page. Reads either the shard's entries, or the log of the writes
+ * that arrived during a split. Entry types that this release does not know are included, so that resharding preserves
+ * them.
  */
 final class ShardEntryReader {
     private static final int FIRST_PAGE = 64;
     private static final long PAGE_BYTES = 1 << 20;
 
-    /** Another gateway has changed the shard's state. */
+    /** Aborts the reading of a shard for a split or merge, because another gateway has changed the shard's state. */
     static final class ShardChanged extends StoreException {
         ShardChanged(Bytes object) {
             super("another gateway has changed the state of shard " + object);
@@ -50,7 +51,10 @@ final class ShardEntryReader {
         return new ShardEntryReader(objects, object, state, Bytes.EMPTY, OmapKeys.BEFORE_ENTRIES, fromRow);
     }
 
-    /** Returns a reader of all changes in a log. The value of a removed entry is empty. */
+    /**
+     * Returns a reader of the log in which a shard records writes during a split. A removed entry has an empty value in
+     * the log.
+     */
     static ShardEntryReader ofLog(ShardOmapStore objects, Bytes object, ShardState state, Bytes log) {
         return new ShardEntryReader(objects, object, state, log, log, Bytes.EMPTY);
     }

@@ -6,14 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures this gateway's writes of one shard, period by period, and finds the row at which a split would divide them
- * evenly.
+ * Detects that an index shard is overloaded with writes, and finds the row at which a split would halve the load.
  *
- * <p>The load is the average number of rows that are being written. It grows with the rate of changes and with the time
- * that a write takes, so it also shows what other gateways do, and needs no knowledge of the disks.
+ * <p>The load is this gateway's average number of row writes in flight during a measuring period. It grows with both
+ * the write rate and the latency. So it also reflects the writes of other gateways, and needs no knowledge of the
+ * disks.
  *
- * <p>A period proposes a row, and the next one tests it. So a shard is not split for keys that ascend, because all
- * their changes would go to the upper half.
+ * <p>A split point is chosen in one period and verified against the writes of the next. This avoids useless splits for
+ * ascending keys, whose writes would all go to the upper half.
  */
 final class ShardLoadTracker {
     /** The average number of row writes in flight at which a shard counts as overloaded: a quarter of a full batch. */

@@ -25,8 +25,8 @@ final class ShardMap {
     private final NavigableMap<Bytes, TableShard> shards = new TreeMap<>();
 
     /**
-     * The objects, by first row, of shards that were found through their predecessor's link and may be missing from the
-     * shard directory.
+     * The shards that may be missing from the table's stored list of shards, because they were found only through a
+     * link from the preceding shard. Maps each shard's first row to its RADOS object name.
      */
     private final Map<Bytes, Bytes> unlisted = new HashMap<>();
 
@@ -89,7 +89,7 @@ final class ShardMap {
         }
     }
 
-    /** Returns the shard that a link leads to. */
+    /** Returns the cached view of the shard that a link from the preceding shard refers to. */
     TableShard follow(ShardState.ShardRef link) {
         TableShard known = shards.get(link.row());
         if (known != null && known.object.equals(link.object())) {
@@ -148,8 +148,9 @@ final class ShardMap {
     }
 
     /**
-     * Adds shards to the stored shard directory. Does nothing if the first shard's state has changed, because the table
-     * may have been dropped and created again; then a gateway that finds the shards later adds them.
+     * Adds shards to the table's list of shards, which is stored in the first shard. Does nothing if the first shard's
+     * state has changed, because the table may have been dropped and recreated. The next gateway that finds the
+     * unlisted shards then adds them.
      */
     private CompletableFuture<Void> register(Map<Bytes, Bytes> found) {
         ShardState state = first().state;

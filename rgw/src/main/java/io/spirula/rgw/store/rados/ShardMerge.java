@@ -61,7 +61,10 @@ record ShardMerge(RandomGenerator random, ShardMap shards, ShardOmapStore object
         });
     }
 
-    /** Rolls back a merge in the upper shard, by changing its phase from MERGING to OPEN. Always returns false. */
+    /**
+     * Cancels a merge of two shards: reopens the upper shard, which was to be merged away, for writes. Always returns
+     * false, for "not merged".
+     */
     CompletableFuture<Boolean> reopen(Bytes upper, ShardState merging) {
         ShardState open = new ShardState(Phase.OPEN, merging.next(), null);
         return objects.write(upper, ShardWrite.of(merging).state(open)).thenApply(done -> false);
@@ -90,7 +93,10 @@ record ShardMerge(RandomGenerator random, ShardMap shards, ShardOmapStore object
                 () -> complete(absorbing, upper));
     }
 
-    /** Rolls back a merge because the pool is full, so that rows of the upper shard can be deleted again. */
+    /**
+     * Cancels a merge of two shards because the pool is full. The upper shard accepts no writes during the merge, so
+     * cancelling lets clients delete its entries again.
+     */
     private CompletableFuture<Boolean> abort(ShardState absorbing, ShardRef upper, ShardState merging) {
         return reopen(upper.object(), merging).thenCompose(x -> finish(absorbing));
     }

@@ -27,7 +27,11 @@ final class ShardRoutedCall<T> {
     private final Function<TableShard, CompletableFuture<AttemptOutcome<T>>> attempt;
     private int refusals;
 
-    /** @param attempt makes the call on the shard that holds the row, as far as this gateway knows */
+    /**
+     * Creates a read or write of one table row that is retried until it reaches the right shard.
+     *
+     * @param attempt makes one attempt on the shard that holds the row according to the cached shard map
+     */
     ShardRoutedCall(
             ShardMap shards,
             Bytes row,

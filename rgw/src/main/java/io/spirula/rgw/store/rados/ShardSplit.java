@@ -33,10 +33,7 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardOmapStore object
 
     private static final Map<Bytes, Bytes> IS_FILLING = Map.of(OmapKeys.STATE, ShardState.EMPTY_TARGET.encode());
 
-    /**
-     * The omap key in the new shard that records the estimated size of the entries copied in the phases COPYING and
-     * REPLAYING.
-     */
+    /** The omap key in the new shard of a split that records the estimated bytes copied into it so far. */
     private static final Bytes COPIED = Bytes.of("\0ccopied");
 
     ShardSplit(RandomGenerator random, ShardMap shards, TableShard shard) {
@@ -133,9 +130,10 @@ record ShardSplit(RandomGenerator random, ShardMap shards, ShardOmapStore object
     }
 
     /**
-     * Rolls back a split and reopens the source shard. Removes the new shard before that, while the state still names
-     * it, and again afterwards, because it may have been created meanwhile. If the splitting gateway still reaches
-     * SPLITTING, it finds the new shard missing.
+     * Cancels a shard split and reopens the source shard for writes. The new shard's object is removed twice. The first
+     * removal happens while the source shard still names the object, so that a crash cannot leak it. The second removal
+     * follows the reopening, because the splitting gateway may have created the object in between. If that gateway
+     * continues, it finds the new shard missing.
      */
     private CompletableFuture<Boolean> cancel(ShardState state, ShardRef target) {
         ShardState open = new ShardState(Phase.OPEN, state.next(), null);

@@ -7,13 +7,13 @@ import io.spirula.rgw.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored state of a shard. Every operation on a shard reads its state or compares it, so no operation acts on a
- * stale state.
+ * The state that each shard of a table stores in its omap: its resharding phase and its link to the next shard. Every
+ * operation on a shard reads or compares this state atomically, so none acts on a stale state.
  *
  * @param next the shard that contains the rows after this one's; null for the last shard
- * @param moving what is moved to or from another shard: the first row, and the object of the new shard in a split or a
- *     unique name in a merge. While the phase is SEALING, these are all rows, and a unique name for the attempt to seal
- *     the table. Otherwise null.
+ * @param moving identifies the running split, merge or seal; null if there is none. For a split: the first moving row
+ *     and the new shard's object. For a merge: the first moving row and a unique name. For a seal: all rows, and a
+ *     unique name for the attempt.
  */
 record ShardState(
         Phase phase, @Nullable ShardRef next, @Nullable ShardRef moving) {
@@ -121,7 +121,10 @@ record ShardState(
         return phase == Phase.COPYING ? OmapKeys.FIRST_LOG : OmapKeys.SECOND_LOG;
     }
 
-    /** Returns whether a split is in a phase in which the moving rows accept writes, which are logged. */
+    /**
+     * Returns whether the shard is in an early phase of a split. In these phases the rows that move to the new shard
+     * still accept writes, which are logged for replay there.
+     */
     boolean isLogging() {
         return phase == Phase.COPYING || phase == Phase.REPLAYING;
     }
@@ -136,7 +139,10 @@ record ShardState(
         return new ShardState(other, next, moving);
     }
 
-    /** Returns whether a split, merge or seal of the shard is in progress or was left unfinished. */
+    /**
+     * Returns whether the shard is in the middle of a split, a merge, or the sealing of its table for removal. The
+     * gateway that began the operation may have abandoned it.
+     */
     boolean isTransient() {
         return phase != Phase.OPEN && phase != Phase.SEALED && phase != Phase.DROPPED;
     }

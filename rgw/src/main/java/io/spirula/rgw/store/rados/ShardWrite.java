@@ -28,7 +28,11 @@ final class ShardWrite {
         return new ShardWrite().expect(OmapKeys.STATE, state.encode());
     }
 
-    /** @param value the expected value; empty if there must be none */
+    /**
+     * Adds the precondition that an omap key has a value, and returns this write.
+     *
+     * @param value the expected value; empty if the key must be missing
+     */
     ShardWrite expect(Bytes key, Bytes value) {
         expected.put(key, value);
         return this;
@@ -76,9 +80,9 @@ final class ShardWrite {
     }
 
     /**
-     * Returns the values to set, one map per omap operation. Many entries go into a map without the driver's own keys,
-     * because an OSD packs a batch into omap pages, which list much faster, only if all its keys sort after the
-     * existing pages.
+     * Returns the omap values to set, as one map per omap operation. In a large write, the table entries are separated
+     * from the storage driver's metadata keys, which sort first. The reason is that a Spirula OSD packs a batch into
+     * omap pages, which list much faster, only if all keys of the batch sort after the existing pages.
      */
     List<Map<Bytes, Bytes>> batches() {
         Stream<Map<Bytes, Bytes>> batches = values.size() < MANY_VALUES

@@ -15,13 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes this gateway's changes of one shard. An OSD carries out conditional writes of an object one after the other,
- * and each takes as long as the slowest replica. So there is one write at a time, and the changes that arrive meanwhile
- * become the next one, which needs no more time.
+ * Batches this gateway's writes to one index shard (group commit). An OSD executes the conditional writes of an object
+ * one at a time, each as slowly as the slowest replica. So only one write is in flight, and all changes that arrive
+ * meanwhile form the next write.
  *
- * <p>A write compares the shard's state, all expected values and the tally. If one of them differs, nothing is written,
- * and a read tells which one it was: changes whose preconditions do not hold are rejected, and the others are written
- * again.
+ * <p>A write compares the shard's state, the expected values of all changes, and this gateway's {@link ShardCounters}.
+ * If any comparison fails, nothing is written, and a read finds the cause. Changes whose preconditions do not hold are
+ * rejected, and the others are written again.
  */
 final class ShardWriter {
     private static final int MAX_CHANGES = 128;
@@ -38,8 +38,8 @@ final class ShardWriter {
     private Bytes tally = Bytes.EMPTY;
 
     /**
-     * The number of writes so far. It is appended to the stored tally, so that each write stores a distinct value and
-     * can be recognized after a lost reply.
+     * The number of writes so far. It is appended to the counters that each write stores in the shard. That makes the
+     * stored value unique, so that a write can be recognized as applied after a lost reply.
      */
     private long writes;
 
@@ -178,8 +178,8 @@ final class ShardWriter {
     }
 
     /**
-     * Switches to a new omap key for this writer's counters. The old key still counts in the sum, whether or not the
-     * last write was applied.
+     * Starts a new record for this gateway's counters in the shard, under a new omap key. The old record still counts
+     * in the table's totals, so they are right whether or not the last write was applied.
      */
     private void renewTally() {
         tallyKey = ShardCounters.newKey(context.random());

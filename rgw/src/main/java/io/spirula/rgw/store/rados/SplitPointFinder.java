@@ -14,7 +14,11 @@ final class SplitPointFinder {
     private long weight;
     private long sinceLast;
 
-    /** @param distance the estimated bytes between two sampled rows */
+    /**
+     * Creates a finder that samples one row per {@code distance} bytes of a shard's entries.
+     *
+     * @param distance the estimated bytes between two sampled rows
+     */
     SplitPointFinder(long distance) {
         this.distance = distance;
     }

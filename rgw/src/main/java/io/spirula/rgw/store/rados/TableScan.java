@@ -24,7 +24,11 @@ final class TableScan {
     private long bytes;
     private boolean more = true;
 
-    /** @param presumed the average size of the section's entries in earlier pages; null if there were none */
+    /**
+     * Starts to collect a page of up to {@code max} entries of a section, from the given row and column on.
+     *
+     * @param presumed the average entry size in bytes in earlier scans of the section; null if there were none
+     */
     TableScan(TableSection section, Bytes fromRow, Bytes fromColumn, int max, @Nullable Long presumed) {
         if (max <= 0) {
             throw new IllegalArgumentException("the page size of a scan must be positive, but is " + max);
@@ -59,7 +63,7 @@ final class TableScan {
         return entries.isEmpty() ? presumedBytes : bytes / entries.size() + 1;
     }
 
-    /** Adds a shard's entries, and returns whether the page needs more. */
+    /** Adds the entries read from one shard to the scan's result. Returns whether the result page has room for more. */
     boolean add(ShardOmapStore.Page page) {
         revisions.add(page.revision());
         entries.ensureCapacity(entries.size() + page.pairs().size());

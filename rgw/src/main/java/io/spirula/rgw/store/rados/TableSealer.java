@@ -59,7 +59,10 @@ final class TableSealer {
                         : isEmpty(section).thenCompose(this::decide));
     }
 
-    /** Sets a shard to SEALING. Returns that state, or the previous one if the caller must try this shard again. */
+    /**
+     * Puts a shard into the phase SEALING, which blocks writes while the table is checked for emptiness. Returns the
+     * new state, or the shard's previous state if the caller must try this shard again.
+     */
     private CompletableFuture<ShardState> mark(TableShard shard, ShardRef attempt) {
         return resharder.refresh(shards, shard).thenCompose(state -> {
             boolean isFirst = shard.object.equals(first);
@@ -113,8 +116,8 @@ final class TableSealer {
     }
 
     /**
-     * Resolves a seal that another gateway has abandoned: seals this shard if the first shard is sealed, and otherwise
-     * reopens it.
+     * Finishes another gateway's abandoned attempt to seal the table against new entries. The table's first shard
+     * records the decision: if it is sealed, this shard is sealed too, and otherwise this shard is reopened.
      */
     CompletableFuture<Boolean> end(TableShard shard, ShardState state) {
         return objects.state(first).thenCompose(found -> {

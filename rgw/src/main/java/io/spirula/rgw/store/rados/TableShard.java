@@ -25,7 +25,11 @@ final class TableShard {
     /** True while this gateway measures, splits, merges or watches the shard. */
     boolean busy;
 
-    /** @param state the shard's assumed state; null if it is unknown */
+    /**
+     * Creates the cached view of the shard that {@code link} refers to.
+     *
+     * @param state the shard's assumed state; null if it is unknown
+     */
     TableShard(ShardState.ShardRef link, @Nullable ShardState state, long bytesUntilSplitCheck) {
         row = link.row();
         object = link.object();
