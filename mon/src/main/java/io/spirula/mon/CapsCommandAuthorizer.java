@@ -23,7 +23,10 @@ public record CapsCommandAuthorizer(Destination destination, MonCaps mon, MgrCap
     private static final String NO_MGR_CAPS = "access denied: does your client key have mgr caps? "
             + "See http://docs.ceph.com/en/latest/mgr/administrator/#client-authentication";
 
-    /** The receiver of a command. {@code ceph tell} addresses a process. */
+    /**
+     * The recipient that a command is addressed to: the monitors or the manager as a service, or one daemon process
+     * ({@code ceph tell}).
+     */
     public enum Destination {
         MONITORS,
         MANAGER,
@@ -125,8 +128,8 @@ public record CapsCommandAuthorizer(Destination destination, MonCaps mon, MgrCap
     }
 
     /**
-     * Returns whether an {@code allow command} grant in the sender's mon caps permits the call. Meaningful only for
-     * senders without the caps for {@code ceph auth}.
+     * Returns whether an {@code allow command} grant in the sender's mon caps permits the call. Also returns true for a
+     * sender with full caps for {@code ceph auth}, so callers must handle such senders first.
      */
     private boolean namesCommand(CommandSpec spec, Map<String, String> arguments) {
         return mon.allows("auth", spec.prefix(), arguments, "rwx");

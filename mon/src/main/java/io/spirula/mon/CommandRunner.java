@@ -45,7 +45,10 @@ public final class CommandRunner {
     private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
     private static final Outcome BUSY = Outcome.refused(Errno.EAGAIN, "too many requests are waiting");
 
-    /** The spec used for the permission check of a {@code ceph tell} command that the daemon does not know. */
+    /**
+     * The stand-in command description for a {@code ceph tell} command that the daemon does not know. The sender's caps
+     * are checked against it.
+     */
     private static final CommandSpec UNLISTED = CommandSpec.parse("unlisted", "", "", "r", 0);
 
     /** The commands that need data which only the leader has, such as statistics, health or clocks. */
@@ -66,7 +69,11 @@ public final class CommandRunner {
 
     /** Runs the commands that are flagged as manager commands. */
     public interface ManagerCommandHandler {
-        /** @param allowed tells whether the sender may use the command with given arguments, such as a pool */
+        /**
+         * Runs a manager command, and passes its result to {@code reply}.
+         *
+         * @param allowed tests whether the sender's caps permit the command with the given arguments, such as a pool
+         */
         void run(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply);
     }
 
@@ -82,7 +89,11 @@ public final class CommandRunner {
     private final LogRateLimiter failures;
     private @Nullable Outcome descriptions;
 
-    /** @param managerAudit writes the manager's lines of the audit log */
+    /**
+     * Creates the runner for the commands in {@code table}.
+     *
+     * @param managerAudit writes the manager's lines of the audit log
+     */
     public CommandRunner(
             CommandTable table,
             PaxosProposalQueue proposals,
@@ -104,7 +115,10 @@ public final class CommandRunner {
         this.managerAudit = managerAudit;
     }
 
-    /** Returns the queue through which the requests of clients must pass. */
+    /**
+     * Returns the queue that schedules client requests fairly between their senders. Every client request must pass
+     * through it.
+     */
     public FairRequestQueue queue() {
         return queue;
     }
@@ -140,8 +154,8 @@ public final class CommandRunner {
     }
 
     /**
-     * Checks the sender's caps and returns the command, reduced to the arguments of its signature. If access is denied,
-     * replies with the error and returns null.
+     * Checks the sender's caps for a command. Returns the call without the arguments that the command's signature does
+     * not declare. If access is denied, sends the error to {@code reply} and returns null.
      */
     private @Nullable CommandCall permitted(
             CommandSpec spec, CommandCall received, CommandAuthorizer permit, Consumer<Outcome> reply) {
@@ -170,7 +184,7 @@ public final class CommandRunner {
                 () -> sender + " " + request);
     }
 
-    /** Writes a message that its sender is not allowed to send to the audit log. */
+    /** Records in the audit log that a peer has sent a type of message that it is not allowed to send. */
     public void denied(Connection connection, MessageType<?> type) {
         AuthenticatedPeer peer = connection.authenticated();
         EntityName name = peer == null ? CommandCall.Caller.NOBODY.name() : peer.name();
@@ -251,9 +265,9 @@ public final class CommandRunner {
     }
 
     /**
-     * Runs a monitor command on behalf of the manager, adding its changes to the pending proposal. The manager may use
-     * values that the signature does not offer to operators, such as {@code pg_num_actual}. Must be called while Paxos
-     * is writeable.
+     * Runs a monitor command on behalf of the manager, adding its changes to the pending proposal. The arguments are
+     * not checked against the signature, so the manager can use internal values such as {@code pg_num_actual}. Must be
+     * called while Paxos is writeable.
      *
      * @throws CommandException if the command is refused
      */
@@ -265,8 +279,9 @@ public final class CommandRunner {
     }
 
     /**
-     * Runs a command. If the arguments do not match the command's signature, it runs without the permission to change
-     * anything, in order to return the same error as Ceph.
+     * Runs a command's handler and returns the result. If the arguments do not match the signature, the handler still
+     * runs, so that it can report the same specific error as Ceph. It may not change anything then; an attempt fails
+     * with EINVAL.
      */
     private Outcome handle(CommandTable.Command command, CommandCall call) {
         String mismatch = call.mismatch(command.spec());

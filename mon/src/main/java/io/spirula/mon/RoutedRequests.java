@@ -123,9 +123,9 @@ final class RoutedRequests {
     }
 
     /**
-     * Returns whether the leader can decode a request. If not, the request waits for another leader. A leader whose
-     * release lacks CephFS support would close its session with this monitor, and would get the request again after the
-     * election.
+     * Returns whether the current leader can decode a request. A leader from a release without CephFS support cannot
+     * decode MDS messages. Such a request waits for another leader: forwarding it would break the connection and cause
+     * an election, again and again.
      */
     private boolean leaderKnows(Message m) {
         boolean isForFileSystems = m instanceof MdsBeacon
@@ -178,8 +178,8 @@ final class RoutedRequests {
     }
 
     /**
-     * Handles a request that a peon has forwarded. Drops it if this monitor does not lead or has been elected again
-     * since, because the peon then sends it to the current leader.
+     * Handles a request that a peon has forwarded. Drops the request if there has been an election since it was
+     * forwarded, or if this monitor is not the leader. The peon resends it to the current leader in that case.
      */
     void received(Connection from, Forward m) {
         if (!weLead || m.epoch() != epoch) {
@@ -282,7 +282,10 @@ final class RoutedRequests {
         return clock.nanoTime() - op.timeline().startNanos() > OLDEST.toNanos();
     }
 
-    /** Finishes the tracked op if {@code dropped} is true, and returns {@code dropped}. */
+    /**
+     * Ends the op tracker's record of a request if the request is being dropped. Returns {@code dropped}, so that it
+     * can be used in a removal predicate.
+     */
     private boolean finishIf(boolean dropped, MonOpTracker.Op op) {
         if (dropped) {
             ops.finished(op);

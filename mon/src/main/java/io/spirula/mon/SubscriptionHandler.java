@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the subscriptions that sessions ask for, and sends their first data.
+ * Handles the subscriptions of clients and daemons to maps and logs: checks the caps, and sends the first data.
  *
- * @param closer ends a session for a reason
+ * @param closer closes a session; its second argument is the reason
  */
 record SubscriptionHandler(
         MonmapService monmap,

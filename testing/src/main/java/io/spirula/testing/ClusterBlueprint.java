@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The identity and configuration of a new cluster: its id, all keys, the monitors' addresses and the common
+ * The identity and configuration of a new test cluster: its id, all keys, the monitors' addresses and the common
  * configuration.
  *
  * @param keyring the keys of the monitors, of {@code client.admin} and of every OSD

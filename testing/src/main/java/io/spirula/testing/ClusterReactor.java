@@ -32,7 +32,10 @@ record ClusterReactor(NettyReactor reactor, NettyReactor managers) implements Au
         });
     }
 
-    /** Starts a task on the cluster's reactor and waits until it reports its completion. */
+    /**
+     * Starts an asynchronous task on the cluster's reactor. Blocks until the task passes a result to its callback, and
+     * returns that result.
+     */
     <T> T await(Consumer<Consumer<T>> start) {
         try {
             return BlockingReactorCall.await(reactor, start, TIMEOUT);

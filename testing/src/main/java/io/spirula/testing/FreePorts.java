@@ -8,10 +8,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
- * Finds free ports of 127.0.0.1 below the range that the system assigns automatically, so that a stopped daemon finds
- * its port free when it starts again. A process goes through the ports in order, so that it does not return a port
- * again that is about to be used. To avoid other processes, it begins at a random port, or at the one that belongs to
- * its number in the system property {@code spirula.fork}.
+ * Finds free ports of 127.0.0.1 for test daemons. The ports are below the ephemeral range, so that the system does not
+ * reassign a port while its daemon is stopped. A process hands out ports in ascending order, so that it does not return
+ * the same port twice. To avoid other test processes, it starts at a port derived from the system property
+ * {@code spirula.fork}, or else at a random port.
  */
 public final class FreePorts {
     private static final int FIRST = 14_000;

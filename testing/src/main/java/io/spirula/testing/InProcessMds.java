@@ -66,7 +66,10 @@ final class InProcessMds {
         started.start();
     }
 
-    /** Starts a new daemon after the loss of a rank, as the program {@code ceph-mds} does. */
+    /**
+     * Starts a new MDS daemon after the running one has lost its rank, like the respawn of the program
+     * {@code ceph-mds}.
+     */
     private void failed(MdsException why) {
         daemon = null;
         if (why.restarts()) {

@@ -32,7 +32,10 @@ public final class CommandFailed extends RuntimeException {
         return value;
     }
 
-    /** Prints the message, and returns the low byte of the exit code, which is all that a process can return. */
+    /**
+     * Prints the error message, if any, and returns the process exit code. Only the low byte is kept, because a process
+     * cannot return more.
+     */
     public int report(PrintStream err) {
         if (getMessage() != null) {
             err.println(getMessage());

@@ -13,7 +13,11 @@ public final class CommandLine {
     private final Function<String, RuntimeException> missingValue;
     private String word = "";
 
-    /** @param missingValue returns the program's error for an option that lacks its value */
+    /**
+     * Creates a reader for the words of a command line.
+     *
+     * @param missingValue returns the program's error for an option that lacks its value
+     */
     public CommandLine(List<String> words, Function<String, RuntimeException> missingValue) {
         this.words = new ArrayDeque<>(words);
         this.missingValue = missingValue;
@@ -44,7 +48,7 @@ public final class CommandLine {
         return word;
     }
 
-    /** Returns the current word, without the value if it is a long option. */
+    /** Returns the current word of the command line. For {@code --option=value}, returns only {@code --option}. */
     public String name() {
         return word.startsWith("--") ? word.split("=", 2)[0] : word;
     }
@@ -59,8 +63,8 @@ public final class CommandLine {
     }
 
     /**
-     * Consumes and returns the value of the current option, or returns null. The next word is a value only if it passes
-     * {@code isValue}.
+     * Consumes and returns the optional value of the current option, or returns null if it has none. The value follows
+     * an equals sign, or is the next word if that word passes {@code isValue}.
      */
     public @Nullable String valueIf(Predicate<String> isValue) {
         if (word.contains("=")) {

@@ -16,8 +16,8 @@ import java.util.function.ToLongFunction;
 
 /**
  * Computes the recommended number of placement groups for each pool, from the share of the capacity that the pool uses
- * or is expected to use. Pools without the flag bulk get the number that their use requires. The remaining PG budget is
- * divided among the bulk pools, larger ones first. Source: the manager's module pg_autoscaler.
+ * or is expected to use. A pool without the flag {@code bulk} gets PGs in proportion to that share. The remaining PG
+ * budget is divided among the bulk pools, larger ones first. Source: the manager's module pg_autoscaler.
  */
 public final class PgAutoscaler {
     /** The factor by which a pool's pg_num must differ from the recommended one before the autoscaler changes it. */
@@ -33,7 +33,10 @@ public final class PgAutoscaler {
     private final Set<Integer> overlapping = new LinkedHashSet<>();
     private final List<PgNumRecommendation> advices = new ArrayList<>();
 
-    /** A CRUSH subtree: the OSDs that some pools share, with their capacity and the PG budget that is left. */
+    /**
+     * The OSDs under one CRUSH root, which several pools may share. Holds their capacity and the number of PGs that the
+     * autoscaler can still give to those pools.
+     */
     private static final class CrushSubtreeBudget {
         private final Set<Integer> osds = new LinkedHashSet<>();
         private int pools;

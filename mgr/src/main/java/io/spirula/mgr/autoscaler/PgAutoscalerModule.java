@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The manager's module pg_autoscaler with its commands. Sets the target number of placement groups of pools with the
- * autoscaler mode {@code on}, if it differs much from the recommended one. {@link PgNumAdjuster} then performs the
- * change.
+ * autoscaler mode {@code on}, if it differs much from the recommended one. {@link PgNumAdjuster} then splits or merges
+ * the PGs.
  *
  * @param config the manager's configuration
  */

@@ -27,9 +27,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Moves each pool's pg_num and pgp_num towards their targets in steps. Splits several PGs per step if all PGs of the
- * pool are active, and merges one PG when it and its merge target are clean. Changes pgp_num so that only a limited
- * share of the data is misplaced at any time. Source: mgr/DaemonServer.cc, adjust_pgs.
+ * Moves each pool's pg_num and pgp_num towards their targets in steps. A step splits several PGs if all PGs of the pool
+ * are active. A step merges at most one PG, and only if both PGs of the merge are clean. Changes pgp_num so that only a
+ * limited share of the data is misplaced at any time. Source: mgr/DaemonServer.cc, adjust_pgs.
  */
 public final class PgNumAdjuster implements ManagerModule {
     /** The number of objects above which a PG counts as large: splitting it takes an OSD noticeable time. */
@@ -131,9 +131,9 @@ public final class PgNumAdjuster implements ManagerModule {
         }
 
         /**
-         * Returns the number of placement groups that one map change may add to a pool. An OSD splits all of its PGs in
-         * the pool before it serves clients again, and large PGs have long logs. Upstream Ceph limits the number only
-         * by mgr_max_pg_num_change.
+         * Returns the maximum number of PGs that may be split off in a pool in one OSD map epoch. Only pools with large
+         * PGs are limited: an OSD serves no clients until it has split all of its PGs in the pool, and splitting a long
+         * PG log is slow. Upstream Ceph has only the limit mgr_max_pg_num_change.
          */
         private long maxNewPgsPerEpoch(long id, PgPool pool) {
             boolean isLarge = pgMap.objects(id) > LARGE_PG_OBJECTS * pool.pgNum();
@@ -187,8 +187,8 @@ public final class PgNumAdjuster implements ManagerModule {
         }
 
         /**
-         * Returns the next pgp_num. One step moves at most half of the data that may be misplaced, if objects are
-         * distributed evenly.
+         * Returns the next pgp_num on the way from {@code now} to {@code target}. The step is small enough to misplace
+         * at most half of the allowed ratio of misplaced objects, assuming that all PGs are equally large.
          */
         private int step(PgPool pool, int now, int target) {
             double misplacedBudget = Math.min(maxMisplaced - misplaced, maxMisplaced / 2);

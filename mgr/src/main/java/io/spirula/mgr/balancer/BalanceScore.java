@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Measures how unevenly data is distributed, from 0 (evenly) to less than 1. For each CRUSH root that rules use,
- * computes by how much OSDs exceed their share in placement groups, objects and bytes, and returns the average. Source:
- * the manager's module balancer, calc_eval and calc_stats.
+ * Measures how unevenly data is distributed, from 0 (evenly) to less than 1. The score tells by how much OSDs exceed
+ * their fair share of PGs, objects and bytes, averaged over the CRUSH roots that are in use. Source: the manager's
+ * module balancer, calc_eval and calc_stats.
  */
 public final class BalanceScore {
     private static final Map<String, ToDoubleFunction<PgStats>> METRICS = Map.of(

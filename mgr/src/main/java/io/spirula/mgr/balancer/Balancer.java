@@ -194,7 +194,10 @@ public final class Balancer {
         reactor.execute(() -> proceed(begun));
     }
 
-    /** Optimizes one pool in each turn of the reactor, so that the manager can handle other work in between. */
+    /**
+     * Continues an automatic upmap optimization, and executes its plan at the end. Each pool is optimized in a separate
+     * reactor task, so that the manager can handle other work in between.
+     */
     private void proceed(Optimization now) {
         if (work != now) {
             return;
@@ -292,7 +295,10 @@ public final class Balancer {
         };
     }
 
-    /** Executes a plan: stages its upmaps for the PGs that still exist. */
+    /**
+     * Executes a balancer plan: queues its upmap changes for the next commit to the monitor. Skips PGs that no longer
+     * exist.
+     */
     void execute(Plan plan) {
         OsdMap map = cluster.osdMap();
         if (!map.requireMinCompatClient().atLeast(CephRelease.LUMINOUS)) {

@@ -14,7 +14,11 @@ public final class BalancerModule implements ManagerModule {
     private final Balancer balancer;
     private final BalancerCommands handlers;
 
-    /** @param zone the time zone of the options that limit the balancer to some hours and days */
+    /**
+     * Creates the module {@code balancer}.
+     *
+     * @param zone the time zone of the options that limit the balancer to some hours and days
+     */
     public BalancerModule(
             ClusterView cluster, PgMap pgMap, MonitorClient monitor, Config config, Reactor reactor, ZoneId zone) {
         balancer = new Balancer(cluster, pgMap, monitor, config, reactor, zone);

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds upmaps that distribute a pool's placement groups more evenly over its OSDs. Repeatedly moves a placement group
  * from the OSD with the greatest excess to the one with the greatest deficit. Stops when all OSDs are within the
- * allowed deviation or the number of changes is reached. Removes an earlier upmap instead of adding one where that
- * helps. Each change reduces the sum of the squared deviations, so the search ends. The same input always yields the
- * same changes.
+ * allowed deviation or the maximum number of changes is reached. Where possible, a move removes an existing upmap
+ * instead of adding a new one. Each change reduces the sum of the squared deviations, so the search ends. The same
+ * input always yields the same changes.
  */
 public final class UpmapOptimizer {
     private final OsdMap map;

@@ -6,7 +6,10 @@ import io.spirula.common.maps.mgr.MgrMap;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.mgrlink.MonitorState;
 
-/** The latest state that the manager has received from its monitor. Any thread may read it. Ceph: ClusterState. */
+/**
+ * The manager's copy of the latest cluster state, such as the maps and the quorum. The state comes from the monitor
+ * that runs in the same process. Any thread may read it. Ceph: ClusterState.
+ */
 public final class ClusterView {
     private volatile MonitorState state;
 
@@ -23,7 +26,10 @@ public final class ClusterView {
         return state;
     }
 
-    /** Returns whether this manager is active: its monitor is the leader, so the manager may change the cluster. */
+    /**
+     * Returns whether this manager is the active one, which may change the cluster. Each manager runs inside a
+     * monitor's process, and is active while that monitor is the leader.
+     */
     public boolean isActive() {
         return state.role() == MonitorState.Role.ACTIVE;
     }

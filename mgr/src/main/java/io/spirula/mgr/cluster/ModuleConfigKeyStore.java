@@ -11,12 +11,18 @@ import org.jspecify.annotations.Nullable;
  * on the manager's reactor.
  */
 public record ModuleConfigKeyStore(ClusterView cluster, MonitorClient monitor) {
-    /** Returns the committed value of a key in the config-key store, or null. */
+    /**
+     * Returns the value of a key in the config-key store as the monitors have committed it, or null if the key does not
+     * exist.
+     */
     public @Nullable Bytes value(String key) {
         return cluster.state().store().get(key);
     }
 
-    /** Returns the value of a config-key including changes that are staged or in flight to the monitor, or null. */
+    /**
+     * Returns the newest value of a config-key, or null if it has none. Includes this manager's writes that the
+     * monitors have not committed yet.
+     */
     public @Nullable Bytes latest(String key) {
         MonitorChange.StoreValue pending = monitor.pendingValue(key);
         return pending == null ? value(key) : pending.value();

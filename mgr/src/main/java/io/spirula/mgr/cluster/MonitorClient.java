@@ -32,9 +32,12 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The manager's requests to its monitor. Changes are first staged, and then committed together: by the code that has
- * staged them, or else at the end of the module's task or command. All methods and callbacks run on the manager's
- * reactor, and every request is answered, with EAGAIN if the monitor stops leading.
+ * Sends the manager's requests to the monitor that runs in the same process. Changes are first staged (queued), and
+ * then committed together. If a module's task or command does not commit its staged changes, they are committed when it
+ * ends.
+ *
+ * <p>All methods and callbacks run on the manager's reactor. Every request is answered, with EAGAIN if the monitor
+ * stops being the leader.
  */
 public final class MonitorClient {
     private static final Logger LOG = LoggerFactory.getLogger(MonitorClient.class);
@@ -62,7 +65,11 @@ public final class MonitorClient {
      */
     private @Nullable CommandException readOnlyError;
 
-    /** @param name the manager's name, which the audit log shows for its commands */
+    /**
+     * Creates the manager's client for the monitor that runs in the same process.
+     *
+     * @param name the manager's name, which the audit log shows for its commands
+     */
     public MonitorClient(MonitorLink link, Reactor reactor, ClusterView cluster, EntityName name) {
         this.link = link;
         this.reactor = reactor;
@@ -71,7 +78,11 @@ public final class MonitorClient {
                 name, new EntityId(EntityType.MGR, MonitorLink.MANAGER_GLOBAL_ID), EntityAddrs.NONE);
     }
 
-    /** @throws CommandException if changes are not allowed now */
+    /**
+     * Queues a change for the next {@link #commit()}, which sends it to the monitor.
+     *
+     * @throws CommandException if called within {@link #withoutChanges}
+     */
     public void stage(MonitorChange change) {
         throwIfReadOnly();
         staged.add(change);
@@ -111,7 +122,10 @@ public final class MonitorClient {
         }
     }
 
-    /** Returns the newest staged or in-flight write of a config-key, or null if there is none. */
+    /**
+     * Returns this manager's newest write of a config-key that the monitors have not committed yet, or null if there is
+     * none.
+     */
     MonitorChange.@Nullable StoreValue pendingValue(String key) {
         for (MonitorChange change : staged.reversed()) {
             if (change instanceof MonitorChange.StoreValue value && value.key().equals(key)) {
@@ -125,7 +139,10 @@ public final class MonitorClient {
         return !staged.isEmpty();
     }
 
-    /** Drops the staged changes of a command or a task that has failed. */
+    /**
+     * Drops the changes that are queued for the next commit to the monitor. Called when the command or task that queued
+     * them has failed.
+     */
     public void discard() {
         staged.clear();
     }
@@ -190,8 +207,8 @@ public final class MonitorClient {
     }
 
     /**
-     * Commits the changes that a module's background task has staged, and only logs an error. The module retries by
-     * itself.
+     * Sends the changes that a module's background task has queued to the monitor. A failure is only logged, because
+     * the module retries by itself.
      */
     public void commitInBackground(String module) {
         inBackground++;
@@ -205,14 +222,17 @@ public final class MonitorClient {
     }
 
     /**
-     * Returns whether changes staged by a module are still in flight to the monitor. A module that ran now would see an
-     * outdated map and repeat them.
+     * Returns whether the monitor has yet to commit changes that a module's background task has sent. Modules must not
+     * run meanwhile, because they would see the old map and request the same changes again.
      */
     public boolean isCommittingInBackground() {
         return inBackground > 0;
     }
 
-    /** Runs {@code work} in read-only mode: an attempt to stage a change throws {@code refusal}. */
+    /**
+     * Runs {@code work} in read-only mode and returns its result. If {@code work} tries to queue a change for the
+     * monitor, that call throws {@code refusal}.
+     */
     public Outcome withoutChanges(CommandException refusal, Supplier<Outcome> work) {
         readOnlyError = refusal;
         try {
@@ -222,7 +242,11 @@ public final class MonitorClient {
         }
     }
 
-    /** @throws CommandException if changes are not allowed now */
+    /**
+     * Checks that the running code may request changes from the monitor.
+     *
+     * @throws CommandException if called within {@link #withoutChanges}
+     */
     public void throwIfReadOnly() {
         if (readOnlyError != null) {
             throw readOnlyError;
@@ -230,16 +254,16 @@ public final class MonitorClient {
     }
 
     /**
-     * Forwards a command that a client sent to the manager to the monitor, which checks the caps, audits it and runs
-     * it.
+     * Passes a command that a client has sent to the manager on to the monitor. The monitor checks the client's caps,
+     * writes the audit log and runs the command.
      */
     public void clientCommand(MonitorLink.CommandSender client, Message command, Consumer<Outcome> reply) {
         request(answer -> link.clientCommand(client, command, answer), reply);
     }
 
     /**
-     * Forwards a command of a management API user to the monitor, which checks it against {@code permit}, audits it and
-     * runs it.
+     * Passes a command from a user of the dashboard's REST API to the monitor. The monitor authorizes it with
+     * {@code permit}, writes the audit log and runs the command.
      */
     public void run(CommandCall call, CommandAuthorizer permit, Consumer<Outcome> reply) {
         request(answer -> link.run(call, permit, answer), reply);
@@ -304,7 +328,10 @@ public final class MonitorClient {
         link.log(LogEntry.Level.INFO, LogEntry.AUDIT, text);
     }
 
-    /** Records a denied request that is not a command in the audit log. */
+    /**
+     * Writes an entry to the audit log for a request that was denied, such as a call of the REST API. Not used for
+     * denied Ceph commands.
+     */
     public void denied(CommandCall.Caller sender, String request) {
         link.denied(sender, request);
     }

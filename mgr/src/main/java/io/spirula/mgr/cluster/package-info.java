@@ -1,5 +1,5 @@
 /**
- * The manager's view of its monitor: the committed state, the changes that the manager asks for, and the modules'
- * values in the config-key store.
+ * The manager's access to the monitor that runs in the same process: the committed cluster state, requests for changes,
+ * and the modules' values in the config-key store.
  */
 package io.spirula.mgr.cluster;

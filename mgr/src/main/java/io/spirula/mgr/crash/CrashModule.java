@@ -44,8 +44,8 @@ import java.util.function.Predicate;
 
 /**
  * The commands of {@code ceph crash}, which manage reports of crashed daemons. The reports are in the config-key store,
- * under the same keys as in upstream Ceph. As in Ceph's module, errors have positive numbers, which tools do not treat
- * as errors. Source: pybind/mgr/crash/module.py.
+ * under the same keys as in upstream Ceph. As in Ceph's module, a failed command returns a positive errno, so
+ * command-line tools do not see a failure. Source: pybind/mgr/crash/module.py.
  */
 public final class CrashModule implements ManagerModule {
     private static final String KEYS = "mgr/crash/crash/";
@@ -180,8 +180,9 @@ public final class CrashModule implements ManagerModule {
     }
 
     /**
-     * Returns a crash's {@code stack_sig}, which is equal for crashes at the same code location: a hash of the names of
-     * the functions without offsets, and the failed assertion without thread, time and line.
+     * Returns a crash's {@code stack_sig}, a hash that is equal for crashes at the same place in the code. The hash
+     * covers the function names in the backtrace and the failed assertion. It omits offsets, threads, times and line
+     * numbers.
      */
     private static String signature(ObjectNode crash) {
         StringBuilder functions = new StringBuilder();

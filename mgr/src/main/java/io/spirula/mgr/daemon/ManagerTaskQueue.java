@@ -11,11 +11,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps the manager's reactor. Coalesces the monitor's state updates while the manager is overloaded, and drops all
- * tasks after the manager has stopped.
+ * The reactor (event loop) through which all of the manager's tasks are queued. While the queue is long, only the
+ * newest cluster state from the monitor is delivered. After the manager has stopped, all tasks are dropped.
  */
 final class ManagerTaskQueue implements Reactor {
-    /** The task queue length from which a new monitor state replaces the queued one instead of being queued too. */
+    /**
+     * The number of queued tasks at which the manager counts as overloaded. From then on, a new cluster state from the
+     * monitor replaces the one that is still queued.
+     */
     private static final int STATES_MAX = 64;
 
     private static final int TASKS_MAX = 100_000;
@@ -24,7 +27,10 @@ final class ManagerTaskQueue implements Reactor {
     private final Consumer<MonitorState> receiver;
     private final AtomicInteger waiting = new AtomicInteger();
 
-    /** The newest monitor state while updates are coalesced, otherwise null. One queued task delivers it. */
+    /**
+     * The newest cluster state from the monitor that waits for delivery while the manager is overloaded, otherwise
+     * null. A newer state replaces it.
+     */
     private final AtomicReference<@Nullable MonitorState> newest = new AtomicReference<>();
 
     private volatile boolean closed;
@@ -35,8 +41,8 @@ final class ManagerTaskQueue implements Reactor {
     }
 
     /**
-     * Queues a monitor state for delivery before all later tasks; under overload a newer state may replace it. Must
-     * always be called by the same thread.
+     * Queues a new cluster state from the monitor, so that the manager sees it before any task that is queued later. If
+     * the manager is overloaded, a newer state may replace this one. Must always be called by the same thread.
      */
     void update(MonitorState state) {
         if (waiting.get() < STATES_MAX && newest.get() == null) {

@@ -81,14 +81,14 @@ import java.util.stream.Stream;
 
 /**
  * A manager with all of its modules. Runs in a monitor's process, on a reactor of its own, and is active while that
- * monitor leads. Starts no thread itself; only the {@link ModuleClients} and the HTTP servers do. Ceph: ceph-mgr.
+ * monitor leads. This class starts no threads; only the {@link ModuleClients} and the HTTP servers do. Ceph: ceph-mgr.
  */
 public final class MgrDaemon implements ManagerLink {
     private static final Duration TICK = Duration.ofSeconds(5);
 
     /**
-     * The options of the manager's messenger. Its throttle limits only bytes, not messages, because every queued
-     * request counts for some bytes.
+     * The options of the manager's messenger. Received messages are throttled to 20 MiB in total. Their number needs no
+     * limit of its own, because even an empty message counts for some bytes.
      */
     private static final MessengerOptions MESSENGER = MessengerOptions.mon().withHeldMax(20L << 20, 0);
 
@@ -96,7 +96,10 @@ public final class MgrDaemon implements ManagerLink {
         throw new IllegalStateException("the manager only accepts connections");
     };
 
-    /** The environment that a manager needs. The messengers must run on the manager's reactor. */
+    /**
+     * The services that a manager gets from its process: a reactor, random numbers, messengers and the modules' cluster
+     * clients. The messengers must run on that reactor.
+     */
     public record Env(Reactor reactor, RandomGenerator random, MessengerFactory messengers, ModuleClients clients) {}
 
     private final Env env;
@@ -291,7 +294,10 @@ public final class MgrDaemon implements ManagerLink {
         }
     }
 
-    /** Restarts failed modules after {@code ceph mgr fail} or a failover, and those that were enabled or disabled. */
+    /**
+     * Restarts failed modules when the MgrMap changes. After {@code ceph mgr fail} or a failover, all failed modules
+     * restart. Otherwise a failed module restarts only if it has just been enabled or disabled.
+     */
     private void restartModules(MgrMap before, MgrMap after) {
         boolean isNewActivation = !before.activeChange().equals(after.activeChange());
         modules.restart(name -> isNewActivation

@@ -7,8 +7,8 @@ import io.spirula.mgr.volumes.client.CephFsSubvolumeBackend;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients through which modules work on rbd images and on file systems. A module whose client is null refuses the
- * commands that need it.
+ * The factories for the cluster clients with which manager modules access rbd images and CephFS subvolumes. If a
+ * factory is null, its module refuses the commands that need the client.
  */
 public record ModuleClients(RbdBackend.@Nullable Connector images, SubvolumeBackend.@Nullable Connector subvolumes) {
     /** The production clients, which connect to the cluster over the network and run their own threads. */

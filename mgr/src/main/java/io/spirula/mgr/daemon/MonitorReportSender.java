@@ -25,9 +25,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the manager's reports to its monitor: when the monitor asks, and at most once a second after changes. The
- * health checks take long with many PGs, so they are computed only when the monitor asks. Ceph:
- * DaemonServer::send_report.
+ * Sends the manager's reports (PG statistics and health checks) to the monitor in the same process. A report is sent on
+ * the monitor's request, and at most once a second after changes. Health checks are slow with many PGs, so they are
+ * computed only on request. Ceph: DaemonServer::send_report.
  */
 final class MonitorReportSender implements DaemonServer.Listener {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -127,7 +127,10 @@ final class MonitorReportSender implements DaemonServer.Listener {
                 reactor.clock().nanoTime() - startNanos);
     }
 
-    /** Drops the cached health checks and active PGs when the manager becomes a standby. */
+    /**
+     * Drops the cached results for the next report to the monitor, such as the health checks. Called when the manager
+     * becomes a standby.
+     */
     void clear() {
         checks = List.of();
         activePgs.clear();

@@ -54,7 +54,10 @@ record ApiCall(Map<String, JsonNode> arguments, @Nullable DashboardUser account,
         return account;
     }
 
-    /** Returns the user as the audit log shows the sender of a command. */
+    /**
+     * Returns the identity of the request's user, under which the audit log records the Ceph commands that the request
+     * runs.
+     */
     CommandCall.Caller caller() {
         String address = client.replaceAll("%.*", ""); // An IPv6 address may name a network interface.
         return new CommandCall.Caller(

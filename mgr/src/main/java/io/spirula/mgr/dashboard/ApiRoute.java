@@ -63,7 +63,7 @@ record ApiRoute(
         return !method.equals("GET");
     }
 
-    /** Returns whether arguments are members of a JSON body, not of the query. */
+    /** Returns whether requests to this route carry their arguments in a JSON body instead of the query string. */
     boolean hasBody() {
         return method.equals("POST") || method.equals("PUT");
     }

@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The route that runs any command of the monitors and the manager, and returns its output as {@code ceph} prints it.
+ * The REST endpoint that runs an arbitrary monitor or manager command, and returns the output as the {@code ceph} tool
+ * would print it.
  */
 record CommandRoute(ManagerRequestBridge manager) {
     private static final String INPUT = "inbuf";

@@ -37,8 +37,9 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * The REST endpoints for the health and status of the cluster. The dashboard polls them, so they use precomputed sums.
- * Sources: dashboard/controllers/health.py, summary.py, task.py, logs.py, monitor.py.
+ * The REST endpoints for the health and status of the cluster. The web UI polls them often, so they read precomputed
+ * totals instead of adding up all PGs. Sources: dashboard/controllers/health.py, summary.py, task.py, logs.py,
+ * monitor.py.
  */
 record HealthRoutes(
         ManagerRequestBridge manager,

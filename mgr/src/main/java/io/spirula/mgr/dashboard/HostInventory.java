@@ -20,7 +20,10 @@ final class HostInventory {
         this.cluster = cluster;
     }
 
-    /** Returns the daemons by host name. Reads the metadata only if a map has changed. */
+    /**
+     * Returns the daemons by host name. The result is cached, and rebuilt from the daemons' metadata only after a
+     * cluster map has changed.
+     */
     Map<String, List<Daemon>> daemons() {
         long epochs = cluster.osdMap().epoch() + ((long) cluster.monMap().epoch() << 32);
         if (epochs != knownEpochs) {
@@ -31,8 +34,8 @@ final class HostInventory {
     }
 
     /**
-     * Returns the host names and IP addresses for the dashboard's self-signed certificate: loopback, and those of the
-     * monitors' hosts.
+     * Returns the host names and IP addresses for the dashboard's self-signed certificate. They are the loopback
+     * addresses and all monitor hosts, because every manager runs in a monitor's process.
      */
     List<String> ofManagers() {
         List<String> all = new ArrayList<>(List.of("localhost", "127.0.0.1", "::1"));

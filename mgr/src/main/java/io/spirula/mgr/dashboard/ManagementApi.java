@@ -37,11 +37,14 @@ record ManagementApi(List<ApiRoute> routes, DashboardUserStore accounts, Manager
     private static final Pattern COOKIE = Pattern.compile("(?:^|;\\s*)token=([^;]*)");
 
     /**
-     * The maximum number of JSON tokens in a request body. Bodies are parsed even without a login, and a parsed token
-     * takes far more memory than its text.
+     * The maximum number of JSON tokens in a request body. The limit protects the heap from anonymous clients: bodies
+     * are parsed even without a login, and a parsed token takes far more memory than its text.
      */
     private static final int TOKENS_MAX = 20_000;
-    /** The maximum length of a JSON field name, because Jackson's factory caches thousands of names. */
+    /**
+     * The maximum length of a JSON field name in a request. Jackson caches thousands of field names, so a client could
+     * otherwise fill the heap with long ones.
+     */
     private static final int NAME_BYTES_MAX = 1024;
 
     private static final ObjectReader JSON = Jackson.mapper()
@@ -91,8 +94,9 @@ record ManagementApi(List<ApiRoute> routes, DashboardUserStore accounts, Manager
     }
 
     /**
-     * Returns whether a request is cross-origin, for CSRF protection. The browser adds a user's cookie to such requests
-     * if the page comes from another port of this host, for example from a bucket.
+     * Returns whether a request comes from a web page of another origin, for CSRF protection. Cookies ignore ports, so
+     * a page that another port of this host serves, such as an S3 bucket, could otherwise act with the user's session
+     * cookie.
      */
     static boolean isCrossOrigin(HttpServerRequest request) {
         String site = request.header("Sec-Fetch-Site");

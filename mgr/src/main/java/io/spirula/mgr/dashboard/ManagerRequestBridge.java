@@ -35,8 +35,8 @@ record ManagerRequestBridge(Reactor reactor, ClusterView cluster, MonitorClient 
     }
 
     /**
-     * Runs a task on the reactor and blocks until the task passes a result to its callback. Fails with HTTP 504 after
-     * 30 seconds.
+     * Runs an asynchronous task on the manager's reactor, and returns the result that the task passes to its callback.
+     * Blocks the HTTP request's thread meanwhile, and fails with HTTP 504 after 30 seconds.
      */
     <T> T await(Consumer<Consumer<T>> task) {
         try {
@@ -46,7 +46,7 @@ record ManagerRequestBridge(Reactor reactor, ClusterView cluster, MonitorClient 
         }
     }
 
-    /** Records in the audit log that the roles of a request's user do not cover a route. */
+    /** Writes to the audit log that a REST request was denied because its user's roles do not permit the route. */
     void denied(ApiCall request, String route) {
         CommandCall.Caller caller = request.caller();
         reactor.execute(() -> monitor.denied(caller, route));
@@ -62,8 +62,8 @@ record ManagerRequestBridge(Reactor reactor, ClusterView cluster, MonitorClient 
     }
 
     /**
-     * Runs a mutating Ceph command on behalf of the request's user. Always returns null, which most such routes use as
-     * their response.
+     * Runs a mutating Ceph command on behalf of the request's user. Always returns null, so that a route without a
+     * response body can return this call's result.
      *
      * @param arguments alternating names and values; null values are omitted
      */
@@ -72,7 +72,10 @@ record ManagerRequestBridge(Reactor reactor, ClusterView cluster, MonitorClient 
         changeWithInput(request, "", prefix, arguments);
         return null;
     }
-    /** Runs a command like {@link #change}, with an input that the audit log does not show. */
+    /**
+     * Runs a mutating Ceph command on behalf of the request's user, and passes {@code input} as {@code ceph -i} would.
+     * The audit log does not show the input, so it may be a password.
+     */
     void changeWithInput(ApiCall request, String input, String prefix, @Nullable Object... arguments) {
         run(call(request.caller(), Bytes.of(input), prefix, arguments), CommandAuthorizer.EVERYTHING);
     }

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Describes the routes as an OpenAPI document. */
+/** Generates the OpenAPI document that describes the dashboard's REST API. */
 final class OpenApiDocument {
     private OpenApiDocument() {}
 

@@ -42,7 +42,10 @@ record PoolRoutes(ManagerRequestBridge manager, PgMap pgMap, ReadBalance balance
     private static final RouteParameter ATTRS =
             RouteParameter.optional("attrs", STRING, "the members to return, separated by commas");
     private static final RouteParameter STATS = RouteParameter.optional("stats", BOOLEAN, "whether to add statistics");
-    /** The fields of a pool request that are not passed on as variables of {@code osd pool set}. */
+    /**
+     * The fields of a REST request to create or edit a pool that are handled specially or ignored. Every other field is
+     * passed to {@code osd pool set} as a variable.
+     */
     private static final Set<String> NO_SETTINGS = Set.of(
             "pool",
             "pool_name",
@@ -235,7 +238,10 @@ record PoolRoutes(ManagerRequestBridge manager, PgMap pgMap, ReadBalance balance
         return null;
     }
 
-    /** Applies the settings in a request to a pool. */
+    /**
+     * Applies the flags, applications, quotas and other pool settings in a REST request, by running the matching
+     * {@code osd pool} commands.
+     */
     private void set(ApiCall call, String pool) {
         for (JsonNode flag : call.get("flags")) {
             if (flag.asText().equals("ec_overwrites")) {

@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects the routes of the API, in the order in which they are matched and described.
+ * Collects the routes of the dashboard's REST API. Requests are matched against the routes in the order in which they
+ * were added.
  *
  * @param access the access rule of the routes that are added through this instance
  */

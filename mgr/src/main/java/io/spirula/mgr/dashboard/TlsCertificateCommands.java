@@ -35,7 +35,10 @@ record TlsCertificateCommands(
                 c -> set(c, DashboardServerSettings.KEY, "SSL certificate key updated"));
     }
 
-    /** Creates a self-signed TLS certificate and stages it, with its private key, in the config-key store. */
+    /**
+     * Creates a self-signed TLS certificate for the dashboard, and queues the writes that save it and its private key
+     * in the config-key store.
+     */
     void create() {
         ServerCertificate created = ServerCertificate.selfSigned(
                 "ceph-dashboard", hosts.get(), clock.now(), BigInteger.valueOf(random.nextLong(1, Long.MAX_VALUE)));

@@ -46,11 +46,11 @@ public final class PgStateChecks {
     }
 
     /**
-     * Assigns a state of placement groups to a health check.
+     * A rule that maps a PG state to the health check that it raises.
      *
      * @param inverted whether the absence of the state is the problem
-     * @param stuckSince returns the last time without the problem, if the state is a problem only when it lasts;
-     *     otherwise null
+     * @param stuckSince null if the state is a problem at once. Otherwise the state is a problem only when it lasts,
+     *     and this function returns when the PG was last free of it.
      */
     private record StateRule(
             long state,

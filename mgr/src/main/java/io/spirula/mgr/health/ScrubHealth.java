@@ -55,7 +55,7 @@ public record ScrubHealth(HealthCheckInput input, Consumer<HealthCheck> checks) 
     }
 
     /**
-     * Adds a check for overdue scrubs.
+     * Raises a health check for the PGs whose last scrub, as returned by {@code last}, is too long ago.
      *
      * @param ratio the share of the interval by which a scrub may be late; 0 disables the check
      */

@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the manager's commands, after the monitor has checked and audited them. Replies after the changes that a handler
- * has staged are committed. An exception of a handler fails only its command, so that no client can stop a module.
+ * Runs the manager's commands, after the monitor has checked and audited them. The reply is sent after the monitor has
+ * committed the changes that the handler requested. If a handler throws, only that command fails and the module keeps
+ * running, so that a client cannot stop a module with a bad command.
  */
 public final class ManagerCommandDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(ManagerCommandDispatcher.class);
@@ -36,7 +37,11 @@ public final class ManagerCommandDispatcher {
     private final CommandTable table = new CommandTable();
     private final Map<String, AsyncModuleCommandHandler> delegated = new HashMap<>();
 
-    /** @param catalog holds the handlers of the commands that belong to no module; the modules add their own */
+    /**
+     * Creates the dispatcher, and makes all modules register their commands with it.
+     *
+     * @param catalog holds the handlers of the commands that belong to no module; the modules add their own
+     */
     public ManagerCommandDispatcher(
             CommandCatalog catalog, ModuleRegistry modules, MonitorClient monitor, Clock clock) {
         this.catalog = catalog;
@@ -103,7 +108,11 @@ public final class ManagerCommandDispatcher {
         monitor.commit(committed -> reply.accept(shown(call, committed.result() < 0 ? committed : outcome)));
     }
 
-    /** Runs a command whose arguments do not match its signature, in order to return the same error as Ceph. */
+    /**
+     * Runs a command whose arguments do not match its signature, with all changes forbidden. The handler can thus
+     * report the same specific error as Ceph. If the handler tries a change or crashes, the command fails with EINVAL
+     * and the text {@code mismatch}.
+     */
     private Outcome withoutChanges(CommandTable.Command command, CommandCall call, String mismatch) {
         CommandException refusal = new CommandException(Errno.EINVAL, mismatch);
         try {

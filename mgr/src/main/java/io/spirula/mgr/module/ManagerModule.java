@@ -5,9 +5,9 @@ import io.spirula.common.maps.OsdMap;
 import java.util.function.Consumer;
 
 /**
- * A part of the manager with work of its own, such as the balancer. All methods run on the manager's reactor. Changes
- * that they stage are committed when they return. If one throws, {@link ModuleRegistry} stops the module. Ceph:
- * MgrModule.
+ * A module of the manager, such as the balancer. All methods run on the manager's reactor. The changes that a method
+ * queues for the monitor are committed when it returns. If a method throws, {@link ModuleRegistry} stops the module.
+ * Ceph: MgrModule.
  */
 public interface ManagerModule {
     /** Registers the module's commands. Called once, before {@link #start}. */
@@ -28,7 +28,10 @@ public interface ManagerModule {
     /** Passes the health checks that the module currently raises to {@code checks}. */
     default void check(Consumer<HealthCheck> checks) {}
 
-    /** Stops the work that another manager may take over, because the monitor has left the quorum. */
+    /**
+     * Stops the work that another manager may now take over. Called when the monitor in this manager's process has left
+     * the quorum.
+     */
     default void pause() {}
 
     /** Drops the state that only the active manager has. Called after {@link #pause}. */

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 
 /**
  * Queues the asynchronous commands of one manager module, and limits their memory and concurrency per cephx entity. A
- * command counts against its sender until it completes, even if the sender's session has closed. All methods run on the
- * reactor.
+ * command counts against its sender's limits until it completes, even if the sender has disconnected. All methods run
+ * on the reactor.
  */
 public final class ModuleCommandQueue {
     private static final long BYTES_OF_A_KEY_MAX = 4 << 20;
@@ -38,7 +38,11 @@ public final class ModuleCommandQueue {
     private final int runningMax;
     private final Map<EntityName, SenderQueue> shares = new TreeMap<>();
 
-    /** @param runningMax the maximum number of commands of one cephx entity that run concurrently */
+    /**
+     * Creates an empty command queue for one manager module.
+     *
+     * @param runningMax the maximum number of commands of one cephx entity that run concurrently
+     */
     public ModuleCommandQueue(Reactor reactor, MonitorClient monitor, int runningMax) {
         this.reactor = reactor;
         this.monitor = monitor;

@@ -105,7 +105,10 @@ public final class ModuleRegistry {
         return failures.get(name);
     }
 
-    /** Returns the failed health checks of all modules, with one for the modules that have been stopped. */
+    /**
+     * Returns the health checks that the modules currently raise. Includes {@code MGR_MODULE_ERROR} if a module was
+     * stopped by an exception.
+     */
     public List<HealthCheck> checks() {
         List<HealthCheck> checks = new ArrayList<>();
         forEach(module -> module.check(checks::add));

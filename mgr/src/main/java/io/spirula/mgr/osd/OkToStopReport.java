@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record OkToStopReport(NavigableSet<Integer> osds, Map<PgImpact, List<PgId>> groups) {
     /**
-     * The effect on a PG of stopping the OSDs. From {@link #UNKNOWN_PGS} on, the lowercase names are fields of the JSON
-     * output.
+     * The effect that stopping the OSDs would have on a PG. For {@link #UNKNOWN_PGS} and all later constants, the
+     * lowercase name is a field in the output of {@code osd ok-to-stop}.
      */
     public enum PgImpact {
         OK,
@@ -64,7 +64,11 @@ public record OkToStopReport(NavigableSet<Integer> osds, Map<PgImpact, List<PgId
         return report;
     }
 
-    /** @param code the pool's erasure code, or null if it has none */
+    /**
+     * Determines how stopping the OSDs would affect one PG, and adds the PG to the matching categories of this report.
+     *
+     * @param code the pool's erasure code, or null if it has none
+     */
     private void take(PgId pg, PgStats stats, @Nullable PgPool pool, @Nullable ErasureCode code) {
         if (stats.state() == 0) {
             note(pg, PgImpact.UNKNOWN_PGS, true);

@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * The commands that check whether OSDs can be stopped or destroyed without losing data, and those that remove them
- * after this check. Source of their answers: mgr/DaemonServer.cc.
+ * The commands that check whether OSDs can be stopped or destroyed without losing data. Also has the commands that
+ * remove an OSD only if that check passes. Source of their answers: mgr/DaemonServer.cc.
  */
 public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap) {
     public void register(CommandCatalog commands) {
@@ -139,7 +139,10 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
     }
 
     /**
-     * Throws a CommandException unless the OSDs are safe to destroy. {@code advice} is appended to the error message.
+     * Checks that the OSDs in a report can be destroyed without losing data.
+     *
+     * @param advice text to append to the error message
+     * @throws CommandException if an OSD is not safe to destroy, or the state of some PG is unknown
      */
     private void requireSafe(SafeToDestroyReport sorted, String advice) {
         long unknown = pgMap.count(state -> state == 0);

@@ -98,7 +98,11 @@ public final class PgJson {
                 .put("apply_latency_ns", s.applyLatencyMs() * 1_000_000L);
     }
 
-    /** Returns the sums of some placement groups. {@code stores} is the number of OSDs that {@code space} covers. */
+    /**
+     * Returns the summed statistics of some PGs in the JSON format of {@code pg dump}.
+     *
+     * @param stores the number of OSDs whose usage is summed in {@code space}
+     */
     private static Json totals(ObjectStats sum, Collection<PgStats> pgs, StoreStatfs space, int stores) {
         return Json.object()
                 .put("stat_sum", PgDump.sum(sum))

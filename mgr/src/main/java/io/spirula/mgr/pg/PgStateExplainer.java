@@ -167,7 +167,10 @@ public final class PgStateExplainer {
         }
     }
 
-    /** Adds a sentence if CRUSH cannot map some shards to any OSD, up or down. Returns whether it added one. */
+    /**
+     * Adds a sentence to the explanation if the CRUSH rule finds fewer OSDs than the PG has shards, even counting OSDs
+     * that are down. Returns whether that is the case.
+     */
     private boolean unplacedShards() {
         long placed =
                 map.pgToRawOsds(pg).stream().filter(osd -> osd != UpActing.NONE).count();

@@ -113,7 +113,7 @@ public record ProgressCommands(ProgressTracker progress, MonitorClient monitor, 
                 + ".".repeat(BAR - done) + "] " + left;
     }
 
-    /** Returns the running events, as {@code ceph -s} shows them. */
+    /** Returns the progress bars that {@code ceph -s} shows, one for each running progress event. */
     List<ManagerReport.ProgressBar> bars() {
         return progress.events().stream()
                 .map(e -> new ManagerReport.ProgressBar(

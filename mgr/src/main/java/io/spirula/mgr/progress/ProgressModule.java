@@ -10,7 +10,10 @@ import io.spirula.mgr.module.ManagerModule;
 import io.spirula.mgr.stats.PgMap;
 import java.util.List;
 
-/** The module {@code progress}: the {@link ProgressTracker} events with their commands. */
+/**
+ * The manager module {@code progress}, which combines the {@link ProgressTracker} with the {@code ceph progress}
+ * commands.
+ */
 public final class ProgressModule implements ManagerModule {
     private final ProgressTracker progress;
     private final ClusterView cluster;
@@ -25,7 +28,7 @@ public final class ProgressModule implements ManagerModule {
         handlers = new ProgressCommands(progress, monitor, clock::now);
     }
 
-    /** Returns the running events, as {@code ceph -s} shows them. */
+    /** Returns the progress bars that {@code ceph -s} shows, one for each running progress event. */
     public List<ManagerReport.ProgressBar> bars() {
         return handlers.bars();
     }

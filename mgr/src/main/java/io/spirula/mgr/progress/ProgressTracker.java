@@ -25,9 +25,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the progress of data movement in the cluster. There is one event for each OSD that was marked out or in, and
- * one for all recovering placement groups. Other modules report events of their own. Source of the semantics: the
- * manager's module {@code progress}.
+ * Computes the progress of data movement in the cluster. There is one progress event (a progress bar) for each OSD that
+ * was marked out or in, and one for all recovering placement groups. Other modules report events of their own. Source
+ * of the semantics: the manager's module {@code progress}.
  *
  * <p>Unlike Ceph, weights each placement group by the largest number of objects that were degraded or misplaced in it.
  * The estimate of the remaining time therefore does not depend on small PGs.
@@ -72,8 +72,8 @@ public final class ProgressTracker {
     }
 
     /**
-     * The placement groups of a running event, each with the largest number of objects that were degraded or misplaced
-     * in it.
+     * A running progress event that tracks the recovery of some PGs. For each PG it keeps the peak number of degraded
+     * or misplaced objects, which is that PG's weight in the progress.
      */
     private static final class PgRecoveryEvent {
         private Event event;
@@ -184,10 +184,10 @@ public final class ProgressTracker {
     }
 
     /**
-     * Starts a progress event for each OSD that a new OSD map marks out or in. Must be called for every epoch: between
-     * two ticks, an OSD can be created and marked out, or be marked out and in again.
+     * Starts a progress event for each OSD that a new OSD map marks out or in. Must be called for every epoch, because
+     * a periodic check would miss an OSD that is marked out and quickly in again.
      *
-     * @param active whether this monitor's manager is the active one
+     * @param active whether this manager is the active one
      */
     public void follow(OsdMap map, boolean active) {
         OsdMap before = followed;
@@ -273,8 +273,8 @@ public final class ProgressTracker {
     }
 
     /**
-     * Reconstructs rebalancing events when a manager becomes active, because it has missed earlier OSD maps. Starts an
-     * event for each out OSD if PGs that would map to it are not clean.
+     * Recreates the progress events for rebalancing that began before this manager became active. Starts an event for
+     * each OSD that is out, if some PG that would map to that OSD is not clean.
      */
     private void resume(OsdMap map, Map<PgId, PgStats> pgs) {
         List<OsdMapEntry> rows = new ArrayList<>(map.osds());

@@ -20,7 +20,7 @@ import java.util.SortedSet;
  * @param osds the metadata of each OSD that has joined the cluster
  * @param osdStats the last report of each OSD
  * @param pools the statistics of each pool
- * @param poolSpaces the raw space of each pool whose OSDs count it
+ * @param poolSpaces the raw space that each pool uses, if its OSDs report that
  * @param pgStates the number of placement groups by pool and state
  * @param health the health without muted checks, such as {@code HEALTH_OK}
  * @param checks the checks that fail or have failed

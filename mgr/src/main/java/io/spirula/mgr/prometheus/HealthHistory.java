@@ -6,8 +6,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The health checks that have failed while this monitor led the quorum. Metrics show a check that has ended with the
- * value 0, because alerts compare with that. Source: pybind/mgr/prometheus/module.py, HealthHistory.
+ * The health checks that have been raised since this manager became active. Cleared checks are remembered so that their
+ * metric can be exported as 0, which Prometheus alert rules compare against. Source: pybind/mgr/prometheus/module.py,
+ * HealthHistory.
  */
 public final class HealthHistory {
     /**

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the {@code /metrics} response, which one thread at a time renders, for one second per whole MiB of its size. A
- * client may take a minute to read a response, so sharing it bounds the memory of large responses in flight.
+ * Caches a large {@code /metrics} response, for one second per whole MiB of its size. Only one thread at a time renders
+ * a response. Slow clients may take a minute to read one, and the cache lets them share one copy in memory.
  */
 final class MetricsResponseCache {
     private final Clock clock;
@@ -19,7 +19,11 @@ final class MetricsResponseCache {
     private @Nullable HttpServerResponse last;
     private long writtenNanos;
 
-    /** @param timeout the maximum time that a request waits while other requests render the response */
+    /**
+     * Creates an empty cache for the {@code /metrics} response.
+     *
+     * @param timeout the maximum time that a request waits while other requests render the response
+     */
     MetricsResponseCache(Clock clock, Duration timeout) {
         this.clock = clock;
         this.timeout = timeout;

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /**
  * The part of an OSD's metadata that its metrics show.
  *
- * @param upFrom the epoch in which the OSD reported it
+ * @param upFrom the OSD map epoch in which the OSD booted and reported this metadata
  * @param disks the names of its disks, such as {@code sda}
  * @param metricsAddr the address of the OSD's own metrics endpoint; empty if it has none
  */

@@ -41,9 +41,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The manager module {@code prometheus}. While it is enabled, every monitor serves its own metrics over HTTP, and the
- * leader also serves the cluster's. Takes a snapshot on the manager's reactor and formats it on the HTTP request's
- * thread.
+ * The manager module {@code prometheus}. A manager runs in each monitor's process. While the module is enabled, every
+ * manager serves that monitor's metrics over HTTP, and the active manager also serves the cluster's metrics. Takes a
+ * snapshot on the manager's reactor and formats it on the HTTP request's thread.
  */
 public final class PrometheusModule implements ManagerModule {
     private static final Logger LOG = LoggerFactory.getLogger(PrometheusModule.class);
@@ -104,7 +104,11 @@ public final class PrometheusModule implements ManagerModule {
     private @Nullable HttpServer server;
     private volatile int port;
 
-    /** @param config the manager's configuration */
+    /**
+     * Creates the module {@code prometheus} without starting its HTTP server.
+     *
+     * @param config the manager's configuration
+     */
     public PrometheusModule(
             String monitorName,
             ClusterView cluster,

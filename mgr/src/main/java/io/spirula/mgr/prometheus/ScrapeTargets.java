@@ -9,8 +9,8 @@ import java.util.Map;
 
 /**
  * Lists the metrics endpoints of all monitors, OSDs and metadata servers for Prometheus's service discovery. The label
- * {@code instance} consists of the host and the daemon, because ports change when daemons start again. Ceph's
- * dashboards find the host in the part before the colon.
+ * {@code instance} is {@code HOST:DAEMON} instead of {@code HOST:PORT}, because a daemon's port changes when it
+ * restarts. Ceph's Grafana dashboards take the part before the colon as the host.
  */
 public final class ScrapeTargets {
     private ScrapeTargets() {}

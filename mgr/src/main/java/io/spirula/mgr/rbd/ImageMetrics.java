@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class ImageMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(ImageMetrics.class);
 
-    /** The shortest time between two listings of a pool. */
+    /** The minimum time between two listings of a pool's rbd images, from which the metrics get the image names. */
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
     /**
@@ -69,7 +69,11 @@ public final class ImageMetrics {
     private final Function<String, CompletableFuture<Map<ImageId, String>>> lister;
     private final Map<Long, PoolCounters> pools = new TreeMap<>();
 
-    /** @param lister returns the names of a pool's images; its future may complete on any thread */
+    /**
+     * Creates the collector of per-image I/O metrics.
+     *
+     * @param lister returns the names of a pool's images; its future may complete on any thread
+     */
     public ImageMetrics(
             Config config, Reactor reactor, Function<String, CompletableFuture<Map<ImageId, String>>> lister) {
         this.config = config;
@@ -82,7 +86,7 @@ public final class ImageMetrics {
      * Returns the ids of the pools for which OSDs should count I/O per image.
      *
      * @param all the names of all pools by their ids; empty to stop counting
-     * @param isForImages whether a pool has the application rbd, which {@code *} stands for
+     * @param isForImages tests whether a pool has the application rbd; {@code *} in the option selects these pools
      */
     public Set<Long> tick(Map<Long, String> all, Predicate<Long> isForImages) {
         pools.entrySet().removeIf(pool -> !pool.getValue().name.equals(all.get(pool.getKey())));

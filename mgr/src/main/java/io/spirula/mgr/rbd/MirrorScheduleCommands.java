@@ -47,9 +47,10 @@ public record MirrorScheduleCommands(
     }
 
     /**
-     * A command's level spec, resolved to both ids and names.
+     * The scope that a schedule command names (the cluster, a pool, a namespace or an image), both as ids and as names.
+     * Ceph calls such a scope a level spec.
      *
-     * @param spec the pool, namespace and image names; those that the level does not include are empty
+     * @param spec the pool, namespace and image names; names below the scope are empty
      */
     private record ResolvedLevelSpec(ScheduleLevelSpec level, ImageSpec spec) {}
 
@@ -87,8 +88,8 @@ public record MirrorScheduleCommands(
     }
 
     /**
-     * Handles {@code rbd mirror snapshot schedule list}: lists the schedule in effect for a level spec, and the
-     * schedules within it.
+     * Handles {@code rbd mirror snapshot schedule list}: lists the schedule in effect for the named pool, namespace or
+     * image, and the schedules that are set below it.
      */
     private CompletableFuture<Outcome> list(CommandCall call, Predicate<ImageSpec> allowed) {
         return resolve(call, allowed).thenCompose(named -> {
@@ -134,8 +135,8 @@ public record MirrorScheduleCommands(
     }
 
     /**
-     * Handles {@code rbd mirror snapshot schedule status}: lists the primary images within a level spec with the times
-     * of their next snapshots.
+     * Handles {@code rbd mirror snapshot schedule status}: lists the primary images in the named scope, such as a pool,
+     * with the times of their next snapshots.
      */
     private CompletableFuture<Outcome> status(CommandCall call, Predicate<ImageSpec> allowed) {
         record Next(long minute, ImageSpec image) {}
@@ -186,8 +187,8 @@ public record MirrorScheduleCommands(
     }
 
     /**
-     * Resolves a command's level spec to ids. It is an empty string, {@code POOL/}, {@code POOL/NAMESPACE/} or
-     * {@code POOL/[NAMESPACE/]IMAGE}.
+     * Resolves the scope that a schedule command names to pool and image ids. The command's level spec is an empty
+     * string for the whole cluster, {@code POOL/}, {@code POOL/NAMESPACE/} or {@code POOL/[NAMESPACE/]IMAGE}.
      */
     private CompletableFuture<ResolvedLevelSpec> resolve(CommandCall call, Predicate<ImageSpec> allowed) {
         String text = call.string("level_spec", "");

@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * All committed mirror snapshot schedules by level spec. They are in the monitors' config-key store; upstream Ceph
- * keeps them in the pools.
+ * All committed mirror snapshot schedules, by the {@link ScheduleLevelSpec scope} on which each is set. They are kept
+ * in the monitors' config-key store; upstream Ceph keeps them in the pools.
  */
 record MirrorScheduleStore(Map<ScheduleLevelSpec, MirrorSnapshotSchedule> all) {
     private static final String KEYS = "mgr/rbd_support/mirror_snapshot_schedule/";
@@ -26,8 +26,8 @@ record MirrorScheduleStore(Map<ScheduleLevelSpec, MirrorSnapshotSchedule> all) {
     }
 
     /**
-     * Returns the schedule that is set directly on a level spec, including uncommitted changes. Inherited schedules do
-     * not count.
+     * Returns the schedule that is set directly on a scope (the cluster, a pool, a namespace or an image), including
+     * uncommitted changes. Inherited schedules do not count.
      */
     static MirrorSnapshotSchedule latest(ModuleConfigKeyStore keys, ScheduleLevelSpec level) {
         Bytes stored = keys.latest(KEYS + level.id());
@@ -49,7 +49,7 @@ record MirrorScheduleStore(Map<ScheduleLevelSpec, MirrorSnapshotSchedule> all) {
         return bytes[0];
     }
 
-    /** Stages a schedule in the config-key store, or its removal if it is empty. */
+    /** Queues the write of a mirror snapshot schedule to the config-key store. An empty schedule removes the key. */
     static void write(ModuleConfigKeyStore keys, ScheduleLevelSpec level, MirrorSnapshotSchedule schedule) {
         if (schedule.isEmpty()) {
             keys.remove(KEYS + level.id());
@@ -59,8 +59,8 @@ record MirrorScheduleStore(Map<ScheduleLevelSpec, MirrorSnapshotSchedule> all) {
     }
 
     /**
-     * Returns the innermost of image, namespace and pool that has a schedule, starting at {@code level}; otherwise the
-     * cluster-wide level.
+     * Returns the scope whose mirror snapshot schedule applies to {@code level}. That is {@code level} itself if it has
+     * a schedule, otherwise the nearest enclosing namespace or pool with one, otherwise the whole cluster.
      */
     ScheduleLevelSpec governing(ScheduleLevelSpec level) {
         return level.depth() == 0 || all.containsKey(level) ? level : governing(level.parent());

@@ -53,7 +53,11 @@ public final class MirrorSnapshotScheduler {
 
     private record DueImage(ScheduleLevelSpec level, RbdBackend.MirroredImage image) {}
 
-    /** @param warnings receives a line for the cluster log when an image's snapshots begin to fail */
+    /**
+     * Creates the scheduler of mirror snapshots.
+     *
+     * @param warnings receives a line for the cluster log when an image's snapshots begin to fail
+     */
     public MirrorSnapshotScheduler(
             RbdModuleConnection client,
             ModuleConfigKeyStore keys,

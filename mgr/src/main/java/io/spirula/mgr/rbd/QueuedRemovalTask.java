@@ -13,7 +13,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
-/** An rbd task with its in-memory state in the active manager: progress, cancellation and retries. */
+/**
+ * A queued task that removes an rbd image, with the state that the active manager keeps only in memory: progress,
+ * cancellation and retries.
+ */
 final class QueuedRemovalTask {
     private static final Duration RETRY_STEP = Duration.ofSeconds(30);
     private static final int RETRY_STEPS_MAX = 10;

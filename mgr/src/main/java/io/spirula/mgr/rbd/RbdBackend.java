@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the cluster fails or times out.
  */
 public interface RbdBackend {
-    /** The number of tasks that may wait in one namespace of a pool. */
+    /** The maximum number of image removal tasks that may be queued for one namespace of a pool. */
     int TASKS_OF_A_NAMESPACE_MAX = 2_500;
 
     /** The maximum size of an encoded rbd task, in bytes. */
@@ -34,9 +34,9 @@ public interface RbdBackend {
     }
 
     /**
-     * The rbd tasks that a pool stores, in all namespaces.
+     * The image removal tasks that are stored in a pool, from all its namespaces.
      *
-     * @param lastSequence the highest sequence number in use, including tasks of unsupported kinds
+     * @param lastSequence the highest sequence number in use, including those of tasks that Spirula cannot run
      */
     record StoredTasks(List<ImageRemovalTask> tasks, long lastSequence) {}
 
@@ -57,7 +57,10 @@ public interface RbdBackend {
 
     CompletableFuture<StoredTasks> stored(String pool);
 
-    /** Returns the names of a pool's images in all namespaces, up to {@link RbdImageIoStats#IMAGES_MAX}. */
+    /**
+     * Returns the names of a pool's rbd images in all namespaces, by image id. Lists at most
+     * {@link RbdImageIoStats#IMAGES_MAX} images.
+     */
     CompletableFuture<Map<RbdImageIoStats.ImageId, String>> names(String pool);
 
     CompletableFuture<ImageLookup> find(ImageSpec spec, boolean inTrash);
@@ -68,7 +71,8 @@ public interface RbdBackend {
     CompletableFuture<Void> deleteTask(ImageRemovalTask task);
 
     /**
-     * Removes an rbd task's image, or resumes an interrupted removal. Both callbacks run on another thread.
+     * Removes the rbd image that a task names, or resumes an interrupted removal. The callbacks {@code canceled} and
+     * {@code progress} are called on another thread.
      *
      * @param progress receives the completed fraction, from 0 to 1
      */

@@ -70,8 +70,8 @@ public final class RbdModuleConnection {
     }
 
     /**
-     * Wraps an asynchronous rbd command as a queued handler. The command receives a predicate that tests the sender's
-     * caps for an image.
+     * Returns a command handler that queues each call of an asynchronous rbd command. Besides the call, {@code command}
+     * gets a predicate that tells whether the sender's caps permit access to an image.
      */
     AsyncModuleCommandHandler handler(
             BiFunction<CommandCall, Predicate<ImageSpec>, CompletableFuture<Outcome>> command) {
@@ -91,8 +91,8 @@ public final class RbdModuleConnection {
     }
 
     /**
-     * Runs {@code change} and commits the changes that it stages to the monitor. The future fails with a
-     * CommandException if the monitor rejects them.
+     * Runs {@code change}, which queues changes such as config-key writes, and asks the monitor to commit them. The
+     * future fails with a CommandException if the monitor rejects them.
      */
     CompletableFuture<Outcome> commit(Runnable change) {
         change.run();
@@ -115,8 +115,8 @@ public final class RbdModuleConnection {
     }
 
     /**
-     * Runs a request on the rbd backend, connecting first if necessary. The future completes on the reactor, and never
-     * after {@link #stop}.
+     * Runs a request on the rbd backend, connecting first if necessary. The future completes on the reactor. After
+     * {@link #stop} it never completes.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the result gets the error
     <T> CompletableFuture<T> ask(Function<RbdBackend, CompletableFuture<T>> request) {

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * The commands of {@code ceph rbd task} that remove images, list tasks and cancel them. Source: the manager's module
  * {@code rbd_support}.
  *
- * <p>As long as the cephx key of the {@link RbdModuleConnection} does not exist, no pool is searched for tasks.
+ * <p>Tasks that earlier managers have stored in the pools are loaded only once the module has a cephx key (see
+ * {@link RbdModuleConnection}).
  */
 public final class RbdTaskCommands {
     private final RbdModuleConnection client;

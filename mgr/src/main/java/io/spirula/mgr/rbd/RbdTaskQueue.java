@@ -30,8 +30,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The active manager's queue of rbd image removals. Runs one task at a time per namespace, in FIFO order, and retries
- * failed ones later. A task is stored in its pool before it is acknowledged, and until its image is gone. All methods
- * run on the reactor, and the returned futures complete there. Source of the semantics: pybind/mgr/rbd_support/task.py.
+ * failed ones later. A task is written to its pool before the command is answered, and stays there until the image is
+ * gone. All methods run on the reactor, and the returned futures complete there. Source of the semantics:
+ * pybind/mgr/rbd_support/task.py.
  */
 final class RbdTaskQueue {
     private static final Logger LOG = LoggerFactory.getLogger(RbdTaskQueue.class);
@@ -241,7 +242,12 @@ final class RbdTaskQueue {
         }
     }
 
-    /** Completes a task's progress event, unless the task has ended before. */
+    /**
+     * Marks an rbd task as ended and completes its entry in {@code ceph progress}. Does nothing if the task has already
+     * ended.
+     *
+     * @param failure the reason why the task has failed, or null
+     */
     private void end(QueuedRemovalTask queued, @Nullable String failure) {
         if (!queued.ended) {
             report(queued, queued.progress);
@@ -278,7 +284,10 @@ final class RbdTaskQueue {
                 : new CommandException(Errno.EIO, String.valueOf(cause));
     }
 
-    /** Returns a future with the same result that completes on the reactor, and never after {@link #close}. */
+    /**
+     * Returns a future that completes on the reactor with the result of {@code elsewhere}. After {@link #close} it
+     * never completes.
+     */
     private <T> CompletableFuture<T> onReactor(CompletableFuture<T> elsewhere) {
         CompletableFuture<T> result = new CompletableFuture<>();
         when(elsewhere, error -> {

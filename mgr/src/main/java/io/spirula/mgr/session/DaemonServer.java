@@ -50,8 +50,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sessions of daemons and clients with the active manager. Stores their reports, and passes their commands to the
- * monitor, which checks them. Ceph: DaemonServer.
+ * Handles the connections of daemons and clients to the active manager. Stores the daemons' reports. Passes commands to
+ * the monitor in the same process, which checks the sender's caps. Ceph: DaemonServer.
  */
 public final class DaemonServer implements Dispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(DaemonServer.class);
@@ -112,7 +112,7 @@ public final class DaemonServer implements Dispatcher {
         }
     }
 
-    /** Drops the requests of closed connections. Called every few seconds. */
+    /** Drops the queued requests whose connections have closed. Called every few seconds. */
     public void tick() {
         queue.tick();
     }
@@ -128,7 +128,10 @@ public final class DaemonServer implements Dispatcher {
         return to.isPresent();
     }
 
-    /** Returns a daemon's newest connection. Those of its earlier instances may still be open. */
+    /**
+     * Returns a daemon's newest connection to the manager. A restarted daemon may have several, because the connection
+     * of its earlier process can still be open.
+     */
     private Optional<Connection> newest(EntityName name) {
         return connections.reversed().stream()
                 .filter(c -> {
@@ -159,7 +162,10 @@ public final class DaemonServer implements Dispatcher {
         connection.send(new MgrConfigure(statsPeriodSeconds, statsThreshold, RbdImageIoStats.query(pools)));
     }
 
-    /** Activates the manager after this monitor has become the leader. */
+    /**
+     * Starts to serve daemons and clients as the active manager. Called when the monitor in the same process has become
+     * the leader.
+     */
     public void activate() {
         if (!active) {
             active = true;
@@ -170,8 +176,8 @@ public final class DaemonServer implements Dispatcher {
     }
 
     /**
-     * Deactivates the manager after another monitor has become the leader. Connected daemons find the new manager in
-     * the manager map.
+     * Stops serving daemons and clients, because another monitor has become the leader and its manager is now the
+     * active one. The daemons find that manager in the MgrMap.
      */
     public void deactivate() {
         active = false;

@@ -65,7 +65,7 @@ public final class MdsPerfCounters {
         return daemon == null ? Map.of() : daemon.latest.values;
     }
 
-    /** Returns the last value of a counter, or 0 if it is unknown. */
+    /** Returns the last reported value of an MDS's performance counter, or 0 if it is unknown. */
     public long value(long gid, String path) {
         return values(gid).getOrDefault(path, 0L);
     }

@@ -89,8 +89,8 @@ public final class PgMap extends PgStatsAggregates {
     }
 
     /**
-     * Returns an OSD's reported statistics, or zeros if it is down and out, because then its space and warnings no
-     * longer concern the cluster.
+     * Returns the statistics to record for an OSD: the reported ones, or zeros if the OSD is down and out. Such an OSD
+     * must not count towards the cluster's space or warnings.
      */
     private static OsdStat current(int osd, OsdStat reported, OsdMap map) {
         return map.isUp(osd) || map.isIn(osd) ? reported : OsdStat.ZERO;
@@ -160,8 +160,8 @@ public final class PgMap extends PgStatsAggregates {
     }
 
     /**
-     * Returns the initial statistics of a placement group without a report. Its times are the current time, so that it
-     * does not appear to be stuck or overdue for a scrub.
+     * Returns placeholder statistics for a PG that no OSD has reported yet. All timestamps are set to {@code now}, so
+     * that the PG does not appear to be stuck or overdue for a scrub.
      */
     private static PgStats unreportedStats(Instant now) {
         PgStats.StateTimestamps stamps = new PgStats.StateTimestamps(now, now, now, now, now, now, now, now, now, now);
@@ -192,7 +192,10 @@ public final class PgMap extends PgStatsAggregates {
         });
     }
 
-    /** Records the current sums for the computation of rates. */
+    /**
+     * Records a sample of each pool's summed statistics. I/O and recovery rates are computed from the differences
+     * between samples.
+     */
     public void sample(Instant now) {
         digest = null;
         version++;
@@ -207,8 +210,8 @@ public final class PgMap extends PgStatsAggregates {
     }
 
     /**
-     * Returns the oldest OSD map that is still needed: the last one in which some placement group was clean, or the map
-     * that some OSD has. Returns 0 while a placement group has not reported. Ceph:
+     * Returns the oldest OSD map epoch that the monitors must keep. That is the minimum of every PG's last clean epoch
+     * and every OSD's current epoch. Returns 0 while some PG has not been reported. Ceph:
      * OSDMonitor::get_min_last_epoch_clean.
      */
     public long minLastEpochClean() {
@@ -303,7 +306,10 @@ public final class PgMap extends PgStatsAggregates {
         return pool(pool).get(ObjectStats.Counter.OBJECTS);
     }
 
-    /** Returns the bytes that count against a pool's quota: the sizes of its objects, and unlike in Ceph its omaps. */
+    /**
+     * Returns the bytes that count against a pool's quota: the sizes of its objects plus its omap data. Ceph does not
+     * count omap data.
+     */
     public long quotaBytes(long pool) {
         StoreStatfs space = poolSpace(pool);
         return pool(pool).get(ObjectStats.Counter.BYTES) + (space == null ? 0 : perCopy(pool, space.omapAllocated()));

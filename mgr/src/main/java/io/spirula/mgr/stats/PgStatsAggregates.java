@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
 /**
- * Sums over all placement groups, which are updated whenever the statistics of one change. Adding up a hundred thousand
- * placement groups for each request would take too long.
+ * Totals over the statistics of all PGs, updated incrementally whenever one PG's statistics change. Adding up a hundred
+ * thousand PGs for each request would take too long.
  */
 public abstract sealed class PgStatsAggregates permits PgMap {
     private final TreeMap<Long, ObjectStats> byPool = new TreeMap<>();
@@ -73,12 +73,12 @@ public abstract sealed class PgStatsAggregates permits PgMap {
         return copy;
     }
 
-    /** Returns for each OSD the number of placement groups with it in their acting set. */
+    /** Returns, for each OSD, the number of PGs whose acting set contains that OSD. */
     public SortedMap<Integer, Integer> pgsByOsd() {
         return Collections.unmodifiableSortedMap(byOsd);
     }
 
-    /** Returns the number of replicas of placement groups that the up sets contain. */
+    /** Returns the total number of PG replicas: the sum of the sizes of all PGs' up sets. */
     public long upReplicas() {
         return upReplicas;
     }

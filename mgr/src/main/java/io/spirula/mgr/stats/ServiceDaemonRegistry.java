@@ -19,15 +19,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients that have registered with the manager as daemons of a service, such as {@code rbd-mirror}. They register
- * again with each new manager, so nothing is stored. Ceph: ServiceMap, and its upkeep in mgr/DaemonServer.cc.
+ * The clients that have registered with the manager as daemons of a service, such as {@code rbd-mirror}. The registry
+ * is only in memory, because the daemons register again after a manager failover. Ceph: ServiceMap, and its upkeep in
+ * mgr/DaemonServer.cc.
  */
 public final class ServiceDaemonRegistry {
     /** The service name of RGW. Only clients whose caps allow managing pools may register for it. */
     public static final String GATEWAYS = "rgw";
 
     /**
-     * The maximum total size of the names, metadata and status of all service daemons, because any client may register.
+     * The maximum total size of the names, metadata and status of all service daemons, in characters. Any client may
+     * register, so without a limit a client could exhaust the manager's memory.
      */
     private static final long CHARACTERS_MAX = 16 << 20;
 
@@ -36,7 +38,10 @@ public final class ServiceDaemonRegistry {
     /** The memory overhead, in characters, that is charged per daemon and per metadata or status entry. */
     private static final int OVERHEAD = 100;
 
-    /** The name of a daemon within its service. */
+    /**
+     * The identity of a daemon in the service map: its service, such as {@code rbd-mirror}, and its name within that
+     * service.
+     */
     public record DaemonName(String service, String daemon) {}
 
     private record Daemon(

@@ -76,8 +76,8 @@ public record DaemonConfigCommands(ClusterView cluster, ReportedDaemonConfigs da
     }
 
     /**
-     * Returns a daemon's configuration including the monitors' options that it ignores, with the values that apply
-     * instead.
+     * Returns a daemon's reported configuration, extended by the options that the monitors have set but the daemon
+     * ignores. Each of these is shown with the value that the daemon actually uses.
      */
     private static ReportedDaemonConfigs.ReportedConfig withIgnored(ReportedDaemonConfigs.ReportedConfig state) {
         TreeMap<String, NavigableMap<Integer, String>> all = new TreeMap<>(state.values());

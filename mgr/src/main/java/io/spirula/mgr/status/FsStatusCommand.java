@@ -22,7 +22,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The command {@code fs status}. Source: the manager's module status, whose colours are left out. */
+/**
+ * The command {@code fs status}, which shows the MDS ranks and pools of each file system. Source: the manager's module
+ * status. Unlike there, the output has no colours.
+ */
 public record FsStatusCommand(ClusterView cluster, PgMap pgMap, MdsPerfCounters mdsCounters) {
     private static final int WIDTH = 5;
 

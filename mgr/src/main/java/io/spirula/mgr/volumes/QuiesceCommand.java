@@ -32,8 +32,8 @@ record QuiesceCommand(CommandCall call, Predicate<Map<String, String>> allowed) 
     private static final Duration AWAIT_TIMEOUT = TIMEOUT.plusHours(1);
 
     /**
-     * Sends the quiesce command to MDS rank 0. An error is thrown as a {@code CommandException}, fails the future, or
-     * is its result.
+     * Sends the quiesce command to MDS rank 0, and returns the reply. Callers must handle errors in three forms: a
+     * thrown {@code CommandException}, a failed future, or a result with an errno.
      */
     CompletableFuture<Outcome> run(SubvolumeBackend client, SubvolumeBackend.Volume volume, MdsMap fs) {
         MdsInfo leader = fs.holder(0);
@@ -62,8 +62,8 @@ record QuiesceCommand(CommandCall call, Predicate<Map<String, String>> allowed) 
     }
 
     /**
-     * Returns the {@code fs subvolume getpath} command for a member of a quiesce set, after checking that the sender's
-     * caps permit that subvolume and its subvolume group.
+     * Builds the {@code fs subvolume getpath} command that resolves a member of a quiesce set to its path. First checks
+     * that the sender's caps permit access to that subvolume and its subvolume group.
      */
     private CommandCall getpath(String member) {
         String[] names = member.replaceAll("^(file:)?/*|(?<!/)/+$", "").split("/", -1);
@@ -83,8 +83,8 @@ record QuiesceCommand(CommandCall call, Predicate<Map<String, String>> allowed) 
     }
 
     /**
-     * Returns the {@code quiesce db} command for the MDS. A sender whose caps restrict the arguments can access only
-     * its own quiesce sets.
+     * Builds the {@code quiesce db} command for the MDS. If the sender's caps do not cover the whole volume, the
+     * command is limited to the quiesce sets that the sender owns.
      */
     private Json forRank(List<String> paths) {
         Json command = Json.object()

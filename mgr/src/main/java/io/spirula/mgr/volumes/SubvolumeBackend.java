@@ -30,7 +30,7 @@ public interface SubvolumeBackend {
     }
 
     /**
-     * A CephFS file system, with the cluster data that the output of subvolume commands includes.
+     * A CephFS file system, with the pool names and monitor addresses that subvolume commands need for their output.
      *
      * @param pools the names of the pools by their ids
      * @param monitors the hosts and ports of the monitors
@@ -41,8 +41,8 @@ public interface SubvolumeBackend {
     record VolumeUsage(long bytes, int pendingDeletions) {}
 
     /**
-     * Runs a command of {@code fs subvolume}, {@code fs subvolumegroup} or {@code fs clone} that does not involve cephx
-     * keys.
+     * Runs a command of {@code fs subvolume}, {@code fs subvolumegroup} or {@code fs clone}. Not for the commands that
+     * manage cephx keys, such as {@code fs subvolume authorize}.
      */
     CompletableFuture<Outcome> run(Volume volume, CommandCall call);
 

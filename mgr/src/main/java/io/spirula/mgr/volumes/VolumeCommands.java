@@ -46,7 +46,10 @@ record VolumeCommands(ClusterView cluster, MonitorClient monitor, PgMap pgMap, C
                 Json.list(visible.fileSystems().values(), fs -> Json.object().put("name", fs.name())));
     }
 
-    /** Creates a volume. If a step fails, the pools stay, and the same command completes the volume. */
+    /**
+     * Handles {@code fs volume create}: creates a file system with its pools. If a step fails, the pools are kept, and
+     * repeating the command completes the volume.
+     */
     CompletableFuture<Outcome> create(CommandCall call) {
         String name = call.string("name");
         if (!call.string("meta_pool").isEmpty() || !call.string("data_pool").isEmpty()) {

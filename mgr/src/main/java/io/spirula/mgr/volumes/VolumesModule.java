@@ -37,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the commands for volumes and subvolumes in the active manager, and copies the files of clones and deletes those
- * of removed subvolumes in the background. {@code commands.tsv} describes the commands.
+ * The manager module {@code volumes}. Runs the commands for CephFS volumes and subvolumes, which are listed in
+ * {@code commands.tsv}. In the background it copies the files of subvolume clones and purges removed subvolumes.
  */
 public final class VolumesModule implements ManagerModule {
     private static final Logger LOG = LoggerFactory.getLogger(VolumesModule.class);
@@ -55,8 +55,8 @@ public final class VolumesModule implements ManagerModule {
     private final ModuleCommandQueue waiting;
 
     /**
-     * The ids of the file systems that have no clones to copy and no trash to purge, apart from the background job in
-     * flight.
+     * The ids of the file systems that need no further background job to copy clones or purge the trash. A last job may
+     * still be running.
      */
     private final Set<Integer> settled = new TreeSet<>();
 
@@ -70,7 +70,9 @@ public final class VolumesModule implements ManagerModule {
     private List<Object> connectedWith = List.of();
 
     /**
-     * @param connector null if only the commands that need no client of the file system shall work
+     * Creates the module {@code volumes}.
+     *
+     * @param connector creates the CephFS client; if null, the commands that need one are refused
      * @param config the monitor's configuration
      */
     public VolumesModule(
@@ -267,7 +269,10 @@ public final class VolumesModule implements ManagerModule {
         }
     }
 
-    /** Forgets the background jobs in flight, because a failed module does not receive their completion callbacks. */
+    /**
+     * Forgets the clone and purge jobs in flight. A stopped module gets no completion callbacks, so these jobs would
+     * otherwise count as running forever.
+     */
     @Override
     public void stop() {
         working.clear();

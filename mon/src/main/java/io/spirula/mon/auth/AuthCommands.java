@@ -165,10 +165,10 @@ public record AuthCommands(AuthService auth, ConfigService config) {
     }
 
     /**
-     * Parses the keyring in a command's input.
+     * Parses the keyring in a command's input, and returns it.
      *
-     * @param errorMessage the error message if it is invalid
-     * @param check requires that the keys that the command needs have known types
+     * @param errorMessage returns the command's error message for a malformed keyring
+     * @param check validates the parsed keyring; it throws if a key that the command needs has an unknown type
      */
     private static Keyring inputKeyring(
             CommandCall call, Function<MalformedInput, String> errorMessage, UnaryOperator<Keyring> check) {
@@ -200,9 +200,10 @@ public record AuthCommands(AuthService auth, ConfigService config) {
     }
 
     /**
-     * Checks capabilities and returns them by service.
+     * Validates the caps arguments of an {@code auth} command, and returns the caps by service name.
      *
-     * @param lastCounts whether the last of several capabilities for one service applies, instead of the first
+     * @param lastCounts whether the last caps win if a service is named twice; otherwise the first ones win
+     * @param words pairs of a service name and its caps
      */
     private static SortedMap<String, String> checked(List<String> words, boolean lastCounts) {
         SortedMap<String, String> caps = new TreeMap<>();
@@ -249,8 +250,8 @@ public record AuthCommands(AuthService auth, ConfigService config) {
     }
 
     /**
-     * Returns the outcome of adding an entity that exists: success if it is the same, otherwise an error. Ceph:
-     * exists_and_matches_entity.
+     * Returns the result of a command that adds an entity which already exists. It succeeds if the existing entry
+     * matches the requested one, and fails otherwise. Ceph: exists_and_matches_entity.
      */
     private static Outcome matching(EntityName name, EntityAuth known, EntityAuth wanted, boolean withKey) {
         String exists = "entity " + name + " exists but ";
@@ -286,8 +287,8 @@ public record AuthCommands(AuthService auth, ConfigService config) {
     }
 
     /**
-     * Returns whether the sender lacks the full caps for {@code ceph auth}, but has a grant for this command that
-     * matches any client name.
+     * Returns whether the sender may run this {@code auth} command only through an {@code allow command} grant that
+     * accepts any {@code client.*} entity. Returns false for a sender with full caps for {@code ceph auth}.
      */
     private static boolean isGrantedForAnyClient(CommandCall call) {
         Map<String, String> arguments = call.texts();

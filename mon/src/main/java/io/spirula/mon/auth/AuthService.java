@@ -71,7 +71,7 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
     private Runnable wantsGlobalIds = () -> {};
     private BooleanSupplier serving = () -> true;
     private boolean started;
-    /** The changed entities by name; empty for removed ones. */
+    /** The uncommitted changes to auth entries, by entity name. An empty value means that the entity is removed. */
     private final TreeMap<EntityName, Optional<EntityAuth>> pendingEntities = new TreeMap<>();
 
     private @Nullable RotatingKeys pendingRotating;
@@ -80,8 +80,8 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
     private final Keyring initialKeyring;
 
     /**
-     * A range of global ids that one monitor assigns to clients. Ceph divides a common range by rank. With a separate
-     * range for each monitor, their number does not matter.
+     * A range of global ids that is reserved for one monitor to assign to clients. Ceph instead interleaves one common
+     * range by monitor rank, which depends on the number of monitors.
      */
     private record GlobalIdRange(long first, long last) {
         static final Codec<GlobalIdRange> CODEC =
@@ -89,9 +89,11 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
     }
 
     /**
+     * Creates the monitor's authentication service.
+     *
      * @param self the name of this monitor
-     * @param initialKeyring the keyring that a new cluster starts with; the key {@code mon.} comes from it until one
-     *     has been committed
+     * @param initialKeyring the keyring of a new cluster. It supplies the key {@code mon.} until the monitors have
+     *     committed that key.
      */
     public AuthService(
             String self,
@@ -117,9 +119,9 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
     }
 
     /**
-     * Sets the first global id of a cluster whose earlier ones are unknown, because its store was rebuilt. The id is
-     * higher than any that the cluster can have assigned. If a new client got an earlier client's id, OSDs could take
-     * its writes for repetitions.
+     * Returns the transaction that sets the next global id in a rebuilt monitor store. The id is derived from the time,
+     * so that it exceeds all ids that were assigned before the store was lost. If a new client reused an id, OSDs could
+     * mistake its writes for resent requests of the earlier client.
      */
     public static StoreTransaction globalIdsFrom(Instant now) {
         return new StoreTransaction().put(NEW_CLUSTER, MAX_GLOBAL_ID, now.getEpochSecond() * GLOBAL_IDS_A_SECOND);
@@ -141,8 +143,8 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
     }
 
     /**
-     * Returns the transaction that replaces the auth entries of a restored backup, and advances the global ids as
-     * {@link #globalIdsFrom} does.
+     * Returns the transaction that writes {@code keys} as the auth entries of a store that is restored from a backup.
+     * The transaction also raises the next global id above all earlier ones (see {@link #globalIdsFrom}).
      */
     public static StoreTransaction restoration(KeyValueStore backup, Keyring keys, Instant now) {
         StoreTransaction changes = new StoreTransaction();
@@ -152,7 +154,7 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
         return changes.put(PREFIX, MAX_GLOBAL_ID, unused);
     }
 
-    /** Returns the key server, which issues and checks tickets by the committed keys. */
+    /** Returns the cephx key server, which issues and verifies tickets with the committed keys. */
     public KeyServer keyServer() {
         return keyServer;
     }
@@ -174,8 +176,8 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
     }
 
     /**
-     * Sets whether the store has been loaded. A global id range that is read during loading is not used, because an
-     * earlier process may have assigned ids from it.
+     * Sets whether the monitor has finished loading its store. A range of global ids that is found during loading is
+     * not used, because the monitor may have assigned ids from it before it restarted.
      */
     public void started(boolean now) {
         started = now;
@@ -244,7 +246,10 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
         return lastOwnGlobalId - lastGlobalId < GLOBAL_ID_PREALLOC / 2;
     }
 
-    /** Reserves the next global ids for a monitor by a commit. Must be called on the leader. */
+    /**
+     * Reserves the next range of global ids for a monitor, which may assign them once the reservation is committed.
+     * Must be called on the leader.
+     */
     public void reserveGlobalIds(String monitor) {
         if (!pendingRanges.containsKey(monitor)) {
             long first = Math.max(maxGlobalId, pendingMaxGlobalId) + 1;
@@ -259,8 +264,8 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
     }
 
     /**
-     * Sets the condition for serving clients: whether this monitor is in the quorum. Clients of other monitors should
-     * try elsewhere.
+     * Sets the test for whether this monitor is in the quorum. A monitor outside the quorum authenticates no clients,
+     * so that they try another monitor.
      */
     public void serves(BooleanSupplier whether) {
         serving = whether;
@@ -283,7 +288,7 @@ public final class AuthService extends PaxosService implements GlobalIdAllocator
         return entities;
     }
 
-    /** Returns an entity as it will be after the pending changes, or null. */
+    /** Returns an entity's key and caps, including uncommitted changes, or null if the entity does not exist. */
     public @Nullable EntityAuth find(EntityName name) {
         return pendingEntities
                 .getOrDefault(name, Optional.ofNullable(entities.get(name)))

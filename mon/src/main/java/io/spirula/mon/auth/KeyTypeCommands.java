@@ -33,7 +33,10 @@ public record KeyTypeCommands(
         commands.on("mon set", this::setPolicy);
     }
 
-    /** Replaces an entity's secret. Unlike in Ceph, the type stays by default, so that its holder can still read it. */
+    /**
+     * Handles {@code auth rotate}, which replaces an entity's secret. Unlike in Ceph, the new key has the old key's
+     * type by default, because the daemon or client may not support a newer type.
+     */
     private Outcome rotate(CommandCall call) {
         EntityName name = AuthCommands.entityToChange(call);
         KeyType asked = new AuthCommands(auth, config).askedType(call);

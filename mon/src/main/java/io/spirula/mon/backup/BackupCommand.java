@@ -18,16 +18,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command {@code mon backup}. It is declared as an auth write command. It therefore needs the cap to create keys,
- * which gives access to all secrets anyway, and it runs on the leader between two commits, while the store does not
- * change.
+ * The command {@code mon backup}, which returns a backup of the monitor store. A backup contains all secrets, so the
+ * command requires write caps for {@code auth}. As a write command it also runs on the leader between two commits,
+ * while the store does not change.
  *
  * <p>All store prefixes are copied unless they are known to be useless, so that no service is forgotten.
  */
 public record BackupCommand(KeyValueStore store, OsdmapService osdmap, Clock clock) {
     /**
-     * The maximum number of OSD map epochs in a backup. The OSDs keep the older maps, so a backup's maps matter only if
-     * the OSDs were down when it was taken.
+     * The maximum number of OSD map epochs in a backup. A few suffice, because a restore collects the maps from the
+     * OSDs. The backup's maps are needed only for epochs that the OSDs missed while they were down.
      */
     private static final int EPOCHS_MAX = 500;
 
@@ -58,8 +58,8 @@ public record BackupCommand(KeyValueStore store, OsdmapService osdmap, Clock clo
     }
 
     /**
-     * Collects the store's keys for a backup. Stops at a large prefix that is not copied, so that the next scan can
-     * begin after it.
+     * Collects the monitor store's keys for a backup. Ends the scan at a large prefix that backups omit, such as the
+     * Paxos log, and records where the next scan must resume to skip that prefix.
      */
     private static final class KeyCollector implements KeyValueStore.Visitor {
         /** The encoding overhead per store key in bytes, rounded up. */

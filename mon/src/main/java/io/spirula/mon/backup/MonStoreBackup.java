@@ -24,7 +24,10 @@ import java.util.List;
  */
 public record MonStoreBackup(
         Uuid fsid, Instant taken, int epoch, Bytes firstMap, List<Bytes> increments, StoreTransaction keys) {
-    /** The limit for a backup, which has to fit into a message from the leader to the client's monitor. */
+    /**
+     * The maximum size of a backup in bytes. The backup must fit into the one message in which the leader sends it to
+     * the client's monitor.
+     */
     public static final int BYTES_MAX = 60 << 20;
 
     private static final Bytes MAGIC = Bytes.of("spirula monitor backup\n");
@@ -50,7 +53,8 @@ public record MonStoreBackup(
     /**
      * Decodes a backup file.
      *
-     * @throws MalformedInput if the file is not an intact backup; the message is meant to follow the file's name
+     * @throws MalformedInput if the file is not an intact backup; the caller puts the file's name in front of the
+     *     message
      */
     public static MonStoreBackup decode(Bytes file) {
         if (!file.startsWith(MAGIC)) {

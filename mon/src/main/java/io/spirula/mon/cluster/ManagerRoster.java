@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The active and standby managers as commands and metrics show them. The leading monitor runs the active manager, and
- * every other quorum member is a standby. Standbys are derived from the quorum and are not in the stored manager map.
+ * The active and standby managers as commands and metrics show them. A manager runs in every monitor's process: the
+ * leader's is active, and those of the other quorum members are standbys. Standbys are derived from the quorum and are
+ * not in the stored manager map.
  */
 public record ManagerRoster(MonmapService monmap, MgrmapService mgrmap, Supplier<QuorumStatus> quorum) {
     /** Returns the newest manager map with the present standbys. */
@@ -35,9 +36,9 @@ public record ManagerRoster(MonmapService monmap, MgrmapService mgrmap, Supplier
     }
 
     /**
-     * Returns the metadata of each manager's process by the manager's name, with the active one first.
+     * Returns the metadata (host, version and so on) of each manager, by manager name, with the active manager first.
      *
-     * @param own the metadata of this process
+     * @param own the metadata of this monitor's process
      */
     public Map<String, Map<String, String>> metadata(Map<String, String> own) {
         MgrMap map = map();

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigKeyService extends PaxosService {
 
     /**
-     * The key prefixes that only administrators may access, because the monitors and the manager act on their values
-     * with their own privileges.
+     * The config-key prefixes that only administrators may access. The monitors and the manager trust the values under
+     * them, so a client that could write them would gain those daemons' privileges.
      */
     private static final List<String> RESERVED = List.of("config/", "config-history/", MonitorState.STORE_PREFIX);
 
@@ -39,7 +39,7 @@ public final class ConfigKeyService extends PaxosService {
 
     private final MonSessionMap sessions;
 
-    /** The changed values by key; empty for a removed key. */
+    /** The uncommitted changes to the config-key store. An empty value means that the key is removed. */
     private final NavigableMap<String, Optional<Bytes>> pending = new TreeMap<>();
 
     private NavigableMap<String, Bytes> ofManager = Collections.emptyNavigableMap();
@@ -50,7 +50,10 @@ public final class ConfigKeyService extends PaxosService {
         this.sessions = sessions;
     }
 
-    /** Returns the prefix of the config-key entries that record the tenant of each auth ID of a volume's subvolumes. */
+    /**
+     * Returns the config-key prefix for the records of {@code fs subvolume authorize} in a volume. Each record names
+     * the tenant that owns one auth ID.
+     */
     public static String tenantsOf(String volume) {
         return "mgr/volumes/tenant/" + volume + "/";
     }
@@ -67,7 +70,7 @@ public final class ConfigKeyService extends PaxosService {
         return store().get(KEYS, key);
     }
 
-    /** Returns the value that a key has after the pending changes, or null. */
+    /** Returns the value of a config-key including uncommitted changes, or null if the key does not exist. */
     public @Nullable Bytes latest(String key) {
         Optional<Bytes> change = pending.get(key);
         return change == null ? value(key) : change.orElse(null);
@@ -84,7 +87,7 @@ public final class ConfigKeyService extends PaxosService {
         });
     }
 
-    /** Returns the keys with a prefix and their values, after the pending changes. */
+    /** Returns the config-key entries whose keys start with a prefix, including uncommitted changes. */
     public NavigableMap<String, Bytes> allLatest(String keyPrefix) {
         NavigableMap<String, Bytes> all = new TreeMap<>();
         scan(keyPrefix, all::put);
@@ -96,7 +99,7 @@ public final class ConfigKeyService extends PaxosService {
         return all;
     }
 
-    /** Returns an immutable copy of the committed values of the manager's modules. */
+    /** Returns an immutable copy of the committed config-key entries that belong to manager modules. */
     public NavigableMap<String, Bytes> managerValues() {
         if (ofManagerVersion != version()) {
             Map<String, Optional<Bytes>> updates = new TreeMap<>();

@@ -34,17 +34,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The central configuration: options for sections and masks. Stores them and their history in {@link ConfigKeyService},
- * and sends each daemon and client the options that apply to it. The monitor and the manager of this process use it,
- * too. Ceph: ConfigMonitor.
+ * and sends each daemon and client the options that apply to it. It also applies the options to this monitor and to the
+ * manager in the same process. Ceph: ConfigMonitor.
  */
 public final class ConfigService extends PaxosService {
     private static final String KEYS = "config/";
     private static final String HISTORY = "config-history/";
 
-    /** The number of versions in the history. */
+    /** The number of versions of the central configuration that are kept for {@code ceph config log}. */
     private static final long HISTORY_KEPT = 10_000;
 
-    /** The value of an option for the daemons and clients that a target selects. */
+    /** One entry of the central configuration: an option, its value, and the section and mask to which it applies. */
     record OptionEntry(ConfigTarget target, String option, String value) {
         OptionEntry shownTo(CommandCall call) {
             return new OptionEntry(target, option, ConfigAccessPolicy.shown(option, call, value));
@@ -82,13 +82,19 @@ public final class ConfigService extends PaxosService {
     private final List<Config> own;
     private NavigableMap<String, OptionEntry> entries = Collections.emptyNavigableMap();
 
-    /** The changed values by key; empty for a removed option. */
+    /**
+     * The uncommitted changes to the central configuration, by key. An empty value means that the option is removed.
+     */
     private final NavigableMap<String, Optional<String>> pending = new TreeMap<>();
 
     private String pendingDescription = "";
     private Bytes crushBytes = Bytes.EMPTY;
 
-    /** @param own the configurations of the daemons in this process, which the service updates */
+    /**
+     * Creates the service for the central configuration.
+     *
+     * @param own the configurations of the monitor and the manager in this process, which the service keeps up to date
+     */
     public ConfigService(
             KeyValueStore store,
             ConfigKeyService keys,
@@ -104,12 +110,18 @@ public final class ConfigService extends PaxosService {
         this.own = List.copyOf(own);
     }
 
-    /** Returns all options that are set, by key. A key consists of the target and the option. */
+    /**
+     * Returns all entries of the central configuration by key. A key consists of the section, any mask and the option
+     * name, as in {@code osd/host:a/debug_osd}.
+     */
     NavigableMap<String, OptionEntry> entries() {
         return entries;
     }
 
-    /** Returns the committed entries, without their masks. */
+    /**
+     * Returns all committed entries of the central configuration as section, option and value. Masks such as
+     * {@code host:a} are left out.
+     */
     public List<MonitorState.CentralOption> options() {
         return entries.values().stream()
                 .map(e -> new MonitorState.CentralOption(e.target.section(), e.option, e.value))
@@ -117,9 +129,9 @@ public final class ConfigService extends PaxosService {
     }
 
     /**
-     * Applies the stored options to the monitor and manager of this process before their components are created. The
-     * maps are not loaded yet, so masked entries are applied later. No stored option is refused, because only a running
-     * monitor could remove it.
+     * Applies the stored central configuration to this monitor and its manager at startup, before their components are
+     * created. Entries with a mask are applied later, because the maps are not loaded yet. A bad stored option must not
+     * prevent the start, because only a running monitor can remove it.
      */
     public void preload() {
         for (Config config : own) {
@@ -157,7 +169,11 @@ public final class ConfigService extends PaxosService {
         }
     }
 
-    /** Parses a key and its value. The options of manager modules contain slashes themselves. */
+    /**
+     * Parses a stored key of the form {@code TARGET/OPTION} into a configuration entry with the given value. Returns
+     * null if the target is invalid. The option name of a manager module, such as {@code mgr/balancer/mode}, may itself
+     * contain slashes.
+     */
     private static @Nullable OptionEntry entry(String key, String value) {
         int module = key.indexOf("/mgr/");
         int slash = module >= 0 ? module : key.lastIndexOf('/');
@@ -188,7 +204,7 @@ public final class ConfigService extends PaxosService {
         change(key, Optional.of(value));
     }
 
-    /** Replaces one value of an option, for all targets that have it. */
+    /** Changes an option to {@code after} in every section or mask in which its value is {@code before}. */
     public void replaceValue(String option, String before, String after) {
         Map<String, Optional<String>> latest = new TreeMap<>(pending);
         entries.forEach((key, entry) -> latest.putIfAbsent(key, Optional.of(entry.value)));
@@ -203,7 +219,10 @@ public final class ConfigService extends PaxosService {
         change(key, Optional.empty());
     }
 
-    /** Changes an option. Creates no new version if the value stays the same. */
+    /**
+     * Sets an option in the central configuration, or removes it if {@code value} is empty. Creates no new version if
+     * the value stays the same.
+     */
     private void change(String key, Optional<String> value) {
         Optional<String> now =
                 pending.getOrDefault(key, Optional.ofNullable(entries.get(key)).map(OptionEntry::value));
@@ -306,8 +325,8 @@ public final class ConfigService extends PaxosService {
     }
 
     /**
-     * Returns whether the central configuration sends secret options to a client of this name that other clients do not
-     * receive. Names under {@code client.rgw} always count, because their secrets may be set later.
+     * Returns whether a client with this name would receive secret options from the central configuration that not all
+     * clients receive. Always true for names under {@code client.rgw}, because secrets may be set for them later.
      */
     public boolean givesSecretsTo(EntityName name) {
         String dotted = name + ".";
@@ -319,8 +338,8 @@ public final class ConfigService extends PaxosService {
     }
 
     /**
-     * Returns the config sections that have entries and apply to an entity, the most general first. Scans the entries
-     * instead of splitting the name, which a client may make very long.
+     * Returns the config sections that have entries and apply to an entity, the most general first. Scans the stored
+     * entries instead of trying every dotted prefix of the name, because a client can choose a very long name.
      */
     private List<String> storedSections(EntityName name) {
         String dotted = name + ".";

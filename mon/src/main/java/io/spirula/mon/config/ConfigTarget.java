@@ -68,8 +68,8 @@ public record ConfigTarget(String section, String locationType, String locationV
     }
 
     /**
-     * Returns a number that is smaller for a more specific mask. A smaller type of bucket is more specific than a
-     * larger one, and a location is more specific than a device class.
+     * Returns how broad this target's mask is; the entry with the lowest number takes precedence. From narrow to broad,
+     * the order is: CRUSH locations by bucket type (host before rack), a device class, no mask.
      */
     int breadth(AbstractCrushMap crush) {
         int type = locationType.isEmpty() ? -1 : crush.typeId(locationType);

@@ -69,7 +69,7 @@ public record CrushBucketCommands(PendingCrushEditor crush) {
         return Outcome.committed("renamed bucket " + from + " into " + to);
     }
 
-    /** Places an item at a location: a move or an additional link. */
+    /** An operation that places a CRUSH item at a location, either by moving it or by adding a second link to it. */
     private interface MoveOrLink {
         void place(CrushEditor editor, int id, Map<String, String> location);
     }

@@ -20,8 +20,8 @@ import java.util.Objects;
 import java.util.function.LongSupplier;
 
 /**
- * The commands that manage weight sets. A weight set replaces the weights of the hierarchy for one pool, or for all
- * pools without one. Replies follow Ceph's mon/OSDMonitor.cc.
+ * The commands that manage weight sets. A weight set replaces the weights of the hierarchy for one pool, or (the compat
+ * weight set) for all pools that have no weight set of their own. Replies follow Ceph's mon/OSDMonitor.cc.
  */
 public record CrushWeightSetCommands(OsdmapService osdmap, PendingCrushEditor crush) {
 

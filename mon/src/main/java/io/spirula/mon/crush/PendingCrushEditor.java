@@ -19,7 +19,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Reads and changes the CRUSH map for commands. */
+/**
+ * Gives the monitor's commands access to the CRUSH map of the next, uncommitted OSD map epoch. Converts rejected edits
+ * to command errors.
+ */
 public record PendingCrushEditor(OsdmapService osdmap) {
     CrushMap committed() {
         return osdmap.map().crushMap();
@@ -31,8 +34,9 @@ public record PendingCrushEditor(OsdmapService osdmap) {
     }
 
     /**
-     * Changes the pending CRUSH map. If the editor refuses the change, the command fails with the errno alone, as in
-     * Ceph. Callers handle the cases in which Ceph's message has more.
+     * Applies an edit to the pending CRUSH map, and returns the edit's result. If the edit is rejected, the command
+     * fails with only the errno's standard text, as in Ceph. Callers that need a more specific message use the overload
+     * that takes one.
      */
     public <T> T change(Function<CrushEditor, T> change) {
         return change(change, e -> e.errno().text());

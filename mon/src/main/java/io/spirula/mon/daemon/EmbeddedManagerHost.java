@@ -42,9 +42,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The monitor's end of the link to the manager in its process. Activates the manager while the monitor leads, passes it
- * the monitor's state and its commands, and serves its requests. For other daemons and clients the manager is a
- * separate daemon, {@code mgr.x}. Ceph: MgrMonitor.
+ * The monitor's end of the link to the manager that runs in the same process. Activates the manager while this monitor
+ * is the leader. Passes cluster state and manager commands to the manager, and serves the manager's requests. Other
+ * daemons and clients see the manager as a separate daemon, {@code mgr.x}. Ceph: MgrMonitor.
  */
 final class EmbeddedManagerHost {
     private final String monitor;
@@ -72,7 +72,9 @@ final class EmbeddedManagerHost {
     private volatile boolean stopped;
 
     /**
-     * @param managerConfig the monitor's configuration under the manager's name
+     * Creates the link to the manager in this monitor's process.
+     *
+     * @param managerConfig the manager's configuration: the monitor's options under the manager's entity name
      * @param counters the monitor's performance counters
      */
     EmbeddedManagerHost(
@@ -110,7 +112,10 @@ final class EmbeddedManagerHost {
         managerLog = log.client(managerConfig.name(), () -> id, () -> addrs, reactor);
     }
 
-    /** Adds the manager's commands to the monitor's table, which describes them. {@link #run} runs them. */
+    /**
+     * Adds the signatures of the manager's commands to the monitor's command table, so that clients learn of them. The
+     * commands themselves are executed through {@link #run}.
+     */
     void describe(CommandTable table) {
         manager.commands()
                 .forEach(spec ->
@@ -222,7 +227,10 @@ final class EmbeddedManagerHost {
         }
     }
 
-    /** Moves the manager's calls to the monitor's reactor. */
+    /**
+     * The link through which the manager calls the monitor. Each call is handed from the manager's thread to the
+     * monitor's reactor.
+     */
     private final class ReactorMonitorLink implements MonitorLink {
         @Override
         public void listening(EntityAddrs bound) {

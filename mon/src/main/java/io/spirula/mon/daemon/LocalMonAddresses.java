@@ -29,14 +29,16 @@ import org.slf4j.LoggerFactory;
 record LocalMonAddresses(EntityAddrs announced, EntityAddr listening) {
     private static final Logger LOG = LoggerFactory.getLogger(LocalMonAddresses.class);
     /**
-     * The options with the address of a monitor that is not in the map yet. The last one is from releases before
-     * nautilus.
+     * The options that give a monitor its address while the monitor map does not contain it. The last option,
+     * {@code mon_addr}, dates from before Nautilus.
      */
     private static final List<Setting<String>> OPTIONS = List.of(PUBLIC_ADDRV, PUBLIC_ADDR, MON_ADDR);
 
     /**
-     * Returns the addresses of a monitor. Those of the monitor map have priority, because clients use them; the
-     * configuration applies only if the map has none. Throws StoreFailure if neither has any.
+     * Returns the addresses of a monitor. The monitor map has priority, because clients use its addresses. The
+     * configuration applies only if the map has none.
+     *
+     * @throws StoreFailure if neither has an address
      */
     static LocalMonAddresses of(String name, MonMap map, Config config) {
         MonInfo mapped = map.monitors().get(name);
@@ -62,8 +64,9 @@ record LocalMonAddresses(EntityAddrs announced, EntityAddr listening) {
     }
 
     /**
-     * Returns this monitor's addresses from the configuration, possibly none. Throws ConfigException if they are
-     * invalid.
+     * Returns this monitor's addresses from the configuration, possibly none.
+     *
+     * @throws ConfigException if they are invalid
      */
     static EntityAddrs configured(Config config) {
         return OPTIONS.stream()

@@ -10,8 +10,8 @@ import io.spirula.mon.store.StoreFormat;
 import io.spirula.mon.store.StoreTransaction;
 
 /**
- * The initial contents of a monitor's store: the monitor map, by which it finds the other monitors, and the keys, by
- * which they authenticate each other. It gets everything else from the quorum. Ceph: Monitor::mkfs.
+ * The initial contents of a new monitor's store: the monitor map, to find the other monitors, and the keyring, to
+ * authenticate with them. The monitor gets all other data from the quorum. Ceph: Monitor::mkfs.
  */
 final class MkfsStoreData {
     private static final String PREFIX = "mkfs";

@@ -30,12 +30,14 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Makes a monitor's store of a backup and of the data that was collected from the OSDs.
+ * Builds a monitor store from a backup and from the maps and keys that were collected from the OSDs.
  *
- * <p>A backup alone is dangerous. Its OSD map lacks newer pools, which the OSDs would delete, and it would hand out the
- * ids of pools, snapshots and clients, and the epochs, a second time. So the newest OSD map of any source wins, every
- * OSD must have been asked, and all other numbers that clients have seen begin above any earlier one. The backup
- * provides what no OSD knows: keys, configuration, and the other services' data.
+ * <p>Restoring a backup alone is dangerous. Its OSD map lacks newer pools, so the OSDs would delete them. The monitor
+ * would also reuse epochs and the ids of pools, snapshots and clients. The restore therefore takes the newest OSD map
+ * from any source, and requires that maps were collected from every OSD. All other ids and epochs restart above any
+ * value that clients have seen.
+ *
+ * <p>The backup provides what no OSD knows: keys, configuration, and the data of the other monitor services.
  */
 public final class MonBackupRestorer {
     private static final EntityName MON = new EntityName(EntityType.MON, "");
@@ -66,7 +68,8 @@ public final class MonBackupRestorer {
      * Restores the backup into a store, for a cluster of one monitor.
      *
      * @param keys cephx keys that override the keys of the backup and of the OSDs
-     * @param lost the OSDs whose stores are gone. Their keys are removed, because they may have conflicting maps
+     * @param lost the OSDs whose stores are gone. Their keys are removed, so that such an OSD cannot return with maps
+     *     that conflict with the restored ones
      * @throws StoreFailure if the restore would not be safe
      */
     public Result into(MonStoreRebuilder store, MonInfo monitor, Keyring keys, Set<Integer> lost, Instant now) {
@@ -109,7 +112,10 @@ public final class MonBackupRestorer {
         return new Result(store.finish(contents, monMap, now), all, keyless);
     }
 
-    /** Returns whether an OSD may have maps that were not collected. One that has never been up has had no data. */
+    /**
+     * Returns whether an OSD's maps still have to be collected before the restore. An OSD that has never been up is not
+     * needed, because it holds no data.
+     */
     private static boolean isAbsent(MonStoreRebuilder store, OsdMapEntry osd) {
         return osd.info().upFrom() != 0 && !store.hasOsd(osd.uuid());
     }
@@ -136,7 +142,11 @@ public final class MonBackupRestorer {
         }
     }
 
-    /** Returns the keys of the restored cluster. An OSD's own key wins, because the OSD may have been replaced. */
+    /**
+     * Returns the keyring of the restored cluster, merged from the backup, the OSDs and the {@code given} keys. The
+     * given keys take precedence. A key that was collected from an OSD overrides the backup's, because the OSD may have
+     * been replaced since the backup.
+     */
     private Keyring merge(Keyring ofOsds, Keyring given, List<Integer> osds) {
         TreeMap<EntityName, EntityAuth> all =
                 new TreeMap<>(AuthService.entities(old).entries());

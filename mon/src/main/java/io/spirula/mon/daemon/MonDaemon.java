@@ -104,16 +104,17 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * A monitor with all of its parts. Starts no thread itself: everything runs on its reactor, which is an event loop in
- * production and the queue of events in the simulator. {@link #start} and {@link #stop} must be called there, too.
+ * A monitor with all of its components. It starts no threads: all code runs on its reactor, which is an event loop in
+ * production and the simulator's event queue in simulations. {@link #start} and {@link #stop} must be called on the
+ * reactor, too.
  */
 public final class MonDaemon {
     private static final Duration TICK = Duration.ofSeconds(5);
     private static final Duration SHUTDOWN_DELAY = Duration.ofSeconds(1);
 
     /**
-     * The throttles of the monitor's messenger. Only bytes are limited, not the message count, because every queued
-     * request adds bytes.
+     * The options of the monitor's messenger. Received messages are throttled to 20 MiB in total. Their number needs no
+     * limit of its own, because even an empty message counts for some bytes.
      */
     private static final MessengerOptions MESSENGERS = MessengerOptions.mon().withHeldMax(20L << 20, 0);
 
@@ -377,8 +378,8 @@ public final class MonDaemon {
     }
 
     /**
-     * Returns the names of the monitors that must form the first quorum of a new cluster. Empty if the monitor map
-     * determines them.
+     * Returns the names in {@code mon_initial_members}: the monitors that must form the first quorum of a new cluster.
+     * If the list is empty, the monitor map determines them.
      */
     static List<String> firstMembers(Config config) {
         return Stream.of(config.get(MON_INITIAL_MEMBERS).split("[,;\\s]+"))
@@ -439,8 +440,8 @@ public final class MonDaemon {
     }
 
     /**
-     * Sets the listener that is called, with the reason, after this monitor has stopped because it was removed from the
-     * monitor map or has another address there.
+     * Sets the listener that is called after this monitor has stopped itself. That happens if the monitor map no longer
+     * contains the monitor, or lists it with another address. The listener receives the reason.
      */
     public void whenOut(Consumer<String> listener) {
         whenOut = why -> {
@@ -545,8 +546,8 @@ public final class MonDaemon {
         }
 
         /**
-         * Stops this monitor after a delay, so that the other monitors still receive the new monitor map, and the
-         * command's sender its reply.
+         * Stops this monitor, which no longer belongs to the cluster, after a short delay. The delay lets the other
+         * monitors receive the new monitor map, and lets the client that changed the map receive its reply.
          */
         private void leave(String why) {
             env.reactor().schedule(SHUTDOWN_DELAY, () -> whenOut.accept(why));

@@ -44,7 +44,10 @@ public final class MonMain {
     private static final String INJECT = "--inject-monmap";
     private static final Set<String> OWN_OPTIONS = Set.of("--monmap", EXTRACT, INJECT);
 
-    /** Provides the manager of a monitor's process. The launcher knows both daemons; they do not know each other. */
+    /**
+     * Creates the manager that runs in a monitor's process. The launcher supplies it, so that the monitor's code does
+     * not depend on the manager's.
+     */
     @FunctionalInterface
     public interface ManagerProvider {
         /** Returns the factory for a manager that runs on a reactor of its own, with messengers on that reactor. */

@@ -21,7 +21,12 @@ import java.nio.file.Path;
  * whose monitors cannot form a quorum any more. Ceph: {@code ceph-mon --extract-monmap}, {@code --inject-monmap}.
  */
 record MonMapFile(Path file) {
-    /** Reads the map from the file. Throws ConfigException with a message for the user. */
+    /**
+     * Reads the monitor map from the file.
+     *
+     * @param failure the start of the error message if the file cannot be opened
+     * @throws ConfigException if the file cannot be read or decoded
+     */
     MonMap read(String failure) {
         try {
             return MonMap.CODEC.fromBytes(Bytes.wrap(Files.readAllBytes(file)));
@@ -80,8 +85,8 @@ record MonMapFile(Path file) {
     }
 
     /**
-     * Removes changes to the monitor map from an uncommitted Paxos value. When this monitor leads again, it commits
-     * that value, which must not replace the imported map.
+     * Returns the transaction that strips all monitor map changes from the store's uncommitted Paxos value. The monitor
+     * commits that value when it next becomes the leader, which would otherwise overwrite the imported map.
      */
     private static StoreTransaction withoutPendingMap(KeyValueStore store) {
         PersistentPaxosState.Uncommitted pending =

@@ -83,7 +83,11 @@ final class MonMkfs {
         return 0;
     }
 
-    /** Returns the monitor map that the monitor starts with. Throws ConfigException if there is none. */
+    /**
+     * Returns the monitor map that the new monitor starts with.
+     *
+     * @throws ConfigException if there is none
+     */
     MonMap monMap() {
         String file = options.values().get("--monmap");
         if (file == null) {
@@ -143,8 +147,8 @@ final class MonMkfs {
     }
 
     /**
-     * Returns the index of this monitor's configured address, or -1. The port must match if there are several monitors
-     * on the host.
+     * Returns the index of this monitor's address {@code own} in {@code addrs}, or -1. The host and port must match. If
+     * {@code own} has the default port and only one entry has the same host, the host alone suffices.
      */
     private static int at(EntityAddrs own, List<EntityAddrs> addrs) {
         EntityAddr wanted = own.front();
@@ -161,9 +165,9 @@ final class MonMkfs {
     }
 
     /**
-     * Returns the index of the address that belongs to this host, or -1. If there is not exactly one, and the
-     * configuration names as many initial members as there are addresses, both lists are assumed to be in the same
-     * order.
+     * Guesses which of the configured monitor addresses is this monitor's, and returns its index or -1. If exactly one
+     * address belongs to this host, that one is chosen. Otherwise the position of this monitor's name in
+     * {@code mon_initial_members} is used, provided that both lists have the same length.
      */
     private int onThisHost(List<EntityAddrs> addrs) {
         List<Integer> local = IntStream.range(0, addrs.size())

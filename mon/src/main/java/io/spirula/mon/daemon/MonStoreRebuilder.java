@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Rebuilds a monitor's store from the data of the OSDs, for a cluster that has lost all monitors. The maps and keys of
  * each OSD are {@linkplain #addMap collected} first. {@link #finish} then creates a store that a monitor can start
- * with; until then, monitors refuse it. Ceph: tools/rebuild_mondb.cc, ceph_monstore_tool.cc.
+ * with; until then, a monitor refuses to start with the incomplete store. Ceph: tools/rebuild_mondb.cc,
+ * ceph_monstore_tool.cc.
  */
 public final class MonStoreRebuilder implements AutoCloseable {
     private static final String PREFIX = "rebuild";
@@ -70,9 +71,9 @@ public final class MonStoreRebuilder implements AutoCloseable {
     }
 
     /**
-     * Assigns the store to a cluster.
+     * Records the fsid of the cluster whose monitor store is being rebuilt.
      *
-     * @throws StoreFailure if it belongs to another one
+     * @throws StoreFailure if the store already holds data of another cluster
      */
     public void cluster(Uuid fsid) {
         Uuid known = knownCluster();
@@ -89,7 +90,10 @@ public final class MonStoreRebuilder implements AutoCloseable {
         return known == null || known.isEmpty() ? null : Uuid.CODEC.fromBytes(known);
     }
 
-    /** Adds an OSD map if it is missing. Returns whether it was. The map is durable after {@link #flush}. */
+    /**
+     * Adds an OSD map to the store unless the store already has that epoch. Returns whether the map was added. The map
+     * is durable after {@link #flush}.
+     */
     public boolean addMap(int epoch, Bytes full, @Nullable Bytes incremental) {
         StoreTransaction added = maps.missing(epoch, full, incremental);
         collected.append(added);
@@ -153,7 +157,7 @@ public final class MonStoreRebuilder implements AutoCloseable {
      * Completes the store of a monitor with one durable write.
      *
      * @param keys additional keys, which have priority over the collected ones
-     * @param now the current time, from which the new monitor map's epoch follows
+     * @param now the current time, from which the epoch of the new monitor map is derived
      * @return the epoch of the newest OSD map
      */
     public int finish(List<MonInfo> monitors, Keyring keys, Instant now) {
@@ -170,8 +174,8 @@ public final class MonStoreRebuilder implements AutoCloseable {
     }
 
     /**
-     * Returns advice for the operator: one line, with the command that recovers it, for each file system or data pool
-     * that the rebuilt store lacks.
+     * Returns advice for the operator about the file systems and data pools that the rebuilt store lacks. Each line
+     * names one of them and the command that recovers it.
      */
     public List<String> missingFileSystems() {
         return FsMapRestorer.advice(store, maps.map(maps.newest()));
@@ -196,9 +200,9 @@ public final class MonStoreRebuilder implements AutoCloseable {
     }
 
     /**
-     * Returns an epoch that is higher than that of any earlier monitor map: the minutes since 1970. The earlier epochs
-     * are unknown, but running clients ignore maps with lower ones, and a lost monitor that returns must not replace
-     * the new map.
+     * Returns the epoch for the monitor map of a rebuilt store: the minutes since 1970. The epochs of the lost maps are
+     * unknown, and this one is surely higher. It must be, because running clients ignore lower epochs, and a lost
+     * monitor that returns must not override the new map.
      */
     static int monMapEpoch(Instant now) {
         return Math.toIntExact(now.getEpochSecond() / 60);

@@ -25,7 +25,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Copies the committed state of a monitor for its manager. Parts that have not changed are shared between copies. */
+/**
+ * Takes snapshots of the monitor's committed state for the manager that runs in the same process. Successive snapshots
+ * share the parts that have not changed.
+ */
 final class MonitorStateSnapshotter {
     private final MonmapService monmap;
     private final OsdmapService osdmap;

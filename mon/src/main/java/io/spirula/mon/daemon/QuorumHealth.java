@@ -37,8 +37,8 @@ record QuorumHealth(
     }
 
     /**
-     * Checks for monitors that allow clients to reclaim their global ids without proof. Clients before pacific need
-     * this (CVE-2021-20288). Ceph: HealthMonitor::check_member_health.
+     * Raises a health warning for monitors that let clients reclaim a global id without proving that they own it
+     * (CVE-2021-20288). Only clients older than Pacific need that. Ceph: HealthMonitor::check_member_health.
      */
     private void reclaim(Consumer<HealthCheck> checks) {
         List<String> who = quorum.get().quorum().stream()

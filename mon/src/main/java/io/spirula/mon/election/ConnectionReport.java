@@ -51,7 +51,10 @@ record ConnectionReport(int rank, int epoch, long version, SortedMap<Integer, Li
         return new ConnectionReport(rank, epoch, version, changed);
     }
 
-    /** Returns this connectivity report for a monitor map with other ranks. */
+    /**
+     * Returns a copy of this report with all monitor ranks translated to those of a new monitor map. Drops the links to
+     * removed monitors.
+     */
     ConnectionReport renumbered(IntUnaryOperator newRank) {
         TreeMap<Integer, Link> moved = new TreeMap<>();
         links.forEach((peer, link) -> {

@@ -34,9 +34,9 @@ public record ConnectionTracker(
             Codec.struct(1, 1, ConnectionTracker::encode, ConnectionTracker::decode);
 
     /**
-     * The connectivity of a monitor according to the reachable monitors.
+     * How well a monitor is connected, according to the reports of the monitors that this monitor can reach.
      *
-     * @param alive the number of monitors with a link to it
+     * @param alive the number of monitors with a working link to it
      * @param total the sum of those links' scores
      */
     record Score(int alive, double total) {}
@@ -79,8 +79,8 @@ public record ConnectionTracker(
     }
 
     /**
-     * Records that the link to another monitor was alive for a time. A link that is recorded for the first time gets a
-     * perfect score.
+     * Returns a copy of this tracker which records that the link to another monitor was alive for {@code span}. A link
+     * that is recorded for the first time gets a perfect score.
      */
     ConnectionTracker alive(int peer, Duration span) {
         double x = share(span);
@@ -108,7 +108,10 @@ public record ConnectionTracker(
         return with(own.at(own.epoch(), version + 1), epoch, version + 1);
     }
 
-    /** Returns this connectivity tracker with a later election epoch in this monitor's report. */
+    /**
+     * Returns a copy of this tracker in which this monitor's own connectivity report has the given, later election
+     * epoch.
+     */
     ConnectionTracker inEpoch(int newEpoch) {
         return newEpoch > epoch && rank >= 0 ? with(own().at(newEpoch, 0), newEpoch, 0) : this;
     }
@@ -128,9 +131,9 @@ public record ConnectionTracker(
     }
 
     /**
-     * Returns this connectivity tracker for a monitor map with other ranks.
+     * Returns a copy of this tracker with all monitor ranks translated to those of a new monitor map.
      *
-     * @param newRank the new rank by the old one; -1 for a monitor that was removed
+     * @param newRank maps an old rank to the new one, or to -1 for a removed monitor
      * @param ourRank this monitor's new rank; it may not have had one before
      */
     ConnectionTracker renumbered(IntUnaryOperator newRank, int ourRank) {
@@ -154,9 +157,9 @@ public record ConnectionTracker(
     }
 
     /**
-     * Returns the reachable monitors: this one, those with a link to it, those with a link to one of these, and so on.
-     * Unlike Ceph, ignores the reports of unreachable monitors. They may be old, and would count against a candidate
-     * that has restarted since.
+     * Returns the ranks of the monitors that this monitor can reach, directly or through other monitors, including its
+     * own rank. Only their reports count for connectivity scores. Ceph also counts the reports of unreachable monitors,
+     * but these may be outdated and would penalize a candidate that has restarted since.
      */
     private SortedSet<Integer> present() {
         TreeSet<Integer> found = new TreeSet<>(List.of(rank));

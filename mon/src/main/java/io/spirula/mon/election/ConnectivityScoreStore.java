@@ -27,7 +27,10 @@ public final class ConnectivityScoreStore {
     private final Committer committer;
     private final Supplier<ConnectivitySettings> settings;
     private ConnectionTracker tracker;
-    /** The names of the monitors by the tracker's ranks; empty until the tracker is used. */
+    /**
+     * The monitor names in the rank order that the connectivity tracker currently uses, so that a change of ranks can
+     * be detected. Empty until the tracker is first used.
+     */
     private List<String> ranks = List.of();
 
     public ConnectivityScoreStore(
@@ -75,7 +78,10 @@ public final class ConnectivityScoreStore {
         return settings.get().persistInterval();
     }
 
-    /** Returns the connectivity data for an election. */
+    /**
+     * Returns the scores of the links between the monitors, by which the election strategy {@code connectivity}
+     * compares candidates.
+     */
     public Electorate.ConnectivityScores links() {
         return new Electorate.ConnectivityScores(tracker(), settings.get().margin());
     }
@@ -99,7 +105,10 @@ public final class ConnectivityScoreStore {
         }
     }
 
-    /** Merges the reports of another monitor. Does nothing if {@code scores} is empty. */
+    /**
+     * Merges the encoded connectivity reports that another monitor has sent into this monitor's tracker. Does nothing
+     * if {@code scores} is empty.
+     */
     void learn(Bytes scores) {
         if (!scores.isEmpty()) {
             tracker = tracker()

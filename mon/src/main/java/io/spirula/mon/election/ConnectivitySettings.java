@@ -17,8 +17,8 @@ import java.time.Duration;
  * @param halfLife the half-life of scores. Ceph: mon_con_tracker_score_halflife
  * @param persistInterval the number of changes after which the scores are persisted. Ceph:
  *     mon_con_tracker_persist_interval
- * @param margin how much better connected than the leader another monitor must be for a monitor outside of the quorum
- *     to call an election. Ceph: mon_elector_ignore_propose_margin
+ * @param margin the lead in connectivity score that some monitor must have over the leader. Below it, peons ignore
+ *     election proposals from outside the quorum. Ceph: mon_elector_ignore_propose_margin
  */
 public record ConnectivitySettings(
         Duration timeout, Duration interval, Duration halfLife, int persistInterval, double margin) {

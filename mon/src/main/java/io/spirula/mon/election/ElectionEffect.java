@@ -3,9 +3,15 @@ package io.spirula.mon.election;
 import java.time.Duration;
 import java.util.SortedSet;
 
-/** The effects of the election logic, which must be executed in order. */
+/**
+ * An action that the election state machine, {@link ElectionLogic}, asks its caller to perform, such as sending a
+ * message. The actions must be performed in order.
+ */
 public sealed interface ElectionEffect {
-    /** Persists the epoch, then passes the event {@code then} to the election. No other event may be passed before. */
+    /**
+     * Tells the caller to persist the election epoch, and then to pass the event {@code then} to {@link ElectionLogic}.
+     * The caller must hold back all other events until then.
+     */
     record PersistEpoch(int epoch, ElectionEvent then) implements ElectionEffect {}
 
     /** Announces that an election has begun, which ends any quorum. Ceph: join_election. */
@@ -14,7 +20,10 @@ public sealed interface ElectionEffect {
     /** Proposes this monitor as the leader to all other monitors. */
     record SendPropose(int epoch) implements ElectionEffect {}
 
-    /** Proposes this monitor as the leader to one monitor that has proposed itself in an older epoch. */
+    /**
+     * Sends this monitor's election proposal again to the monitor {@code to}. That monitor has proposed itself with an
+     * outdated epoch, so it has missed the current election.
+     */
     record ResendPropose(int to, int epoch) implements ElectionEffect {}
 
     record SendAck(int to, int epoch) implements ElectionEffect {}

@@ -3,7 +3,7 @@ package io.spirula.mon.election;
 import java.util.Optional;
 import java.util.SortedSet;
 
-/** The events of the election logic. */
+/** An input to the election state machine, {@link ElectionLogic}: a message, a timeout or a completed write. */
 public sealed interface ElectionEvent {
     /** This monitor calls an election because it needs a leader. Ceph: call_election. */
     record Start() implements ElectionEvent {}
@@ -12,8 +12,8 @@ public sealed interface ElectionEvent {
     record Propose(int from, int epoch) implements ElectionEvent {}
 
     /**
-     * The epoch of a proposal from outside of this leader's quorum has been persisted. The leader then calls the quorum
-     * to the election.
+     * The leader has persisted the new election epoch that a monitor outside the quorum has proposed. The leader now
+     * starts an election that includes this monitor.
      */
     record OutsiderProposalPersisted(Propose outsider) implements ElectionEvent {}
 
@@ -23,7 +23,10 @@ public sealed interface ElectionEvent {
     /** Another monitor declares victory. */
     record Victory(int from, int epoch, SortedSet<Integer> quorum) implements ElectionEvent {}
 
-    /** A monitor's address refuses connections. The monitor's process has ended, so it has no lease. */
+    /**
+     * A connection to another monitor was refused. This proves that the other monitor's process has ended, so the
+     * election need not wait for its lease to expire.
+     */
     record ConnectionRefused(int rank) implements ElectionEvent {}
 
     record TimedOut() implements ElectionEvent {}
@@ -34,9 +37,11 @@ public sealed interface ElectionEvent {
     /** The epoch of this monitor's candidature has been persisted, so it may propose itself. */
     record CandidacyPersisted() implements ElectionEvent {}
 
-    /** The epoch of another monitor's victory has been persisted. */
+    /** This monitor has lost the election and has persisted the new election epoch, so it may now act as a peon. */
     record DefeatPersisted(int leader, SortedSet<Integer> quorum) implements ElectionEvent {}
 
-    /** The epoch of this monitor's victory has been persisted. */
+    /**
+     * This monitor has won the election and has persisted the new election epoch, so it may now announce its victory.
+     */
     record VictoryPersisted(SortedSet<Integer> quorum) implements ElectionEvent {}
 }

@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The election of a leader, from the view of one monitor. Epochs are odd during an election and even while there is a
- * quorum. They never decrease, and are persisted before they are sent. Among the participants, the one with the lowest
- * rank wins (of those that may lead, if some are disallowed), or the one with the best connectivity:
- * {@link Electorate#prefers}. Every monitor has one vote in an epoch, so an epoch has at most one leader, even if
- * monitors see each other's connectivity differently. Source: Ceph's mon/ElectionLogic.cc. There, leaders are unique
- * because scores are fixed, and a monitor defers only to a candidate that its own candidate would defer to.
+ * quorum. They never decrease, and are persisted before they are sent. Depending on the strategy, the allowed
+ * participant with the lowest rank or with the best connectivity wins (see {@link Electorate#prefers}). Every monitor
+ * has one vote in an epoch, so an epoch has at most one leader, even if monitors see each other's connectivity
+ * differently. Source: Ceph's mon/ElectionLogic.cc. Ceph instead keeps leaders unique by freezing the scores during an
+ * election, and by letting a monitor change its vote only to a candidate that its previous choice would also vote for.
  *
  * <p>Unlike in Ceph, a victory without every monitor's vote waits until all leases of an earlier leader have ended: one
- * lease's duration after the last vote (see {@code paxos.Leases}). There is no wait, not even for the missing votes, if
- * all missing monitors are known to have had no process since. The failure of a process therefore interrupts service
- * for a fraction of a second, and the failure of a host for the election timeout.
+ * lease's duration after the last vote (see {@code paxos.Leases}). If the processes of all missing monitors are known
+ * to have ended, the winner waits neither for their votes nor for their leases. The failure of a process therefore
+ * interrupts service for a fraction of a second, and the failure of a host for the election timeout.
  */
 public final class ElectionLogic {
     private sealed interface VoteState {
@@ -51,7 +51,10 @@ public final class ElectionLogic {
 
     private VoteState ballot = new VoteState.NotVoted();
     private final SortedMap<Integer, Long> refused = new TreeMap<>();
-    /** An ignored proposal from outside of the quorum. It counts if this monitor later joins that election. */
+    /**
+     * The last election proposal from outside the quorum that this monitor has ignored, or null. It is kept so that it
+     * can be handled if this monitor later joins that election.
+     */
     private ElectionEvent.@Nullable Propose ignoredProposal;
 
     /**
@@ -172,7 +175,10 @@ public final class ElectionLogic {
         };
     }
 
-    /** Starts an election with a monitor from outside of the quorum, whose proposal the members have ignored. */
+    /**
+     * Starts an election, on the leader, to admit a monitor from outside the quorum. The peons have ignored that
+     * monitor's own proposal, so the leader proposes itself and then handles the proposal.
+     */
     private List<ElectionEffect> invited(ElectionEvent.OutsiderProposalPersisted e, Electorate us) {
         List<ElectionEffect> effects = new ArrayList<>(stand(us));
         effects.addAll(proposed(e.outsider(), us));
@@ -185,15 +191,18 @@ public final class ElectionLogic {
         return List.of(new ElectionEffect.SendAck(to, epoch), victoryTimeout());
     }
 
-    /** Starts the timeout after a vote for a candidate, with extra time for its victory to arrive. */
+    /**
+     * Returns the effect that starts the election timer after this monitor has voted for another one. The timeout
+     * includes extra time for the winner's victory message to arrive.
+     */
     private ElectionEffect victoryTimeout() {
         return new ElectionEffect.StartTimer(timeout.plus(Duration.ofSeconds(1)));
     }
 
     /**
-     * Handles a better candidate after this monitor has voted in the current epoch. It cannot vote again, because an
-     * epoch must not have two leaders. It therefore asks the candidate, by sending an even epoch, to start the next
-     * election.
+     * Handles a proposal from a better candidate after this monitor has already voted in the current epoch. A second
+     * vote could give the epoch two leaders. This monitor instead replies with the next (even) epoch, which makes the
+     * candidate start a new election.
      */
     private List<ElectionEffect> askAgain(int candidate) {
         return List.of(new ElectionEffect.SendAck(candidate, epoch + 1));

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
  *
  * @param rank this monitor's rank
  * @param size the number of monitors
- * @param disallowed the ranks that may not lead under any strategy but the classic one
+ * @param disallowed the ranks that may not lead; the classic strategy ignores this set
  * @param quorum the ranks of the current quorum; empty if there is none
  * @param leader the current quorum's leader; -1 if there is none
  * @param links the monitors' connectivity if the strategy is connectivity, otherwise null
@@ -25,9 +25,9 @@ public record Electorate(
         int leader,
         Optional<ConnectivityScores> links) {
     /**
-     * The connectivity of the monitors.
+     * The scores of the links between the monitors, for the election strategy {@code connectivity}.
      *
-     * @param margin how much better connected than the leader a monitor must be to justify an election
+     * @param margin by how much a monitor's score must exceed the leader's to justify a new election
      */
     public record ConnectivityScores(ConnectionTracker tracker, double margin) {}
 
@@ -49,10 +49,12 @@ public record Electorate(
     }
 
     /**
-     * Returns whether monitor {@code a} is preferred to {@code b} as the leader. The criteria are, in this order:
-     * whether it may lead; with the strategy connectivity, whether it has links to a majority, and then the quality of
-     * its links; the lower rank. Ceph does not check for a majority, but links that have just returned after many hours
-     * have scores close to zero.
+     * Returns whether monitor {@code a} is a better leader than {@code b}. A monitor that is allowed to lead comes
+     * first. With the strategy {@code connectivity}, a monitor with links to a majority comes next, and then the higher
+     * score. The lower rank breaks ties.
+     *
+     * <p>Ceph does not check for a majority. The check is needed because a link that was down for hours still scores
+     * near zero after it has returned.
      */
     boolean prefers(int a, int b) {
         if (mayLead(a) != mayLead(b)) {
@@ -73,9 +75,9 @@ public record Electorate(
     }
 
     /**
-     * Returns whether to ignore a proposal from outside of the quorum, because it would only disturb the quorum. With
-     * the strategy connectivity, the leader decides whether a monitor joins, unless the two have no link. The other
-     * members ignore monitors that the leader cannot reach, unless one is so much better connected that it should lead.
+     * Returns whether to ignore an election proposal from a monitor outside the quorum, because the election would only
+     * disturb the quorum. Only the strategy {@code connectivity} ignores proposals. The leader ignores one if it has no
+     * link to the sender. A peon ignores one unless some monitor's score exceeds the leader's by the configured margin.
      */
     boolean ignoresProposalFrom(int outsider) {
         if (links.isEmpty() || quorum.isEmpty() || !isOutsider(outsider)) {

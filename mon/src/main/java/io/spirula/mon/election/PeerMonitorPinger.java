@@ -14,14 +14,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pings the other monitors and records the states of the links in {@link ConnectivityScoreStore}. Does so with every
- * election strategy, because the strategy may change. A link is alive while pings are answered in time, so a link that
- * works in one direction only is dead at both ends. (Ceph counts another monitor's ping as an answer.) A monitor is
- * pinged after its first message. Used only on the monitor's reactor. Source: Ceph's mon/Elector.cc, ping_check and the
- * following functions.
+ * Pings the other monitors and records the states of the links in {@link ConnectivityScoreStore}. Runs with every
+ * election strategy, so that scores exist if the operator switches to {@code connectivity}. A link is alive while pings
+ * are answered in time, so a link that works in one direction only is dead at both ends. (Ceph counts another monitor's
+ * ping as an answer.) A monitor is pinged after its first message. Used only on the monitor's reactor. Source: Ceph's
+ * mon/Elector.cc, ping_check and the following functions.
  */
 public final class PeerMonitorPinger {
-    /** The number of timeouts after which a ping on a dead link is repeated, because the session may have lost it. */
+    /**
+     * The number of ping timeouts after which an unanswered ping to another monitor is sent again, in case the first
+     * ping was lost.
+     */
     private static final int RETRY_AFTER_TIMEOUTS = 5;
 
     /** The state of the pings to one peer monitor. Times are monotonic nanoseconds. */
@@ -66,8 +69,9 @@ public final class PeerMonitorPinger {
     }
 
     /**
-     * Starts to ping the monitors whose links are in the store. If one of them has failed in the meantime, no other
-     * monitor may report it.
+     * Starts to ping the monitors for which connectivity scores were loaded from the store. Normally pings start only
+     * after a monitor's first message. A monitor that failed while this one was down sends none, so its link would
+     * count as alive forever.
      */
     public void start() {
         long patience = RETRY_AFTER_TIMEOUTS * settings.get().timeout().toNanos();

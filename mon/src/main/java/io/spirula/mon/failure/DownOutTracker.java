@@ -63,7 +63,9 @@ public final class DownOutTracker {
         return due;
     }
 
-    /** Returns how long an OSD may be down before it is marked out, or null for no limit. */
+    /**
+     * Returns how long an OSD may stay down before it is marked out, or null if it is never marked out automatically.
+     */
     private static @Nullable Duration wait(OsdMapEntry row, Duration down, FailureSettings settings) {
         FailureSettings.MarkOut out = settings.out();
         if (row.has(OsdState.DESTROYED)) {

@@ -40,7 +40,10 @@ public record FailureSettings(
         Duration reportTimeout,
         MarkOut out,
         MarkIn in) {
-    /** The settings of the history of laggy OSDs. */
+    /**
+     * The settings for estimating how laggy an OSD is, that is, how often and how long it was marked down although it
+     * was only slow. Ceph: {@code mon_osd_laggy_*}.
+     */
     public record Laggy(Duration halflife, double weight, int maxIntervalSeconds) {}
 
     /** The settings for marking OSDs out. */

@@ -33,8 +33,9 @@ final class LaggyHistory {
     }
 
     /**
-     * Returns the additional time to wait before an OSD is marked down or out, {@code elapsed} after the event that
-     * made it seem down.
+     * Returns the extra grace period that an OSD with a laggy history gets before it is marked down or out.
+     *
+     * @param elapsed the time since the OSD seemed to fail
      */
     static Duration extraGrace(OsdXInfo xinfo, Duration elapsed, FailureSettings.Laggy settings) {
         double halflives = seconds(elapsed) / Math.max(1e-9, seconds(settings.halflife()));

@@ -19,7 +19,10 @@ public final class OsdBeaconTracker {
     /** The decision to mark an OSD down. */
     public record MarkDownDecision(int osd, Duration silent) {}
 
-    /** Forgets the times of all beacons, so that OSDs are not marked down for silence before now. */
+    /**
+     * Forgets the times of all OSD beacons, and measures each OSD's silence from now on. OSDs are thus not marked down
+     * for beacons that this monitor could not have received.
+     */
     public void begin(long nowNanos) {
         heard.clear();
         listeningSinceNanos = nowNanos;
@@ -35,8 +38,8 @@ public final class OsdBeaconTracker {
     }
 
     /**
-     * Returns the OSDs whose last beacon is older than the timeout and than two of their own intervals. One beacon may
-     * be lost.
+     * Returns the OSDs to mark down because their beacons have stopped. The last beacon must be older than the timeout,
+     * and also older than twice the OSD's beacon interval, so that one lost beacon is tolerated.
      */
     public List<MarkDownDecision> silent(OsdMap map, CurrentTime now, FailureSettings settings) {
         List<MarkDownDecision> silent = new ArrayList<>();

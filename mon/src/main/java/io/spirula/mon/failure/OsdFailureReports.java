@@ -61,8 +61,8 @@ public final class OsdFailureReports {
     }
 
     /**
-     * Returns the reported OSDs to mark down now. Removes reports that have had no effect for a long time, because
-     * their reporters may not have been able to withdraw them.
+     * Returns the OSDs to mark down now because of failure reports. Also drops old reports that never sufficed, because
+     * a reporter may have been unable to withdraw its report.
      */
     public List<MarkDownDecision> judge(OsdMap map, CurrentTime now, FailureSettings settings) {
         List<MarkDownDecision> verdicts = new ArrayList<>();
@@ -102,8 +102,8 @@ public final class OsdFailureReports {
     }
 
     /**
-     * Returns the latest failed-since time of an OSD's failure reports, because every reporter must have waited for the
-     * grace period.
+     * Returns the time since which all reporters have seen an OSD as failed: the latest of their failed-since times.
+     * The grace period counts from then.
      */
     private static long failedSince(TreeMap<Integer, Long> reporters) {
         return reporters.values().stream().mapToLong(Long::longValue).max().orElseThrow();
@@ -120,8 +120,8 @@ public final class OsdFailureReports {
     }
 
     /**
-     * Returns the time to wait before an OSD is marked down. It is longer for an OSD that was laggy before. It is also
-     * longer if the reporters were laggy, because the same part of the network may have problems.
+     * Returns the grace period before a reported OSD is marked down. It is longer if the OSD was laggy before. It is
+     * also longer if the reporters were laggy, because their part of the network may be at fault.
      */
     private static Duration grace(
             OsdMap map,

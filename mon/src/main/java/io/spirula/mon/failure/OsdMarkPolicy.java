@@ -15,7 +15,12 @@ public final class OsdMarkPolicy {
         return mayMarkDown(map, osd, 0, settings);
     }
 
-    /** Returns whether an OSD may be marked down in addition to {@code decided} others. */
+    /**
+     * Returns whether the flags and mon_osd_min_up_ratio allow marking an OSD down.
+     *
+     * @param decided the number of OSDs that the caller has already decided to mark down, but that {@code map} still
+     *     shows as up
+     */
     static boolean mayMarkDown(OsdMap map, int osd, int decided, FailureSettings settings) {
         int all = map.numOsds();
         return !OsdRestrictionFlag.NODOWN.holds(map, osd)
@@ -31,7 +36,12 @@ public final class OsdMarkPolicy {
         return !OsdRestrictionFlag.NOIN.holds(map, osd);
     }
 
-    /** Returns whether another OSD may be marked out in addition to {@code decided} others. */
+    /**
+     * Returns whether one more OSD may be marked out without violating mon_osd_min_in_ratio.
+     *
+     * @param decided the number of OSDs that the caller has already decided to mark out, but that {@code map} still
+     *     shows as in
+     */
     static boolean mayMarkMoreOut(OsdMap map, int decided, FailureSettings settings) {
         int all = map.numOsds();
         return all > 0 && (float) (map.numInOsds() - decided) / all >= (float) settings.minInRatio();

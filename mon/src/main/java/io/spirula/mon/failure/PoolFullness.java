@@ -12,8 +12,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Finds the pools to mark as full or nearly full, because their rules can choose an OSD that is. A pool that has
- * reached its quota stays full regardless of its OSDs. Source: OSDMonitor::encode_pending, OSDMap::get_full_pools.
+ * Determines the full, backfillfull and nearfull flags of pools. A pool gets a flag if its CRUSH rule can choose an OSD
+ * in that state. A pool that has reached its quota stays full regardless of its OSDs. Source:
+ * OSDMonitor::encode_pending, OSDMap::get_full_pools.
  */
 public final class PoolFullness {
     private static final int[] WORST_FIRST = {OsdState.FULL, OsdState.BACKFILLFULL, OsdState.NEARFULL};

@@ -21,8 +21,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command {@code fs authorize}, which creates a key for directories of a file system, or adds to one. Source:
- * mon/AuthMonitor.cc.
+ * The command {@code fs authorize}, which creates a cephx key with access to directories of a file system, or extends
+ * the caps of an existing key. Source: mon/AuthMonitor.cc.
  */
 public record FsAuthorizeCommand(MdsmapService mdsmap, AuthService auth, ConfigService options) {
 
@@ -52,8 +52,9 @@ public record FsAuthorizeCommand(MdsmapService mdsmap, AuthService auth, ConfigS
     }
 
     /**
-     * Returns whether the sender may change an existing key. The reply reveals the secret, so a sender without the caps
-     * for {@code ceph auth} must be allowed to create a key with the same access.
+     * Returns whether the sender of {@code fs authorize} may change an existing key. The reply reveals the key's
+     * secret. A sender without full caps for {@code ceph auth} may therefore change only a key whose caps it could have
+     * granted itself.
      */
     private static boolean mayChange(CommandCall call, EntityAuth known) {
         MonCaps sender = call.sender().caps();
@@ -85,7 +86,10 @@ public record FsAuthorizeCommand(MdsmapService mdsmap, AuthService auth, ConfigS
         return directories;
     }
 
-    /** Returns a path as one word of a capability, so that no part of it can be read as a further grant. */
+    /**
+     * Quotes a path, if necessary, for use in an MDS cap string. This keeps a crafted path from being parsed as an
+     * additional grant.
+     */
     private static String quoted(String path) {
         if (path.matches("[A-Za-z0-9_./-]+|\"[^\"]*\"|'[^']*'")) {
             return path;

@@ -76,8 +76,9 @@ record FsCapsMerger(Map<String, String> caps) {
     }
 
     /**
-     * Returns the mon, osd and mds caps with grants for the directories added. Throws a CommandException if an existing
-     * cap is invalid.
+     * Returns the key's mon, osd and mds caps, extended by grants for the given directories of a file system.
+     *
+     * @throws CommandException if an existing cap is invalid
      */
     Map<String, String> with(String fileSystem, List<PathGrant> directories) {
         String only = meansAll(fileSystem) ? "" : fileSystem;
@@ -152,7 +153,7 @@ record FsCapsMerger(Map<String, String> caps) {
         return letters.matches("\\*|all|.*w.*");
     }
 
-    /** Returns a path without its quotes and its outer slashes, which change nothing. */
+    /** Normalizes the path of an MDS cap for comparison: strips the quotes and the leading and trailing slashes. */
     private static String bare(String path) {
         int from = path.startsWith("\"") || path.startsWith("'") ? 1 : 0;
         int to = path.length() - from;

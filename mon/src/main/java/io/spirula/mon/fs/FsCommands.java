@@ -145,7 +145,9 @@ public record FsCommands(
     }
 
     /**
-     * Returns whether a pool has been a metadata pool, and is not known to be empty. A new leader has no statistics.
+     * Returns whether a pool may still hold the metadata of a file system: it is tagged as a CephFS metadata pool and
+     * is not known to be empty. Just after an election the pool's statistics are missing, so the pool then counts as
+     * not empty.
      */
     private boolean mayHoldFileSystem(long id) {
         OsdMap map = osdmap.pendingMap();
@@ -190,7 +192,10 @@ public record FsCommands(
                 "pool(" + id + ") already has mon-managed snaps; can't attach pool to fs");
     }
 
-    /** Marks a pool as a file system's, which capabilities such as {@code tag cephfs data=NAME} match. */
+    /**
+     * Sets the {@code cephfs} application tag that assigns a pool to a file system. OSD caps such as {@code tag cephfs
+     * data=NAME} match this tag. A metadata pool also gets Ceph's recovery priority and autoscaler settings.
+     */
     private void tag(long id, String key, String name) {
         PgPool pool = Objects.requireNonNull(osdmap.pendingMap().pool(id));
         PgPool.Builder changed = tagged(id, key, name);
@@ -310,8 +315,8 @@ public record FsCommands(
     }
 
     /**
-     * Rewrites the file system's name in the MDS caps from {@code fs subvolume authorize}. In Ceph these caps name no
-     * file system, so they survive a rename, too.
+     * Replaces a renamed file system's name in the MDS caps that {@code fs subvolume authorize} has granted. The keys
+     * thus keep working after a rename, as they do in Ceph, where these caps contain no file system name.
      */
     private void renameInSubvolumeKeys(String from, String to) {
         String prefix = ConfigKeyService.tenantsOf(from);

@@ -34,8 +34,9 @@ public record FsLookup(MdsmapService mdsmap) {
     }
 
     /**
-     * Returns the id of the file system in the argument fs_name. Throws a CommandException unless the sender may change
-     * it.
+     * Returns the id of the file system that the argument {@code fs_name} names.
+     *
+     * @throws CommandException if the sender may not change that file system
      */
     int toChange(CommandCall call) {
         String name = call.string("fs_name");
@@ -46,8 +47,10 @@ public record FsLookup(MdsmapService mdsmap) {
     }
 
     /**
-     * Throws a CommandException unless the sender may change the named file system. The empty name stands for standby
-     * daemons and global settings.
+     * Checks that the sender's caps permit changing the named file system. For changes to standby daemons or global
+     * settings, pass an empty name.
+     *
+     * @throws CommandException with EPERM if they do not
      */
     void checkChange(CommandCall call, String name) {
         refuseIf(!call.sender().caps().changesFileSystem(name), Errno.EPERM, "Permission denied: '" + name + "'");
@@ -67,8 +70,9 @@ public record FsLookup(MdsmapService mdsmap) {
     }
 
     /**
-     * Parses {@code RANK} or {@code FILESYSTEM:RANK}. Throws a CommandException if there is no such rank. Ceph:
-     * FSMap::parse_role.
+     * Parses an MDS role of the form {@code RANK} or {@code FILESYSTEM:RANK}. Ceph: FSMap::parse_role.
+     *
+     * @throws CommandException if there is no such rank
      */
     static MdsRole role(FsMap map, String text) {
         int colon = text.indexOf(':');
@@ -109,7 +113,10 @@ public record FsLookup(MdsmapService mdsmap) {
                         .orElse(null);
     }
 
-    /** Returns Ceph's message for a daemon that was not found, which is empty for a number. */
+    /**
+     * Returns Ceph's error message for an MDS that was not found. As in Ceph, the message is empty if {@code text} is a
+     * number.
+     */
     static String noDaemon(String text) {
         return text.matches("-?\\d+") ? "" : "MDS named '" + CommandCall.shown(text) + "' does not exist, or is not up";
     }

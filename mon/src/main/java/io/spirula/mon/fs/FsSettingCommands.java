@@ -82,9 +82,9 @@ public record FsSettingCommands(MdsmapService mdsmap, FsLookup lookup) {
     }
 
     /**
-     * Returns the value of {@code fs set} as a number.
+     * Parses the value of {@code fs set} as an integer, and refuses a value below {@code least}.
      *
-     * @param rule the end of the message for a number that is too small
+     * @param rule the text that follows "VARIABLE must" in the error message for a value that is too small
      */
     private static long atLeast(CommandCall call, long least, String rule) {
         if (!call.string("val").matches("[+-]?\\d{1,18}")) {

@@ -32,8 +32,9 @@ public record MdsCommands(MdsmapService mdsmap, LogService log, FsLookup lookup)
     }
 
     /**
-     * Returns the MDS that {@code who} names, or null. Throws a CommandException unless the sender may change its file
-     * system.
+     * Returns the MDS that {@code who} names, or null if there is none.
+     *
+     * @throws CommandException if the sender may not change that MDS's file system
      */
     private @Nullable MdsInfo toChange(CommandCall call, String who) {
         FsMap map = lookup.pending(call);

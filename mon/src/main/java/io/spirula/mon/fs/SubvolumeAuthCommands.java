@@ -25,8 +25,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of the clients of subvolumes. A key has one grant for the metadata servers and one for the OSDs for each of
- * its subvolumes. The {@code config-key} store records which keys these commands may change, and for which tenant.
+ * The commands that give cephx keys access to CephFS subvolumes, such as {@code fs subvolume authorize}. For each of
+ * its subvolumes, a key has one MDS grant and one OSD grant. The config-key store records which keys these commands may
+ * change, and which tenant owns each key.
  */
 public record SubvolumeAuthCommands(AuthService auth, ConfigKeyService records, ConfigService config) {
     private static final List<String> LEVELS = List.of("r", "rw");
@@ -59,9 +60,9 @@ public record SubvolumeAuthCommands(AuthService auth, ConfigKeyService records, 
     }
 
     /**
-     * Returns the access level ({@code r} or {@code rw}) of an MDS grant for a subvolume, or null for any other grant.
-     * {@code fs authorize} may have added permissions and conditions. The grants that upstream Ceph writes name no file
-     * system.
+     * Returns the access level ({@code r} or {@code rw}) that an MDS grant gives to a subvolume, or null if the grant
+     * is for something else. Also recognizes grants that {@code fs authorize} has extended, and grants from upstream
+     * Ceph, which name no file system.
      */
     private static @Nullable String levelOf(String grant, String volume, SubvolumeLocation place) {
         if (!grant.contains(place.path())) {
@@ -145,8 +146,8 @@ public record SubvolumeAuthCommands(AuthService auth, ConfigKeyService records, 
     }
 
     /**
-     * Returns whether the caps grant only access to subvolumes. The secret of any other key must not be shown to the
-     * sender.
+     * Returns whether a key's caps grant access to subvolumes and nothing else. Only the secret of such a key may be
+     * shown to the sender of a subvolume command.
      */
     private static boolean isForSubvolumesOnly(Map<String, String> caps) {
         List<String> mds = grants(caps, "mds");
@@ -180,8 +181,8 @@ public record SubvolumeAuthCommands(AuthService auth, ConfigKeyService records, 
     }
 
     /**
-     * Rewrites a renamed pool's name in the OSD caps of a volume's subvolume clients, because another pool may take the
-     * old name.
+     * Replaces a renamed pool's name in the OSD caps that were granted for a volume's subvolumes. Otherwise these keys
+     * would give access to any later pool with the old name.
      */
     void renamePool(String volume, String from, String to) {
         String prefix = ConfigKeyService.tenantsOf(volume);

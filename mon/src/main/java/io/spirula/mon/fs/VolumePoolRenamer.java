@@ -10,9 +10,14 @@ import io.spirula.mon.mdsmap.MdsmapService;
 import io.spirula.mon.osdmap.OsdmapService;
 import java.util.List;
 
-/** Gives the pools of a renamed volume their usual names, for the manager's {@code fs volume rename}. */
+/**
+ * Renames the pools of a renamed volume to match the volume's new name. Used by the manager's {@code fs volume rename}.
+ */
 public record VolumePoolRenamer(OsdmapService osdmap, MdsmapService mdsmap, SubvolumeAuthCommands keys) {
-    /** Renames the pools, and changes the keys that name them. Must be called while Paxos is writeable. */
+    /**
+     * Renames a volume's pools, and updates the pool names in the caps of its subvolumes' cephx keys. Must be called
+     * while Paxos is writeable.
+     */
     public Outcome rename(CommandCall call) {
         String name = call.string("new_vol_name");
         FsMap map = mdsmap.pending();

@@ -79,7 +79,12 @@ public final class HealthMutes extends PaxosService {
         }
     }
 
-    /** Removes the mutes that end now, given the failed checks. Must be called while Paxos is writeable. */
+    /**
+     * Removes the health mutes that have expired, or whose check has cleared or become worse. Must be called while
+     * Paxos is writeable.
+     *
+     * @param checks the health checks that are currently raised
+     */
     void tick(Map<String, HealthCheck> checks) {
         for (HealthMute mute : new TreeMap<>(pending).values()) {
             HealthCheck check = checks.get(mute.code());

@@ -38,7 +38,7 @@ import java.util.stream.Collectors;
  * HealthMonitor.
  */
 public final class HealthService {
-    /** The options that disable checks of the OSD map. */
+    /** The options that enable or disable individual health checks of the OSD map, by check code. */
     private static final Map<String, Setting<Boolean>> OPTIONS = Map.of(
             "POOL_NO_REDUNDANCY", MON_WARN_ON_POOL_NO_REDUNDANCY,
             "POOL_PG_NUM_NOT_POWER_OF_TWO", MON_WARN_ON_POOL_PG_NUM_NOT_POWER_OF_TWO,
@@ -113,7 +113,7 @@ public final class HealthService {
         return of(before);
     }
 
-    /** Returns the health that follows from some failed checks and the current mutes. */
+    /** Returns the cluster's health, given the raised health checks and the current mutes. */
     ClusterHealth of(SortedMap<String, HealthCheck> checks) {
         return new ClusterHealth(statusOf(checks), checks, mutes.all());
     }

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
  */
 public final class UnplacedOsdHealthCheck {
     /**
-     * The type of buckets that are roots. Maps may have types above it. In maps without this type, the last type takes
-     * its place.
+     * The name of the CRUSH bucket type whose buckets count as roots, even if the map defines higher types. If a map
+     * has no such type, its last type is used.
      */
     private static final String ROOT = "root";
 

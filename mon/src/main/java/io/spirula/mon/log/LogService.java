@@ -109,7 +109,7 @@ public final class LogService extends PaxosService implements ClusterLog {
         own = client(self, () -> new EntityId(EntityType.MON, rank.getAsInt()), () -> addrs, reactor);
     }
 
-    /** Returns a client for the log entries of a daemon in this monitor's process. */
+    /** Returns a client through which a daemon in this process, such as the manager, writes to the cluster log. */
     public ClusterLogClient client(
             EntityName name, Supplier<EntityId> rank, Supplier<EntityAddrs> addrs, Reactor reactor) {
         AtomicReference<ClusterLogClient> self = new AtomicReference<>();
@@ -135,10 +135,10 @@ public final class LogService extends PaxosService implements ClusterLog {
     }
 
     /**
-     * Sets the connection to the leader. Must be called once, before anything is logged.
+     * Sets how this monitor sends its own log entries to the leader. Must be called once, before anything is logged.
      *
-     * @param submit sends entries to the leader. If this monitor leads, it calls its second argument after the commit.
-     *     Otherwise the leader replies with a message
+     * @param submit sends entries to the leader. If this monitor is the leader, {@code submit} passes the
+     *     acknowledgement to the given callback after the commit; otherwise the acknowledgement arrives as a message.
      */
     public void joins(BooleanSupplier isInQuorum, BiConsumer<LogMessage, Consumer<LogAck>> submit) {
         inQuorum = isInQuorum;
@@ -223,7 +223,10 @@ public final class LogService extends PaxosService implements ClusterLog {
         }
     }
 
-    /** Returns whether a reader of the log may see a channel. The audit log has the commands of all tenants. */
+    /**
+     * Returns whether a client's caps allow it to read a channel of the cluster log. The audit channel is restricted,
+     * because it shows the commands of all tenants.
+     */
     public static boolean isReadable(String channel, MonCaps reader) {
         return !channel.equals(LogEntry.AUDIT) || reader.managesKeys() || reader.allows("log", "rx");
     }
@@ -280,7 +283,10 @@ public final class LogService extends PaxosService implements ClusterLog {
         }
     }
 
-    /** Shortens a text and replaces its control characters, with which a sender could forge the lines of others. */
+    /**
+     * Shortens a log text and replaces its control characters. With line breaks, a sender could otherwise forge log
+     * entries of other senders.
+     */
     private static String oneLine(String text, int lengthMax) {
         return CONTROL.matcher(text.substring(0, Math.min(text.length(), lengthMax)))
                 .replaceAll("?");

@@ -15,25 +15,27 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file system map of monitors that were restored from a backup or rebuilt from the OSDs.
+ * Prepares the file system map for monitors that were restored from a backup or rebuilt from the OSDs.
  *
- * <p>The map of a backup is older than the pools. Its daemons are gone, and a rank that it shows as new may have been
- * created since: a daemon that created it again would overwrite the file system. So all ranks become failed, and the
- * next daemons read their journals.
+ * <p>A backup's map is outdated, and the MDS daemons in it are gone. A rank that the map shows as not created yet may
+ * exist by now, and an MDS that created it again would overwrite the file system. All ranks are therefore marked as
+ * failed, so that the next daemons replay the existing journals.
  */
 public final class FsMapRestorer {
     /**
-     * The divisor that turns the current time in seconds into a file system map epoch higher than any that a real
-     * cluster has reached.
+     * The number of seconds per epoch when the epoch of a restored file system map is derived from the current time.
+     * The result exceeds any epoch that a real cluster has reached.
      */
     private static final int SECONDS_AN_EPOCH = 10;
 
     private FsMapRestorer() {}
 
     /**
-     * Returns the transaction that replaces the file system maps of a backup's store (which may be empty) by one map
-     * with all ranks failed. Its epoch is higher than all earlier ones, because clients ignore lower epochs and Ceph's
-     * MDS derives its OSD request ids from the epoch.
+     * Returns the transaction that replaces all file system maps in a restored store by one map in which all ranks are
+     * failed. The new map's epoch exceeds all earlier ones: clients ignore lower epochs, and Ceph's MDS derives its OSD
+     * request ids from the epoch.
+     *
+     * @param backup the store of the backup, which may be empty
      */
     public static StoreTransaction changes(KeyValueStore backup, OsdMap pools, Instant now) {
         StoreTransaction changes =
@@ -77,9 +79,9 @@ public final class FsMapRestorer {
     }
 
     /**
-     * Returns advice for the operator: one line, with the command that recovers it, for each file system or data pool
-     * that the pools' application tags name but the store's file system map lacks. Tags outlive {@code fs rm}, so only
-     * the operator knows whether recovery is wanted.
+     * Returns advice for the operator about file systems and data pools that appear in the pools' application tags but
+     * not in the store's file system map. Each line names one of them and the command that recovers it. They are not
+     * recovered automatically, because the tags also remain after a deliberate {@code fs rm}.
      */
     public static List<String> advice(KeyValueStore store, OsdMap pools) {
         FsMap map = newest(store);

@@ -18,16 +18,16 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Keeps the ranks of all file systems served, on the leader: replaces daemons whose beacons have stopped, gives failed
- * and new ranks to standby daemons, and stops ranks above {@code max_mds}. Runs after every change of the map, and
- * every second while there are daemons. Ceph: MDSMonitor::tick.
+ * Assigns MDS daemons to the ranks of all file systems, on the leader. Replaces daemons whose beacons have stopped,
+ * gives failed and new ranks to standbys, and stops ranks above {@code max_mds}. Runs after every change of the map,
+ * and every second while there are daemons. Ceph: MDSMonitor::tick.
  */
 public final class MdsRankAssigner {
     private static final Duration TICK = Duration.ofSeconds(1);
 
     /**
-     * The delay of a tick after which missing MDS beacons are blamed on this monitor, so that the grace periods
-     * restart.
+     * The delay of a tick from which this monitor counts as having stalled. It may have missed MDS beacons meanwhile,
+     * so the beacon grace period of every MDS restarts.
      */
     private static final Duration STALL = Duration.ofSeconds(3);
 
@@ -126,7 +126,10 @@ public final class MdsRankAssigner {
         }
     }
 
-    /** Removes a daemon, unless it is frozen or holds a rank that no other daemon can take. Returns whether it did. */
+    /**
+     * Removes an unresponsive MDS from the file system map, so that a standby can take over. Keeps the MDS if it is
+     * frozen ({@code mds freeze}), or if no other daemon can take its rank. Returns whether it was removed.
+     */
     private boolean drop(MdsInfo daemon) {
         if (daemon.frozen()) {
             return false;

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of a file system map that move daemons between roles. Each takes the pending map, whose epoch is the next
- * one, and returns the changed map. Source: mds/FSMap.cc.
+ * Functions that move MDS daemons between roles in a file system map, such as from standby to a rank. Each takes the
+ * pending map, which already has the next epoch, and returns a changed copy. Source: mds/FSMap.cc.
  */
 public final class MdsRoleTransitions {
     private MdsRoleTransitions() {}

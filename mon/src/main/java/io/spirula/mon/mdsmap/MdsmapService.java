@@ -103,7 +103,10 @@ public final class MdsmapService extends PaxosService {
         change(next -> MdsRoleTransitions.remove(next, daemon, osdmap.map().epoch() + 1));
     }
 
-    /** Returns whether a daemon reports a long journal or a large cache, so that its successor would start slowly. */
+    /**
+     * Returns whether an MDS reports a long journal or an oversized cache. A failover would then be slow, because the
+     * next MDS must replay the journal and reload the cache.
+     */
     public boolean isSlowToReplace(MdsInfo daemon) {
         return health.getOrDefault(daemon.gid(), List.of()).stream()
                 .anyMatch(m -> m.kind() == MdsHealthMetric.TRIM || m.kind() == MdsHealthMetric.CACHE_OVERSIZED);

@@ -18,7 +18,10 @@ import java.util.function.LongConsumer;
  * empty unless that manager is the active one. Ceph: MgrStatMonitor.
  */
 public final class ManagerReportCache {
-    /** The time after which requests go on with an older report, so that a busy manager cannot block the monitor. */
+    /**
+     * How long a command waits for a fresh report from the manager. After that it uses the cached report, so that a
+     * busy manager cannot block the monitor.
+     */
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
     /** The time without a reply after which the manager counts as down. Ceph: mon_mgr_beacon_grace. */
@@ -27,7 +30,12 @@ public final class ManagerReportCache {
     /** Asks the manager for a report. */
     @FunctionalInterface
     public interface Source {
-        /** @param reply must be called on the monitor's reactor */
+        /**
+         * Asks the manager for a report.
+         *
+         * @param reply receives the report; must be called on the monitor's reactor
+         * @param withPgDump whether the report must include the PG dump for {@code ceph report}
+         */
         void request(boolean withPgDump, Consumer<ManagerReport> reply);
     }
 
@@ -39,7 +47,7 @@ public final class ManagerReportCache {
     private Json pgDump = Json.object();
     private boolean active;
 
-    /** The tasks that wait for the request in flight. */
+    /** The tasks that will run when the manager answers the report request that is in flight. */
     private List<LongConsumer> waiting = new ArrayList<>();
 
     /** The tasks that arrived after the in-flight report request was sent, and therefore need another request. */
@@ -50,7 +58,12 @@ public final class ManagerReportCache {
     private boolean late;
     private long requestedNanos;
 
-    /** @param created receives each PG that an OSD has reported as active */
+    /**
+     * Creates an empty cache for the manager's reports.
+     *
+     * @param created is called for each PG that an OSD has reported as active, which means that its creation is
+     *     complete
+     */
     public ManagerReportCache(Reactor reactor, Source source, Consumer<PgId> created) {
         this.reactor = reactor;
         this.source = source;
@@ -99,7 +112,8 @@ public final class ManagerReportCache {
     /**
      * Requests a fresh report from the manager, and runs a task when it arrives or after two seconds.
      *
-     * @param task receives its share of the nanoseconds that the manager has spent on the report
+     * @param task the task to run. Its argument is the manager's time for the report in nanoseconds, divided among all
+     *     waiting tasks
      */
     public void refresh(boolean withPgDump, LongConsumer task) {
         if (!active || late) {

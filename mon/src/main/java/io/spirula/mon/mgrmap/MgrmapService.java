@@ -45,8 +45,8 @@ public final class MgrmapService extends PaxosService {
     }
 
     /**
-     * Returns the changes that leave only the newest map in a backup's store, with at least the given epoch. Clients
-     * ignore maps with epochs that they have seen.
+     * Returns the transaction that replaces all manager maps in a restored backup by the newest one, renumbered to at
+     * least {@code epoch}. The epoch must be high, because clients ignore a map whose epoch they have already seen.
      */
     public static StoreTransaction restoration(KeyValueStore backup, int epoch) {
         StoreTransaction changes = new StoreTransaction();
@@ -141,7 +141,8 @@ public final class MgrmapService extends PaxosService {
     }
 
     /**
-     * Restarts the active manager as far as clients can see: they connect to it again because of a new activation time.
+     * Makes the active manager appear restarted, by giving the manager map a new activation time. Clients then
+     * reconnect to it.
      */
     public void reactivate() {
         propose();

@@ -67,8 +67,8 @@ public record MgrmapCommands(
     }
 
     /**
-     * Handles {@code mgr fail}. The manager always runs in the leading monitor's process, so it is only activated
-     * again.
+     * Handles {@code mgr fail}. No failover is possible, because the active manager always runs in the leading
+     * monitor's process. The same manager is only activated again.
      */
     private Outcome mgrFail(CommandCall call) {
         MgrMap map = new ManagerRoster(monmap, mgrmap, quorum).map();

@@ -43,8 +43,10 @@ public final class MonAdminSocketCommands {
     private final MonOpTracker ops;
 
     /**
-     * @param cluster the monitors' commands, of which some are also available here
-     * @param more performance counters of other packages
+     * Creates the admin socket commands of this monitor.
+     *
+     * @param cluster the cluster-wide monitor commands, some of which the admin socket also offers
+     * @param more additional performance counters to expose
      */
     public MonAdminSocketCommands(
             MonmapService monmap,

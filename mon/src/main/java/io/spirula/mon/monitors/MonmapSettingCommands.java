@@ -81,7 +81,10 @@ public record MonmapSettingCommands(MonmapService monmap, OsdmapService osdmap) 
                 + "\n\trequired: " + list + "\n");
     }
 
-    /** Handles {@code mon feature set}. The monitor map always has all known features. */
+    /**
+     * Handles {@code mon feature set}. It only checks the arguments, because Spirula's monitor map always has all known
+     * features set.
+     */
     private Outcome setFeature(CommandCall call) {
         call.require("feature_name");
         String feature = call.string("feature_name");

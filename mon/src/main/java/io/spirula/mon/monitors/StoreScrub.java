@@ -25,7 +25,11 @@ public final class StoreScrub {
     private String nextKey = "";
     private boolean running;
 
-    /** @param keysPerBatch the number of keys to read in a turn of the reactor. Ceph: mon_scrub_max_keys */
+    /**
+     * Creates the scrub of a monitor's store.
+     *
+     * @param keysPerBatch the number of keys to read in a turn of the reactor. Ceph: mon_scrub_max_keys
+     */
     public StoreScrub(KeyValueStore store, Executor reactor, BiConsumer<LogEntry.Level, String> log, int keysPerBatch) {
         this.store = store;
         this.reactor = reactor;

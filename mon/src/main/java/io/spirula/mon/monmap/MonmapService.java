@@ -27,7 +27,11 @@ public final class MonmapService extends PaxosService {
     private @Nullable MonMap pending;
     private Runnable whenChanged = () -> {};
 
-    /** @param initial the map of a new cluster; ignored if the store has a map */
+    /**
+     * Creates the service that keeps the monitor map.
+     *
+     * @param initial the map of a new cluster; ignored if the store has a map
+     */
     public MonmapService(KeyValueStore store, Clock clock, MonSessionMap sessions, MonMap initial) {
         super(PREFIX, store);
         this.clock = clock;
@@ -41,7 +45,10 @@ public final class MonmapService extends PaxosService {
         return stored == null ? null : MonMap.CODEC.fromBytes(stored);
     }
 
-    /** Returns the changes that make a map the newest in a stopped monitor's store, regardless of the quorum. */
+    /**
+     * Returns the transaction that injects a monitor map into a stopped monitor's store as its newest map, bypassing
+     * Paxos. Used for {@code ceph-mon --inject-monmap}.
+     */
     public static StoreTransaction injection(KeyValueStore store, MonMap map) {
         StoreTransaction change = new StoreTransaction()
                 .put(PREFIX, Integer.toString(map.epoch()), map.encoded())
@@ -51,8 +58,9 @@ public final class MonmapService extends PaxosService {
     }
 
     /**
-     * Proposes the map again if it was injected into this leader's store, so that all monitors get it, or if it lacks
-     * the current release and features.
+     * Proposes the current monitor map as a new epoch, on the leader, in two cases. If the map was injected into this
+     * monitor's store, the proposal spreads it to the other monitors. If the map lacks the current release and
+     * features, the proposal adds them.
      */
     public void bringUpToDate() {
         if (stored(INJECTED) != null || !map.equals(map.ofPacific())) {
@@ -73,8 +81,8 @@ public final class MonmapService extends PaxosService {
     }
 
     /**
-     * Sets the seed map with the monitors that are expected to form the first quorum. Does nothing once the map has an
-     * epoch.
+     * Sets the provisional monitor map of a new cluster, which lists the monitors expected to form the first quorum.
+     * Does nothing once a real map, with an epoch above 0, exists.
      */
     public void expect(MonMap seed) {
         if (map.epoch() == 0) {

@@ -67,7 +67,10 @@ public final class BlocklistCommands {
         }
     }
 
-    /** Checks the address of a network, whose nonce is the prefix length. */
+    /**
+     * Validates the argument of {@code osd blocklist range}, and returns it as a CIDR address. In the parsed address,
+     * the nonce holds the prefix length.
+     */
     private static EntityAddr network(EntityAddr network, String text) {
         invalidIf(
                 text.indexOf('/') < 0,

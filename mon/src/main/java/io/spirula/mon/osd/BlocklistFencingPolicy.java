@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Restricts clients that may add blocklist entries only to fence lock holders, as with {@code profile rbd}. A connected
- * client may be blocklisted only if it can write the same objects as the sender. Every OSD map carries the entries, so
- * their number is limited.
+ * Restricts the blocklist entries of clients that may blocklist only in order to fence lock holders, such as those with
+ * {@code profile rbd}. Such a sender may blocklist a connected client only if both can write the same objects. The
+ * number of its entries is limited, too, because every OSD map carries them.
  */
 final class BlocklistFencingPolicy {
     private static final int ENTRIES_MAX = 10_000;
@@ -34,9 +34,9 @@ final class BlocklistFencingPolicy {
     private static final Duration EXPIRY_MAX = Duration.ofDays(366);
 
     /**
-     * The client that adds a blocklist entry. The manager breaks locks that tenants have written, so it acts for one
-     * namespace, which it names in the command's input as {@code POOL_ID/NAMESPACE}. For other senders, {@code pool} is
-     * empty.
+     * The client that adds a blocklist entry. Normally {@code pool} and {@code namespace} are empty. The manager's rbd
+     * module, however, breaks locks on behalf of tenants. It names the tenant's {@code POOL_ID/NAMESPACE} in the
+     * command's input, and gets only the rights and the quota of that namespace.
      */
     private record Sender(EntityName key, String pool, String namespace) {
         static Sender of(CommandCall call) {
@@ -60,7 +60,10 @@ final class BlocklistFencingPolicy {
     private final ManagerReportCache reports;
     private final MonSessionMap sessions;
 
-    /** The senders of the entries that were added through this monitor. */
+    /**
+     * The client that added each blocklist entry, for the per-client limits. Has only the entries that were added
+     * through this monitor.
+     */
     private final Map<EntityAddr, Sender> addedBy = new LinkedHashMap<>();
 
     BlocklistFencingPolicy(AuthService auth, ManagerReportCache reports, MonSessionMap sessions) {
@@ -70,8 +73,9 @@ final class BlocklistFencingPolicy {
     }
 
     /**
-     * Charges a new blocklist entry to its sender's quota. Throws a CommandException if the sender may not blocklist
-     * the address or exceeds the quota.
+     * Checks that the sender may blocklist an address, and counts the new entry towards the sender's limit.
+     *
+     * @throws CommandException if the sender may not blocklist the address, or has too many entries
      */
     void admit(CommandCall call, EntityAddr addr, double seconds, OsdMap map) {
         Sender sender = Sender.of(call);

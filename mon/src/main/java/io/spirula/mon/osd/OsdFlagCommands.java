@@ -25,7 +25,10 @@ public record OsdFlagCommands(OsdmapService osdmap) {
         commands.on("osd unpause", c -> change("pause", false));
     }
 
-    /** Returns the error if no OSD is up, because it is then unknown whether the OSDs support a flag. */
+    /**
+     * Returns the error for a command that sets an OSD map flag while no OSD is up. Without a running OSD, the monitor
+     * cannot tell whether the OSDs support the flag.
+     */
     static Outcome notAdvisable() {
         return Outcome.refused(
                 Errno.EPERM,

@@ -209,7 +209,10 @@ public record OsdLifecycleCommands(OsdmapService osdmap, OsdSecrets keys, Pendin
         return purged(osd);
     }
 
-    /** Destroys or purges the OSD that a command names, if the sender is sure and the OSD exists and is down. */
+    /**
+     * Runs {@code removal} for the OSD that {@code osd destroy} or {@code osd purge} names. Does so only if the command
+     * is confirmed, and the OSD exists and is down.
+     */
     private Outcome ifDown(CommandCall call, IntFunction<Outcome> removal) {
         int osd = OsdIds.of(call);
         call.require("id");

@@ -88,7 +88,11 @@ public record OsdLimitCommands(OsdmapService osdmap, MonSessionMap sessions) {
         return Outcome.committed("set require_min_compat_client to " + release);
     }
 
-    /** Returns whether clients of a release have features that pacific knows, or that the CRUSH map can require. */
+    /**
+     * Returns whether the monitor knows the client features of a release, and can thus accept it as
+     * {@code require_min_compat_client}. These are the releases up to Pacific, and Squid, which a CRUSH map can
+     * require.
+     */
     private static boolean isKnownClient(CephRelease release) {
         return release == CephRelease.SQUID
                 || (release.atLeast(CephRelease.ARGONAUT) && CephRelease.PACIFIC.atLeast(release));

@@ -28,7 +28,8 @@ public record OsdSecrets(AuthService auth, ConfigKeyService values) {
     /**
      * The secrets in the input of {@code osd new}. Missing ones are empty.
      *
-     * @param lockbox the key of the client that may read {@code dmcrypt}, the key of the OSD's disk
+     * @param lockbox the cephx key of the lockbox client, which may read {@code dmcrypt}
+     * @param dmcrypt the encryption key of the OSD's disk
      */
     record SuppliedSecrets(CryptoKey cephx, CryptoKey lockbox, Bytes dmcrypt) {
         SuppliedSecrets {
@@ -65,8 +66,10 @@ public record OsdSecrets(AuthService auth, ConfigKeyService values) {
     }
 
     /**
-     * Throws a CommandException if the secrets of {@code osd new} differ from stored ones. For an existing OSD, every
-     * given secret must already be stored.
+     * Checks that the secrets given to {@code osd new} equal those that are already stored. For an existing OSD, every
+     * given secret must be stored already.
+     *
+     * @throws CommandException if they do not match
      */
     void check(int osd, Uuid uuid, SuppliedSecrets given, boolean isNew) {
         check(OsdIds.name(osd), given.cephx, isNew);

@@ -87,8 +87,8 @@ public record OsdStateCommands(OsdmapService osdmap, ClusterLog log) {
     }
 
     /**
-     * Handles {@code osd stop}: marks OSDs in the map, upon which their processes exit. An OSD that is down exits when
-     * it starts again.
+     * Handles {@code osd stop}: sets a flag on the OSDs in the OSD map that makes their processes exit. An OSD that is
+     * down exits as soon as it starts again.
      */
     private Outcome stop(CommandCall call) {
         OsdMap map = osdmap.pendingMap();

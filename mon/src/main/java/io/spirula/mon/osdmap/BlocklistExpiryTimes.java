@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The expiry times of blocklist entries. An OSD map keeps the time with which an entry was first added, and clients
- * verify the map's encoding, so the most recently requested time is stored separately.
+ * Stores the current expiry times of blocklist entries outside the OSD map. When an entry is added again with another
+ * expiry time, the OSD map keeps the first time. The map cannot simply be updated, because clients apply incrementals
+ * themselves and verify the resulting encoding.
  */
 public final class BlocklistExpiryTimes {
     private static final String PREFIX = "osd_blocklist_end";

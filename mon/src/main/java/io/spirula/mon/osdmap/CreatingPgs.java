@@ -88,8 +88,8 @@ public record CreatingPgs(SortedMap<PgId, PgCreateInfo> pgs) {
     }
 
     /**
-     * Returns these placement groups with their primaries in an OSD map. Takes the epochs of unchanged primaries from
-     * {@code before}.
+     * Returns a copy in which each PG has its primary according to {@code map}. A PG whose primary is the same as in
+     * {@code before} keeps its {@code sinceEpoch}. PGs of deleted pools are dropped.
      */
     CreatingPgs mapped(OsdMap map, CreatingPgs before) {
         if (isEmpty()) {

@@ -35,8 +35,8 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
     public static final String DEFAULT = "default";
 
     /**
-     * Returns the settings of the option osd_pool_default_erasure_code_profile: those of the default profile, and the
-     * initial ones of other profiles with the same plugin.
+     * Returns the settings in the option osd_pool_default_erasure_code_profile. They make up the profile
+     * {@code default}, and other profiles with the same plugin start from them.
      */
     public static NavigableMap<String, String> defaults(Config config) {
         String option = config.get(OSD_POOL_DEFAULT_ERASURE_CODE_PROFILE);
@@ -56,7 +56,10 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
         return settings;
     }
 
-    /** Returns a profile's settings, which are empty if there is none. A removed default profile has its defaults. */
+    /**
+     * Returns the settings of the named erasure code profile, or an empty map if it does not exist. If the profile
+     * {@code default} has been removed, returns the configured defaults.
+     */
     public static NavigableMap<String, String> named(String name, OsdMap map, Config config) {
         return map.erasureCodeProfiles().getOrDefault(name, name.equals(DEFAULT) ? defaults(config) : new TreeMap<>());
     }
@@ -100,7 +103,10 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
         return profile;
     }
 
-    /** Returns the first line of the plugin's message, which is all that Ceph answers. */
+    /**
+     * Returns the status text for an invalid erasure code profile. Like Ceph, uses only the first line of the plugin's
+     * error message.
+     */
     private static String status(String plugin, InvalidProfileException e) {
         // Ceph's shec plugin writes its reasons to the log only.
         boolean logged = plugin.equals("shec") && e.errno() == Errno.EINVAL;
@@ -167,7 +173,8 @@ public record ErasureCodeProfile(NavigableMap<String, String> values, ErasureCod
     }
 
     /**
-     * Checks that a CRUSH rule can place all chunks. Upstream Ceph checks only the first condition, and then creates
+     * Checks that the profile's {@code crush-num-failure-domains} and {@code crush-osds-per-failure-domain} allow all
+     * chunks to be placed. Upstream Ceph checks only that the number of failure domains is given, so it can create
      * pools whose PGs stay undersized.
      */
     private void checkSpread(int domains, int devicesPerDomain, boolean isDevice) {

@@ -29,12 +29,16 @@ final class OsdBootHandler {
     private final Config config;
     private final IntConsumer booted;
     /**
-     * The reasons of the last refusals by OSD. OSDs repeat their requests every few seconds, but each reason is logged
-     * only once.
+     * The last reason for refusing each OSD's boot request. OSDs repeat the request every few seconds, and this map
+     * ensures that a reason is logged only once.
      */
     private final Map<Integer, String> refused = new HashMap<>();
 
-    /** @param booted is called for each OSD that is about to be marked up */
+    /**
+     * Creates the handler of the OSDs' boot requests.
+     *
+     * @param booted is called for each OSD that is about to be marked up
+     */
     OsdBootHandler(
             OsdmapService osdmap,
             PaxosProposalQueue proposals,

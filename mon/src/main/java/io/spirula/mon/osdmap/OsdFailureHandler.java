@@ -127,8 +127,8 @@ final class OsdFailureHandler {
     }
 
     /**
-     * Marks an OSD down and dead whose address refuses connections. Its process has ended, so it does not write any
-     * more.
+     * Marks an OSD down and dead because a peer reports that its address refuses connections. The OSD's process has
+     * then ended, so it cannot serve any more I/O.
      */
     private void refused(int target, int reporter, OsdMap map) {
         log.info("osd." + target + " failed (" + location(map, target) + ") (connection refused reported by osd."

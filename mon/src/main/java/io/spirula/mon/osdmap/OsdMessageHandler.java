@@ -46,7 +46,7 @@ public final class OsdMessageHandler {
         boots = new OsdBootHandler(osdmap, proposals, log, clock, config, failures::booted);
     }
 
-    /** Called when this monitor becomes the leader. Removes all earlier reports. */
+    /** Discards all failure reports and beacon times of the OSDs. Called when this monitor becomes the leader. */
     public void begin() {
         failures.begin();
     }
@@ -82,7 +82,9 @@ public final class OsdMessageHandler {
         return true;
     }
 
-    /** Returns the task that handles a report, or null if the message is not one. */
+    /**
+     * Returns the task that handles a message from an OSD, or null if this class does not handle that type of message.
+     */
     private @Nullable Runnable handler(MonSession session, int osd, Message message) {
         return switch (message) {
             case OsdBoot m -> () -> boots.boot(session, osd, m);
@@ -148,9 +150,9 @@ public final class OsdMessageHandler {
     }
 
     /**
-     * Returns whether a request for a temporary acting set must be handled: it comes from the placement group's current
-     * primary and differs from the committed map. A former primary must not undo the current one's request, and neither
-     * must a late repetition. Ceph: OSDMonitor::preprocess_pgtemp.
+     * Returns whether an OSD's pg_temp request must be applied. It must come from the PG's current primary, and must
+     * differ from the committed OSD map. This keeps a former primary or a delayed duplicate from undoing a newer
+     * request. Ceph: OSDMonitor::preprocess_pgtemp.
      */
     private boolean isPgTempChange(int osd, PgId pg, List<Integer> acting) {
         OsdMap map = osdmap.map();

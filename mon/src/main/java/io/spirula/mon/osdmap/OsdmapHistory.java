@@ -54,12 +54,12 @@ public record OsdmapHistory(KeyValueStore store) {
     }
 
     /**
-     * Completes the collected maps to a history without gaps. Removes the maps before the last gap. If the incremental
-     * of an epoch is missing, creates one that contains the full map. Writes one epoch at a time, because all maps
-     * together may not fit into memory.
+     * Turns the OSD maps that were collected from the OSDs into a history without gaps. Removes the maps before the
+     * last gap. If the incremental of an epoch is missing, creates one that contains the full map. Writes one epoch at
+     * a time, because all maps together may not fit into memory.
      *
-     * @return the remaining changes, to be written together with the rest of the store. They repeat the creation of
-     *     placement groups in new pools, which does not affect existing ones
+     * @return the remaining changes, which the caller writes with the rest of the store. They make the monitor request
+     *     the PGs of new pools again; OSDs ignore that for PGs that exist
      */
     public StoreTransaction complete(Instant now) {
         TreeSet<Integer> epochs = epochs();

@@ -77,8 +77,8 @@ public final class OsdmapService extends PaxosService {
     private OsdMapIncremental.Builder pending;
     private @Nullable OsdMap pendingMap;
     /**
-     * The PGs of {@link #creating} that OSDs have reported as created since it was read. {@link #leftByPool} counts the
-     * remaining PGs, so that each report is handled quickly even with many PGs.
+     * The PGs in {@link #creating} that OSDs have since reported as created. They are collected here and counted in
+     * {@link #leftByPool}, so that a report does not have to copy the whole immutable set.
      */
     private final TreeSet<PgId> createdPgs = new TreeSet<>();
     /** The placement groups whose creation the next epoch requests again. */
@@ -89,14 +89,18 @@ public final class OsdmapService extends PaxosService {
     private final Map<Integer, Map<String, String>> pendingMetadata = new TreeMap<>();
     private final PurgedSnaps purgedSnaps;
     private final BlocklistExpiryTimes blocklistExpiryTimes;
-    /** The ids that {@link #skipSnap} adds to the purged snapshots with the next epoch, by pool. */
+    /** The unused snapshot ids, by pool, that the next OSD map epoch records as purged. See {@link #skipSnap}. */
     private final TreeMap<Long, IntervalSet> skippedSnaps = new TreeMap<>();
 
     private LongSupplier trimFloor = () -> 0;
     private LongSupplier epochsKept = () -> 500;
     private final List<Consumer<OsdMap>> listeners = new ArrayList<>();
 
-    /** @param firstIncrement returns the incremental that creates a new cluster's first map */
+    /**
+     * Creates the service that keeps the OSD map.
+     *
+     * @param firstIncrement returns the incremental that creates a new cluster's first map
+     */
     public OsdmapService(
             KeyValueStore store,
             Clock clock,
@@ -191,7 +195,10 @@ public final class OsdmapService extends PaxosService {
                 || purgedSnaps.contains(pool, snap);
     }
 
-    /** Marks an unused snapshot id as purged, so that the ranges of purged snapshots stay contiguous. */
+    /**
+     * Records a snapshot id that was skipped, and never belonged to a snapshot, as purged. Removing a self-managed
+     * snapshot skips an id, which would otherwise leave a gap in the ranges of purged snapshots.
+     */
     public void skipSnap(long pool, long snap) {
         propose();
         skippedSnaps.merge(pool, IntervalSet.of(snap, 1), IntervalSet::plus);
@@ -340,8 +347,8 @@ public final class OsdmapService extends PaxosService {
     }
 
     /**
-     * Records that an OSD has created a placement group, so that it is not asked again. This is stored with the next
-     * map; after a restart, an OSD may be asked once more without harm.
+     * Records that an OSD has created a PG, so that the monitor stops requesting its creation. The record is persisted
+     * only with the next OSD map. If the monitor restarts before that, it repeats the request, which is harmless.
      */
     public void created(PgId pg) {
         if (creating.pgs().containsKey(pg) && createdPgs.add(pg)) {
@@ -350,8 +357,8 @@ public final class OsdmapService extends PaxosService {
     }
 
     /**
-     * Ends the creation of pools whose placement groups all exist. OSDs create placement groups only for pools that are
-     * being created. Must be called while Paxos is writeable.
+     * Clears the flag {@code creating} of pools whose PGs have all been created. OSDs create PGs only for pools with
+     * that flag. Must be called while Paxos is writeable.
      */
     @Override
     public void tick() {
@@ -442,7 +449,10 @@ public final class OsdmapService extends PaxosService {
         }
     }
 
-    /** Returns whether a session belongs to the process that the map shows as this OSD. */
+    /**
+     * Returns whether a session belongs to the OSD's current instance: the process that the OSD map shows as up for
+     * this OSD id.
+     */
     boolean isUpInstance(MonSession session, int osd) {
         OsdMap pendingNow = pendingMap();
         return pendingNow.isUp(osd) && pendingNow.osd(osd).client().equals(session.addrs());

@@ -24,7 +24,10 @@ record PurgedSnaps(KeyValueStore store) {
             (pools, out) -> out.map(pools, (pool, o) -> o.u64(pool), (snaps, o) -> o.put(IntervalSet.CODEC, snaps)),
             in -> in.map(Decoder::u64, d -> d.get(IntervalSet.CODEC)));
 
-    /** A range of snapshots. Its key contains the last one, so that a scan from any of them finds the range. */
+    /**
+     * A range of purged snapshot ids, from {@code begin} to {@code end} (exclusive). Its store key contains the range's
+     * last id, so a forward scan from any id in the range finds it.
+     */
     private record Range(long begin, long end) {
         static Range of(Bytes value) {
             Decoder in = new Decoder(value);

@@ -11,12 +11,15 @@ import java.util.TreeMap;
  * The times of the peons' last replies, from which the leader computes the duration of leases.
  *
  * <p>Leases must not depend on synchronized clocks. Every message of the leader contains its time by the leader's
- * clock. The peon's reply repeats that time, and contains its own time by the peon's clock. Until a majority of all
- * monitors has received the leader's latest message, no other monitor can have become leader, because it would need the
- * vote of one of them. Therefore all leases of a leader, including its own, end one lease's duration after the time of
- * the latest message that a majority has received. A new leader waits for that duration before its quorum starts,
- * unless all monitors are in it (see {@code ElectionLogic}). The end of a peon's lease is a time of the peon's own
- * clock: the remaining duration is added to the time of the peon's last reply, which is earlier than the grant.
+ * clock. The peon's reply repeats that time, and contains its own time by the peon's clock.
+ *
+ * <p>If a majority has answered a message, no other monitor was the leader when that message was sent, because it would
+ * have needed a vote from that majority. All leases, including the leader's own, therefore end one lease duration after
+ * the latest such message. A new leader waits that long before its quorum starts, unless all monitors are in it (see
+ * {@code ElectionLogic}).
+ *
+ * <p>A peon is told the end of its lease by its own clock: the time of its last reply plus the remaining duration. This
+ * errs on the safe side, because the reply is older than the grant.
  *
  * @param heard the leader's time of the message that each peon answered last, by rank
  * @param stamps each peon's time of that reply, by rank

@@ -15,8 +15,8 @@ import java.util.TreeSet;
 /**
  * The Paxos protocol of one member of the monitors' quorum, as a state machine that receives events and returns
  * effects. A proposal number is persisted before it is used. A value is persisted at every member of the quorum before
- * it is committed. A value that any member has accepted is proposed again before new ones. While an effect persists
- * data, only its completion may be passed as an event. Source: Ceph's mon/Paxos.h.
+ * it is committed. A value that any member has accepted is proposed again before new ones. While a write to the store
+ * is in progress, the caller must hold back all events except that write's completion. Source: Ceph's mon/Paxos.h.
  *
  * <p>{@link PaxosLeaderLogic} contains the leader's part and {@link PaxosPeonLogic} the peon's. This class contains
  * what both need.
@@ -167,7 +167,10 @@ public final class Paxos {
         return values;
     }
 
-    /** Persists the committed values that directly follow this monitor's last one. Ceph: store_state. */
+    /**
+     * Returns the effects that persist the committed values which another monitor has sent. Takes only the versions
+     * that directly follow this monitor's last committed one. Ceph: store_state.
+     */
     List<PaxosEffect> store(SortedMap<Long, Bytes> values, Optional<PaxosEvent> then) {
         StoreTransaction t = new StoreTransaction();
         long last = record.lastCommitted();
@@ -200,8 +203,8 @@ public final class Paxos {
     }
 
     /**
-     * Returns the transaction that trims the oldest {@code most} Paxos versions if at least {@code keep} remain, or
-     * else an empty one. It must be proposed together with other changes.
+     * Returns the transaction that trims the oldest {@code most} Paxos versions. The transaction is empty if fewer than
+     * {@code keep} versions would remain. It must be proposed together with other changes.
      */
     public StoreTransaction trim(int keep, int most) {
         StoreTransaction t = new StoreTransaction();

@@ -24,7 +24,7 @@ public final class PaxosDriver {
 
     private static final int TRIM_BATCH_SIZE = 250;
 
-    /** Receives the events of the quorum. By default it ignores them. */
+    /** Receives notifications from Paxos, such as commits. All methods do nothing by default. */
     public interface Listener {
         /** Called when the versions up to {@code version} have been committed and stored. */
         default void committed(long version) {}
@@ -48,8 +48,8 @@ public final class PaxosDriver {
     private Supplier<Bytes> ownFeatures = () -> Bytes.EMPTY;
     private BiConsumer<Integer, Bytes> heardFeatures = (rank, features) -> {};
     /**
-     * The election epoch of the messages to receive, and the one of the messages to send. They differ while an event
-     * that changes the epoch is queued.
+     * The election epoch that incoming Paxos messages must carry. Outgoing messages carry {@link #sendingEpoch}, which
+     * lags behind while the event that starts a new epoch is still queued.
      */
     private int epoch;
 
@@ -57,7 +57,10 @@ public final class PaxosDriver {
     private long proposedNanos = -1;
     private boolean persisting;
     private boolean busy;
-    /** The number of queued events that start or end a quorum or propose a value. */
+    /**
+     * The number of queued events that will change the state of Paxos: the start or end of a quorum, or a proposal.
+     * While there are any, Paxos is neither readable nor writeable.
+     */
     private int unsettled;
 
     private int proposing;
@@ -92,8 +95,10 @@ public final class PaxosDriver {
     }
 
     /**
-     * Sets the callbacks that produce and consume the report on a monitor's client sessions, which peons attach to each
-     * lease acknowledgement.
+     * Sets the callbacks for the report on client sessions that a peon attaches to each lease acknowledgement.
+     *
+     * @param own encodes this monitor's report while it is a peon
+     * @param heard receives a peon's rank and report while this monitor is the leader
      */
     public void tellWithLeases(Supplier<Bytes> own, BiConsumer<Integer, Bytes> heard) {
         ownFeatures = own;
@@ -144,8 +149,8 @@ public final class PaxosDriver {
     }
 
     /**
-     * Returns whether a value may be proposed and the data that it is based on is current. A leader without contact to
-     * its peons must not answer from its own data.
+     * Returns whether this monitor may propose a value now. This also requires that its data is known to be current: a
+     * leader that has lost contact with its peons may have been replaced.
      */
     public boolean isWriteable() {
         boolean isNew = paxos.record().lastCommitted() == 0;

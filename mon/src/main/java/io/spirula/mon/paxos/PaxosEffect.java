@@ -3,9 +3,15 @@ package io.spirula.mon.paxos;
 import io.spirula.mon.store.StoreTransaction;
 import java.time.Duration;
 
-/** The effects of the Paxos state machine, which must be executed in order. */
+/**
+ * An action that the {@link Paxos} state machine asks its caller to perform, such as sending a message. The actions
+ * must be performed in order.
+ */
 public sealed interface PaxosEffect {
-    /** Persists a transaction, then passes the event {@code then} to Paxos. No other event may be passed before. */
+    /**
+     * Tells the caller to persist a transaction, and then to pass the event {@code then} to {@link Paxos}. The caller
+     * must hold back all other events until then.
+     */
     record Persist(StoreTransaction transaction, PaxosEvent then) implements PaxosEffect {}
 
     record Send(int rank, PaxosMessage message, LeaseTimestamps stamps) implements PaxosEffect {}

@@ -3,7 +3,10 @@ package io.spirula.mon.paxos;
 import io.spirula.common.encoding.Bytes;
 import java.util.SortedSet;
 
-/** The events of the Paxos state machine. */
+/**
+ * An input to the {@link Paxos} state machine: an election result, a proposal, a message, a timeout or a completed
+ * write.
+ */
 public sealed interface PaxosEvent {
     /**
      * This monitor has won an election. Ceph: leader_init.
@@ -37,8 +40,8 @@ public sealed interface PaxosEvent {
     record CommitStored(long pn, long version) implements PaxosEvent {}
 
     /**
-     * Values that other members had committed have been applied to this monitor's store. The event {@code then}
-     * follows, if there is one.
+     * This monitor has stored the values that it lacked and that other monitors had already committed. Paxos continues
+     * with the event {@code then}, if there is one.
      */
     record ValuesStored(long lastCommitted, java.util.Optional<PaxosEvent> then) implements PaxosEvent {}
 

@@ -252,8 +252,8 @@ record PaxosLeaderLogic(Paxos paxos, long now) {
     }
 
     /**
-     * Renews the leases of the peons, except while a value is being committed. A peon that has accepted the value may
-     * not know yet that it is committed.
+     * Renews the peons' leases, or ends the quorum if a peon has been silent for too long. Grants no lease while a
+     * value is being committed: a peon may not know of the commit yet, and would serve stale reads.
      */
     List<PaxosEffect> renew() {
         if (!(paxos.phase() instanceof PaxosPhase.Leading l)) {

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 
 /**
  * Converts Paxos's messages to and from MMonPaxos. As in Ceph, an uncommitted value has the version after the last
- * committed one. The times are those of {@link LeaseTimestamps}. The end of a lease is a time of the receiver's clock,
- * and a peon's reply repeats the leader's time in the same field.
+ * committed one. The message's time fields carry the {@link LeaseTimestamps}. In a lease message, one field holds the
+ * lease's end by the receiver's clock. In a peon's reply, that field echoes the leader's send time.
  */
 final class PaxosMessageCodec {
     private static final long SECOND = 1_000_000_000L;

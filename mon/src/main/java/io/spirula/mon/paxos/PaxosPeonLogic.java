@@ -57,7 +57,10 @@ record PaxosPeonLogic(Paxos paxos, long now) {
                 new PaxosEffect.Send(e.leader(), last, new LeaseTimestamps(now, e.echo())));
     }
 
-    /** Accepts a value. From now on, reads wait until the value is known to be committed. */
+    /**
+     * Handles the leader's {@code begin} message on a peon by accepting the proposed value. The peon then answers no
+     * reads until it learns that the value is committed.
+     */
     List<PaxosEffect> begin(int from, PaxosMessage.Begin m, LeaseTimestamps stamps) {
         if (!follows(from) || m.pn() < record().acceptedPn()) {
             return List.of();

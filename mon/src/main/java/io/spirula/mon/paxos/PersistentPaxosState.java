@@ -41,7 +41,8 @@ public record PersistentPaxosState(
     }
 
     /**
-     * Returns whether a key contains a monitor's own promise, which must not be replaced by another monitor's store.
+     * Returns whether a store key holds this monitor's own Paxos promise (a proposal number). A store sync must not
+     * overwrite such a key with another monitor's value.
      */
     public static boolean isOwnPromise(String prefix, String key) {
         return prefix.equals(PREFIX)

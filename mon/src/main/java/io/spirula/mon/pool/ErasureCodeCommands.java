@@ -109,7 +109,10 @@ public record ErasureCodeCommands(OsdmapService osdmap, Config config) {
                 .collect(Collectors.joining(" "));
     }
 
-    /** Returns a stored profile with its plugin's defaults, which the default profile lacks, or null if it is new. */
+    /**
+     * Returns a stored erasure code profile, completed with its plugin's defaults, or null if no profile has this name.
+     * The completion matters for the profile {@code default}, which is stored without them.
+     */
     private @Nullable NavigableMap<String, String> completed(String name) {
         NavigableMap<String, String> stored =
                 osdmap.pendingMap().erasureCodeProfiles().get(name);

@@ -26,9 +26,10 @@ import io.spirula.mon.osdmap.ErasureCodeProfile;
 record ErasurePoolSettings(
         String profileName, ErasureCodeProfile profile, int size, int minSize, int stripeWidth, String rule) {
     /**
-     * Derives a new pool's settings from its erasure code profile. Throws {@link CommandException} if they are invalid.
+     * Derives a new pool's settings from its erasure code profile.
      *
      * @param call the command that creates the pool
+     * @throws CommandException if the settings are invalid
      */
     static ErasurePoolSettings of(CommandCall call, OsdMap map, PendingCrushEditor crush, Config config) {
         String pool = call.string("pool");
@@ -60,8 +61,9 @@ record ErasurePoolSettings(
     }
 
     /**
-     * Returns the id of the pool's CRUSH rule. Creates the rule if it does not exist yet. Throws
-     * {@link CommandException}.
+     * Returns the id of the pool's CRUSH rule. Creates the rule if it does not exist yet.
+     *
+     * @throws CommandException if the rule cannot be created or used
      */
     int crushRule(PendingCrushEditor crush) {
         int known = crush.pending().ruleId(rule);

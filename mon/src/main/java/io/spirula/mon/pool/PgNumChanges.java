@@ -21,8 +21,11 @@ import java.util.Map;
 record PgNumChanges(Config config) {
 
     /**
-     * Returns the pool with pg_num, pgp_num or their {@code _actual} variant set in {@code epoch}. Throws
-     * CommandException if the value is not allowed.
+     * Returns a changed copy of the pool in which {@code variable} is set: pg_num, pgp_num, pg_num_actual or
+     * pgp_num_actual.
+     *
+     * @param epoch the OSD map epoch that will contain the change
+     * @throws CommandException if the value is not allowed
      */
     PgPool.Builder set(OsdMap map, long id, PgPool pool, String variable, String value, int epoch) {
         boolean placement = variable.startsWith("pgp");
@@ -104,7 +107,10 @@ record PgNumChanges(Config config) {
     }
 
     /**
-     * Throws CommandException if a pool would give the OSDs too many placement groups. {@code id} is -1 for a new pool.
+     * Checks that a pool with the given pg_num and size would not give the OSDs too many PGs.
+     *
+     * @param id the pool's id, or -1 for a new pool
+     * @throws CommandException if it would
      */
     void checkPgsPerOsd(OsdMap map, long id, int pgNum, int size) {
         long projected = (long) pgNum * size;

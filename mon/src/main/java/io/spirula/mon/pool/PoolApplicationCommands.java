@@ -23,7 +23,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands that set the applications of pools and their metadata. Replies follow Ceph's mon/OSDMonitor.cc. */
 public record PoolApplicationCommands(OsdmapService osdmap) {
-    /** The settings of hooks and events that are numbers. A mistake in one would turn events off. */
+    /**
+     * The keys of the pool application {@code spirula} whose values must be numbers. {@code events} is how many recent
+     * writes each PG keeps in a log that clients can follow. {@code hook_timeout_ms} limits how long OSD plugins may
+     * inspect a write. The values are checked here, because a typo would turn that log off.
+     */
     private static final Set<String> NUMERIC_KEYS = Set.of("events", "hook_timeout_ms");
 
     public void register(CommandCatalog commands) {

@@ -148,8 +148,8 @@ public record PoolCreateCommand(OsdmapService osdmap, PendingCrushEditor crush, 
     }
 
     /**
-     * Returns the expected number of objects. In the short form for replicated pools, it takes the place of the rule's
-     * name.
+     * Returns the argument {@code expected_num_objects} of {@code osd pool create}. A replicated pool needs no erasure
+     * code profile, so its positional arguments shift and the number may arrive in the argument {@code rule}.
      */
     private static long expectedObjects(CommandCall call) {
         return call.has("erasure_code_profile")

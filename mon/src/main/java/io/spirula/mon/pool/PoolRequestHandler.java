@@ -50,20 +50,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PoolRequestHandler {
     /**
-     * The number of ranges in a pool's {@code removed_snaps_queue} from which removals by unprivileged clients are
-     * throttled.
+     * The number of ranges at which a pool's {@code removed_snaps_queue} counts as full. From then on, clients without
+     * the mon cap {@code osd w} may remove only a few more snapshots.
      */
     private static final int REMOVED_RANGES_MAX = 10_000;
 
     /**
-     * The number of snapshots that each client entity may add to a full {@code removed_snaps_queue}, because other
-     * clients may have filled it.
+     * The number of snapshots that each client may still remove while a pool's {@code removed_snaps_queue} is full.
+     * This keeps one client that fills the queue from blocking all others.
      */
     private static final int REMOVALS_GUARANTEED = 200;
 
     /**
-     * A client entity that removes snapshots of a pool. The manager has a separate quota for each namespace for which
-     * it acts.
+     * Identifies one quota for snapshot removals in a full {@code removed_snaps_queue}: that of a client in a pool. The
+     * manager's rbd module acts for many tenants, so it has one quota per namespace; for other clients,
+     * {@code namespace} is empty.
      */
     private record SnapRemovalQuotaKey(EntityName key, long pool, String namespace) {}
 
@@ -78,6 +79,8 @@ public final class PoolRequestHandler {
     private final BiConsumer<CommandCall.Caller, String> denied;
 
     /**
+     * Creates the handler of the clients' pool requests.
+     *
      * @param commands runs a command for a client whose capabilities have been checked
      * @param denied records a denied request in the audit log
      */
@@ -219,7 +222,12 @@ public final class PoolRequestHandler {
         }
     }
 
-    /** Creates or removes a snapshot. Returns the data for the reply, or null. Throws CommandException. */
+    /**
+     * Creates or removes a snapshot for a client's pool operation. Returns the payload of the reply, or null if it has
+     * none.
+     *
+     * @throws CommandException if the operation is refused
+     */
     private @Nullable Bytes changeSnapshots(MonSession session, PoolOp m) {
         PgPool pool = orMissing(osdmap.pendingMap().pool(m.pool()), "no such pool");
         refuseIf(
@@ -262,7 +270,10 @@ public final class PoolRequestHandler {
     }
 
     /**
-     * Removes the record of a snapshot's owner. Throws CommandException if the client may not remove the snapshot now.
+     * Checks that a client may remove a self-managed snapshot now, and deletes the record of who created it (see
+     * {@link SelfManagedSnapOwners}).
+     *
+     * @throws CommandException if the client does not own the snapshot, or too many removed snapshots await trimming
      */
     private void admitRemoval(MonSession session, PoolOp m) {
         boolean isLimited = queued(m.pool()).ranges().size() >= REMOVED_RANGES_MAX
@@ -285,8 +296,8 @@ public final class PoolRequestHandler {
     }
 
     /**
-     * Releases the quota that purged snapshots used. On the leader, also prunes the snapshot owner records of deleted
-     * pools.
+     * Gives clients back their quota for snapshot removals once the OSDs have purged those snapshots. On the leader,
+     * also deletes the {@link SelfManagedSnapOwners} records of deleted pools.
      */
     public void tick() {
         beyondLimit.replaceAll((who, own) -> own.intersect(queued(who.pool)));

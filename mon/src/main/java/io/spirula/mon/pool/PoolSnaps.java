@@ -27,9 +27,10 @@ public record PoolSnaps(OsdmapService osdmap, Clock clock) {
     }
 
     /**
-     * Creates a pool snapshot. Throws CommandException if its name is too long or the cluster has too many.
+     * Creates a pool snapshot.
      *
      * @return false if the pool has a snapshot with this name
+     * @throws CommandException if the name is too long, or the cluster has too many pool snapshots
      */
     boolean create(long id, PgPool pool, String name) {
         if (find(pool, name).isPresent()) {

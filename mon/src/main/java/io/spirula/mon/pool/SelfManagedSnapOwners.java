@@ -20,12 +20,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Authorizes the creation and removal of self-managed snapshots. Snapshot ids are pool-wide, so the store records for
- * which namespaces and object prefixes each id was created. A client whose caps cover only some of them may remove only
- * their ids.
+ * Authorizes the creation and removal of self-managed snapshots. Snapshot ids are pool-wide, so one tenant could
+ * otherwise remove another tenant's snapshots. The monitor store therefore has an owner record for each id: the
+ * namespaces and object prefixes for which the id was created. A client may remove only the ids whose owner record its
+ * caps cover.
  *
- * <p>Spirula's client sends its namespace in the request's name field, which is used only if the client may write the
- * whole pool.
+ * <p>A client that may write the whole pool can name the owning namespace in the request's name field, as Spirula's
+ * client does.
  */
 record SelfManagedSnapOwners(
         OsdmapService osdmap, AuthService auth, PaxosProposalQueue proposals, KeyValueStore store) {
@@ -63,8 +64,10 @@ record SelfManagedSnapOwners(
     }
 
     /**
-     * Removes the owner record of a self-managed snapshot. Throws CommandException if the client may not remove the
-     * snapshot.
+     * Deletes the record of the namespaces for which a self-managed snapshot was created, because the snapshot is being
+     * removed.
+     *
+     * @throws CommandException if the client's caps do not cover those namespaces
      */
     void remove(MonSession session, PoolOp m) {
         String key = m.pool() + "_" + m.snap();
@@ -85,7 +88,9 @@ record SelfManagedSnapOwners(
         }
     }
 
-    /** Removes one batch of the snapshot owner records of deleted pools. */
+    /**
+     * Deletes a batch of the records that tell who created the self-managed snapshots of pools that no longer exist.
+     */
     void prune() {
         StoreTransaction erased = new StoreTransaction();
         // All store keys of a pool sort before "POOL_~".

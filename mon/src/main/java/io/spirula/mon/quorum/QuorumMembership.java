@@ -114,7 +114,11 @@ public final class QuorumMembership {
     private boolean participating = true;
     private final SingleTaskTimer timer;
 
-    /** @param metadata the properties of this monitor, which it sends with its votes */
+    /**
+     * Creates the state machine that brings this monitor into the quorum.
+     *
+     * @param metadata the properties of this monitor, which it sends with its votes
+     */
     public QuorumMembership(
             String name,
             EntityAddrs addrs,
@@ -162,7 +166,7 @@ public final class QuorumMembership {
         return elector;
     }
 
-    /** Adds addresses that are not in the monitor map but may belong to monitors. */
+    /** Adds further addresses to probe for monitors, besides those in the monitor map. */
     public void hints(List<EntityAddrs> addresses) {
         addresses.stream().limit(MAX_EXTRA_PROBE_PEERS).forEach(extraProbePeers::add);
     }
@@ -347,7 +351,7 @@ public final class QuorumMembership {
         }
     }
 
-    /** Returns whether a map is from before the first quorum. */
+    /** Returns whether a monitor map is the provisional one of a new cluster, from before its first quorum. */
     private static boolean isSeed(MonMap map) {
         return map.epoch() == 0;
     }
@@ -466,8 +470,8 @@ public final class QuorumMembership {
     }
 
     /**
-     * Sends a periodic keepalive to the leader or to the provider of a store sync. A monitor that sends nothing for a
-     * long time would otherwise not detect a broken link.
+     * Sends a periodic keepalive to the leader, or to the monitor whose store this one is copying. A monitor that only
+     * receives would otherwise not notice a broken link.
      */
     private void ping() {
         if (state == MonState.PEON) {
@@ -506,9 +510,10 @@ public final class QuorumMembership {
     }
 
     /**
-     * Returns whether to answer a candidate although this monitor has not found enough others itself. With the strategy
-     * connectivity, the candidate needs links to a majority, and this monitor only one to the candidate. The
-     * candidate's probes have shown that this monitor's store is recent enough.
+     * Returns whether this monitor may vote for a candidate while it is still probing and has not reached a majority
+     * itself. That is allowed with the election strategy {@code connectivity}, where only the candidate needs links to
+     * a majority. Probing must already have found the candidate, which shows that this monitor's store is recent
+     * enough.
      */
     private boolean isEnoughFor(int candidate) {
         return state == MonState.PROBING

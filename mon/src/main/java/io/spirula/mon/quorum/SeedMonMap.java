@@ -12,8 +12,8 @@ import java.util.List;
 /**
  * The monitor map before a cluster's first quorum (epoch 0), as one monitor knows it. It may lack the names of monitors
  * that only {@code mon_host} lists, and the addresses of those that only {@code mon_initial_members} names. While
- * monitors probe each other, they exchange this information until all have the same names in the same order. They
- * cannot hold an election before, because a rank must mean the same monitor to all. Ceph: MonMap::build_initial,
+ * monitors probe each other, they exchange this information until all have the same names in the same order. No
+ * election can be held until then, because all monitors must agree on the ranks. Ceph: MonMap::build_initial,
  * MonMap::set_initial_members, Monitor::handle_probe_reply.
  */
 public final class SeedMonMap {
@@ -50,8 +50,9 @@ public final class SeedMonMap {
     }
 
     /**
-     * Returns a map that contains a monitor with its name and addresses. Completes an entry that had only one of them.
-     * Does not change known names and addresses.
+     * Returns a copy of the monitor map that contains the given monitor with both its name and its addresses. An
+     * existing entry that has only the name or only the addresses is completed. Known names and addresses are never
+     * changed.
      */
     public static MonMap placed(MonMap map, String name, EntityAddrs addrs) {
         MonInfo known = map.monitors().get(name);

@@ -26,11 +26,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Copies the whole store of one monitor to another that is too far behind. Ceph: Monitor::sync_start and handle_sync_*.
  *
- * <p>The source continues to commit during the copy, so the copied keys are from different times. Therefore all values
- * that are committed meanwhile are copied, too, and are applied in order at the end. The copy is then equal to the
- * source, because a value only sets and erases keys. The receiver's store is marked as incomplete during the copy. A
- * marked store is never used, and an interrupted copy starts again. Keys that belong to a single monitor, about its
- * elections and its promises in Paxos, are not copied.
+ * <p>The source continues to commit during the copy, so the copied keys are from different times. Therefore the Paxos
+ * transactions that are committed meanwhile are copied, too, and are replayed in order at the end. They only set and
+ * erase keys, so replaying them makes the copy equal to the source. The receiver's store is marked as incomplete during
+ * the copy. A marked store is never used, and an interrupted copy starts again. Keys that belong to a single monitor,
+ * about its elections and its promises in Paxos, are not copied.
  */
 public final class StoreSync {
     private static final Logger LOG = LoggerFactory.getLogger(StoreSync.class);
@@ -43,8 +43,8 @@ public final class StoreSync {
     private static final int CHUNK_KEYS = 2_000;
     private static final int MAX_READERS = 16;
     /**
-     * The time without an answer after which the source is considered lost. If its host has failed, its address does
-     * not refuse connections.
+     * How long a store sync waits for an answer before it gives up on the source monitor. A timeout is needed because a
+     * failed host, unlike a failed process, does not refuse connections.
      */
     private static final Duration SOURCE_SILENCE = Duration.ofSeconds(10);
 
@@ -169,8 +169,8 @@ public final class StoreSync {
     }
 
     /**
-     * Fails the store sync if the connection was to its provider, whose process has ended or restarted and no longer
-     * knows the sync cookie.
+     * Fails the store sync if the given connection led to the monitor that provides the store. That monitor's process
+     * has ended or restarted, so it cannot continue the sync.
      */
     public void lost(Connection connection) {
         if (copying != null && copying.from == connection) {

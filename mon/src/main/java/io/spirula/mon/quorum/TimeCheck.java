@@ -41,7 +41,11 @@ public final class TimeCheck {
     private long round;
     private final SingleTaskTimer timer;
 
-    /** @param allowedSeconds returns the tolerated skew. Ceph: mon_clock_drift_allowed */
+    /**
+     * Creates the check of the monitors' clock skew.
+     *
+     * @param allowedSeconds returns the tolerated skew. Ceph: mon_clock_drift_allowed
+     */
     public TimeCheck(Reactor reactor, BiConsumer<Integer, TimeCheck2> send, DoubleSupplier allowedSeconds) {
         this.reactor = reactor;
         timer = new SingleTaskTimer(reactor);

@@ -21,8 +21,8 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
     private static final int MAX_WAITING = 100_000;
     private static final Duration PROPOSE_INTERVAL = Duration.ofSeconds(1);
     /**
-     * The minimum interval between proposals that peering PGs wait for (up_thru, pg_temp). Ceph uses
-     * paxos_propose_interval for these, too.
+     * The minimum interval between proposals with changes that peering PGs wait for (up_thru, pg_temp). It is shorter
+     * than paxos_propose_interval, which Ceph applies to these changes, too.
      */
     private static final Duration AWAITED_INTERVAL = Duration.ofMillis(100);
 
@@ -42,7 +42,10 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
     private long committedNanos;
     private boolean draining;
     private boolean leading;
-    /** The error for requests that try to change something now, or null if changes are allowed. */
+    /**
+     * The error that an attempt to change the monitor's state throws, or null if changes are allowed. See
+     * {@link #withoutChanges}.
+     */
     private @Nullable CommandException closed;
 
     private boolean begun;
@@ -105,7 +108,10 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
         }
     }
 
-    /** Adds store changes that belong to no service's version to the next Paxos proposal. Does nothing on a peon. */
+    /**
+     * Adds store changes to the next Paxos proposal without creating a new version of any {@link PaxosService}. Does
+     * nothing on a peon.
+     */
     public void commitUnversioned(StoreTransaction changes) {
         if (leading && !changes.isEmpty()) {
             unversionedChanges.append(changes);
@@ -128,7 +134,10 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
         return waitingForWriteable.size() < MAX_WAITING && waitingForWriteable.add(request);
     }
 
-    /** Runs {@code work} without allowing it to change anything. If it tries to, it gets the given refusal. */
+    /**
+     * Runs {@code work} in read-only mode and returns its result. If {@code work} tries to propose a change, that call
+     * throws {@code refusal}.
+     */
     public Outcome withoutChanges(CommandException refusal, Supplier<Outcome> work) {
         closed = refusal;
         try {
@@ -138,7 +147,11 @@ public final class PaxosProposalQueue implements PaxosDriver.Listener {
         }
     }
 
-    /** Throws a CommandException if changes are not allowed now. */
+    /**
+     * Checks that the running code may propose changes to the monitor's state.
+     *
+     * @throws CommandException if it may not, as within {@link #withoutChanges}
+     */
     public void throwIfClosed() {
         if (closed != null) {
             throw closed;

@@ -49,7 +49,7 @@ public abstract class PaxosService {
     /** Called after a commit, when this service has been read again. Notifies subscribers. */
     protected void afterCommit() {}
 
-    /** Called regularly for periodic tasks. */
+    /** Does the service's periodic work. The monitor calls it at regular intervals. */
     public void tick() {}
 
     /** Returns the minimum number of versions to keep. Older versions are removed. */
@@ -57,7 +57,10 @@ public abstract class PaxosService {
         return 500;
     }
 
-    /** Returns the oldest version that is still needed, in addition to those of {@link #versionsKept}. */
+    /**
+     * Returns the oldest version that must not be trimmed, even if more than {@link #versionsKept} versions then
+     * remain. By default there is no such limit.
+     */
     protected long trimFloor() {
         return Long.MAX_VALUE;
     }

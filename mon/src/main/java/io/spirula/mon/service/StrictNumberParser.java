@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses the numbers in text arguments of commands. Throws CommandException with Ceph's message if a number is invalid.
- * Source: common/strtol.cc.
+ * Parses the numbers in text arguments of commands. For an invalid number, all methods throw a CommandException with
+ * Ceph's message. Source: common/strtol.cc.
  */
 public final class StrictNumberParser {
     private static final Pattern WITH_UNIT = Pattern.compile("([+-]?\\d+)([A-Za-z]*)");

@@ -9,7 +9,8 @@ import java.util.List;
 /**
  * A connected client, identified as in a blocklist entry.
  *
- * @param address the IP address of the client's socket, which it cannot forge, with the nonce that it announces
+ * @param address the IP address of the client's socket, combined with the nonce that the client announces. The client
+ *     cannot forge the IP address
  */
 record ClientInstance(EntityAddr address, EntityName key) {
     static final Codec<ClientInstance> CODEC = Codec.of(

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Represents a client's connection during one request, which another monitor may have forwarded. Replies take the same
- * way back. Ceph: AnonConnection and a session's proxy_con.
+ * Stands in for a client's connection while the leader handles one request, which a peon may have forwarded. Replies
+ * sent on it go back through the monitor that received the request. Ceph: AnonConnection and a session's proxy_con.
  *
  * @param answer receives each reply, or null if there will be none
  */

@@ -135,7 +135,10 @@ public final class MonOpTracker {
         return history.slow(List.of());
     }
 
-    /** Describes a message as Ceph does, if that says more than its type. */
+    /**
+     * Returns Ceph's description of a message for the output of {@code ops}. Messages without useful details are
+     * described by their type alone.
+     */
     private static String describe(Message message) {
         return switch (message) {
             case MonCommand m -> "mon_command(" + words(m) + " v " + m.version() + ")";

@@ -74,7 +74,10 @@ public final class MonSession {
         connection.send(message);
     }
 
-    /** Ends a request of this session. Called even if there was no reply. */
+    /**
+     * Signals that the monitor has finished handling one request of this session. Must be called even if the request
+     * got no reply.
+     */
     public void finished() {
         if (connection instanceof ForwardedConnection forwarded && !answered) {
             answered = true;

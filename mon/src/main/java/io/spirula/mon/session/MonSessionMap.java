@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 /** All sessions of a monitor in the order of their creation. */
 public final class MonSessionMap {
     /**
-     * The session count above which a peon sends its client list to the leader only once per tick, instead of with
-     * every lease acknowledgement.
+     * The number of sessions up to which a peon reports its list of clients to the leader with every lease
+     * acknowledgement. With more sessions, the list is sent only once per tick.
      */
     private static final int ALWAYS_LISTED_MAX = 256;
 
@@ -69,14 +69,16 @@ public final class MonSessionMap {
         peonClients.clear();
     }
 
-    /** Makes the next {@link #report} include the client list, regardless of its size. */
+    /**
+     * Makes this peon's next {@link #report} to the leader include the list of its clients, even if the list is long.
+     */
     public void listClientsSoon() {
         isListDue = true;
     }
 
     /**
-     * Encodes a peon's report for the leader: the feature bits of its clients, and the client list if it is short or
-     * due.
+     * Encodes a peon's report to the leader about its clients. It always has their feature bits. It lists the clients
+     * themselves only if there are few, or after {@link #listClientsSoon}.
      */
     public Bytes report() {
         Encoder out = new Encoder().put(ConnectedFeatures.CODEC, ConnectedFeatures.of(all));

@@ -6,14 +6,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The text of a command in the audit log and the op tracker. Secret arguments are recognized by their names, so they
- * are also omitted from commands that are misspelled, unknown or new.
+ * Formats a command without its secrets, for the audit log and the op tracker. Secret arguments are recognized by their
+ * names, so they are also omitted from commands that are misspelled, unknown or new.
  */
 public final class RedactedCommandText {
     private static final int VERBATIM_CHARACTERS_MAX = 2048;
     private static final String CREDENTIALS = "(?<!force_)password|passphrase|secret|secret_key|token";
 
-    /** Matches the end of an argument's name, alone or in JSON. */
+    /**
+     * A regular expression for the end of an argument's name: the end of the text, or the closing quote and colon of a
+     * JSON key.
+     */
     private static final String END = "(\"\\s*:|$)";
 
     private static final Pattern CREDENTIAL = Pattern.compile("(" + CREDENTIALS + ")" + END);
@@ -30,7 +33,10 @@ public final class RedactedCommandText {
 
     private RedactedCommandText() {}
 
-    /** Returns a command in one line: its JSON if that is short and has no secrets, or else its other arguments. */
+    /**
+     * Returns a command as one line without secrets. A short command without secret arguments is returned as its
+     * original JSON. Otherwise the line has the prefix and the arguments that are not secret.
+     */
     public static String of(CommandCall call) {
         Pattern secret = PUBLIC.matcher(call.prefix()).lookingAt() ? CREDENTIAL : CREDENTIAL_OR_VALUE;
         // A careless client puts the arguments into the prefix.

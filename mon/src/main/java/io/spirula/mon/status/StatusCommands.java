@@ -250,8 +250,8 @@ public final class StatusCommands {
     }
 
     /**
-     * Handles {@code node ls}: returns the hosts of all daemons or of one type. If there are no metadata servers, a
-     * request for them alone has an empty answer.
+     * Handles {@code node ls}: returns the hosts of all daemons or of one type. {@code node ls mds} has no output if
+     * there are no metadata servers.
      */
     private Outcome nodes(CommandCall call) {
         Json mons = byHost(monmap.map().ranks(), monmap::metadata, name -> name);
@@ -293,8 +293,8 @@ public final class StatusCommands {
     }
 
     /**
-     * Returns the progress events that the sender may see. Omits the events of rbd tasks that it may not list, because
-     * they reveal image names.
+     * Returns the progress events that the command's sender may see. Events of rbd tasks reveal image names, so they
+     * are omitted unless the sender may list those tasks.
      */
     private List<ManagerReport.ProgressBar> visibleEvents(CommandCall call) {
         MgrCaps caps = call.sender().caps().managesKeys()

@@ -7,8 +7,8 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store in memory, for tests, embedded clusters and the simulator. Its owner decides which data survives a simulated
- * crash.
+ * A monitor store in memory, for tests, embedded clusters and the simulator. The code that creates it decides which
+ * data survives a simulated crash.
  */
 public final class MemoryKeyValueStore implements KeyValueStore {
     private record Key(String prefix, String key) implements Comparable<Key> {

@@ -31,10 +31,11 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * A store in a RocksDB database. As in Ceph's monitor store, a key consists of the prefix, a zero byte and the name.
+ * A monitor's store in a RocksDB database. As in Ceph's monitor store, a key consists of the prefix, a zero byte and
+ * the name.
  *
- * <p>Paxos fails if a monitor loses values that it has accepted. Therefore a store whose log has lost synced data is
- * refused. Only one thread may apply transactions.
+ * <p>Paxos fails if a monitor loses values that it has accepted. A store is therefore not opened if its write-ahead log
+ * has lost synced data. Only one thread may apply transactions.
  */
 public final class RocksKeyValueStore implements KeyValueStore {
     private final String where;

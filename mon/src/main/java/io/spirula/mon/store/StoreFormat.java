@@ -4,7 +4,7 @@ import io.spirula.common.encoding.Bytes;
 import io.spirula.common.encoding.Decoder;
 import io.spirula.common.encoding.MalformedInput;
 
-/** Marks a store with the version of its format. */
+/** Writes and checks the format version of a monitor's store. */
 public final class StoreFormat {
     /**
      * The current format version of the monitor store. It increases with every change that older releases would
@@ -17,7 +17,7 @@ public final class StoreFormat {
 
     private StoreFormat() {}
 
-    /** Returns the transaction that marks a new store. */
+    /** Returns the transaction that writes the current format version into a new monitor store. */
     public static StoreTransaction mark() {
         return new StoreTransaction().put(PREFIX, KEY, VERSION);
     }

@@ -39,7 +39,10 @@ enum ArgumentType {
 
     private final String cephName;
 
-    /** The type as usage messages show it; empty if that always depends on the argument. */
+    /**
+     * The placeholder that usage messages show for this argument type. Empty if the placeholder depends on the
+     * individual argument.
+     */
     private final String placeholder;
 
     ArgumentType(String cephName, String placeholder) {

@@ -9,7 +9,10 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The commands that {@code ceph} can describe without a cluster: those of Spirula's monitors, and its own. */
+/**
+ * The command descriptions that the {@code ceph} tool has built in, so that it can print help without a cluster. They
+ * cover the commands of Spirula's monitors and the tool's own commands.
+ */
 final class BuiltInCommands {
     static final List<CommandSignature> ALL = signatures(Stream.concat(
             Stream.concat(MgrDaemon.specs(), MonDaemon.commands()),

@@ -330,7 +330,10 @@ public final class CephCommand {
         return 0;
     }
 
-    /** Formats an error as Python does. */
+    /**
+     * Formats a file error as Python does, for example {@code [Errno 2] No such file or directory: 'x'}, because
+     * upstream's {@code ceph} is a Python program.
+     */
     private static String reason(IOException e, String file) {
         int errno = errnoOf(e);
         return errno == 0 ? e.toString() : "[Errno " + errno + "] " + Errno.textOf(errno) + ": '" + file + "'";

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Completes a command line of {@code ceph}. Asks the cluster only for pools and for the commands of {@code tell}. */
+/**
+ * Provides shell completion for the {@code ceph} command. Contacts the cluster only to complete pool names and the
+ * commands of {@code ceph tell}.
+ */
 record CephCompletion(ShellCompletion request, Map<String, String> environment) {
     Stream<String> candidates() {
         if (List.of("-f", "--format").contains(request.previous())) {

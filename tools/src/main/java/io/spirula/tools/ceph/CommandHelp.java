@@ -32,7 +32,10 @@ final class CommandHelp {
 
     private CommandHelp() {}
 
-    /** Prints the help for some words. Lists come from the cluster if it answers, because it may have more commands. */
+    /**
+     * Prints the help for the commands that begin with the given words. A list of commands is fetched from the cluster
+     * if it answers, because the cluster may know more commands than this tool.
+     */
     static void print(List<String> words, BestEffortClusterClient cluster, PrintStream out) {
         if (words.isEmpty()) {
             CephHelp.basic(out);
@@ -52,7 +55,10 @@ final class CommandHelp {
         }
     }
 
-    /** Describes the command with the longest name that the words begin with. Returns false if there is none. */
+    /**
+     * Prints the help for the command whose name is the longest prefix of the typed words. Returns false if no command
+     * matches.
+     */
     private static boolean describe(List<CommandSignature> commands, List<String> words, PrintStream out) {
         for (int count = words.size(); count > 0; count--) {
             String name = String.join(" ", words.subList(0, count));

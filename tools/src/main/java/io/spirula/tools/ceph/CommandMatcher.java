@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class CommandMatcher {
     private static final Pattern NAMED_EQUALS = Pattern.compile("--([^=]+)=(.+)", Pattern.DOTALL);
     private static final Pattern NAMED = Pattern.compile("--(.+)");
-    /** The confirmations that older daemons describe as strings instead of flags. */
+    /**
+     * The confirmation options, such as {@code --yes-i-really-mean-it}. Older daemons declare them as string arguments
+     * instead of flags, so they are accepted as positional values.
+     */
     private static final List<String> CONFIRMATIONS = List.of(
             "--yes-i-really-mean-it",
             "--yes-i-really-really-mean-it",

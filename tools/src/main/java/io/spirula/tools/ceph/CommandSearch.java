@@ -45,7 +45,7 @@ record CommandSearch(List<CommandSignature> commands, PrintStream err) {
         return null;
     }
 
-    /** Returns an error that names the nearest command, or empty if the words are no misspelled command. */
+    /** Returns a "did you mean" error message if the words look like a misspelled command. Returns empty otherwise. */
     static Optional<String> suggestion(List<CommandSignature> commands, List<String> words) {
         List<String> names = commands.stream()
                 .filter(c -> !c.has(CommandSignature.OBSOLETE))

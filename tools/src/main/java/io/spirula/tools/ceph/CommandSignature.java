@@ -3,7 +3,10 @@ package io.spirula.tools.ceph;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The description of a command by the cluster. */
+/**
+ * The description of one Ceph command, with its arguments and help text, as a daemon returns it for
+ * {@code get_command_descriptions}.
+ */
 record CommandSignature(List<ArgumentDescriptor> arguments, String help, String permission, int flags) {
     static final int OBSOLETE = 2;
     static final int DEPRECATED = 4;

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Implements {@code ceph daemonperf}: prints the changes of a daemon's performance counters, one line per interval.
- * Shows the counters with a short heading. Source: pybind/ceph_daemon.py, DaemonWatcher.
+ * Shows only the counters that have a short name for the column heading. Source: pybind/ceph_daemon.py, DaemonWatcher.
  */
 record DaemonPerf(AdminSocketClient daemon, PrintStream out) {
     private static final int WIDTH = 5;

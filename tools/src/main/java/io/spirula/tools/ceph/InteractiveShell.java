@@ -22,7 +22,10 @@ final class InteractiveShell {
 
     private InteractiveShell() {}
 
-    /** Returns whether input and output are a terminal. Since JDK 22, a console exists without one, too. */
+    /**
+     * Returns whether standard input and output are a terminal. Checking for a {@link java.io.Console} is not enough,
+     * because since JDK 22 one can exist without a terminal.
+     */
     @SuppressWarnings("SystemConsoleNull")
     private static boolean isTerminal() {
         Console console = System.console();

@@ -110,10 +110,11 @@ final class RbdLockCommands {
     }
 
     /**
-     * A client that has the image open, or its lock, or both.
+     * A client that watches an rbd image, holds its exclusive lock, or both.
      *
      * @param holdsLock false if the client has only opened the image
-     * @param watcher the client's watch, or null if that has ended, which means that the client is gone
+     * @param watcher the client's watch on the image header; null if the watch has expired, which means that the client
+     *     is gone
      */
     private record ImageUser(
             boolean holdsLock, @Nullable Watcher watcher, EntityId name, EntityAddr address, boolean answers) {
@@ -180,10 +181,10 @@ final class RbdLockCommands {
     }
 
     /**
-     * Blocks the lock's holder, and then releases the lock. The order matters: a client that is only slow could write
-     * the image after another one has taken the lock.
+     * Blocklists the holder of an rbd image's exclusive lock, and then breaks the lock. In the opposite order, a holder
+     * that is merely slow could still write after another client has taken the lock.
      *
-     * @param isSure whether to block a holder that answers, too
+     * @param isSure whether to proceed even if the holder still responds
      */
     private void takeOver(boolean isSure) {
         LockInfo lock = io.lockInfo(header, LOCK);

@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** A cluster that help and completion query if it answers in time. Both also work without one. */
+/**
+ * Queries the cluster for help texts and shell completion, with a short timeout. Failures are ignored, because both
+ * features also work without a cluster.
+ */
 public record BestEffortClusterClient(Supplier<Config> config, Duration timeout) {
     /** A read-only request to a connected cluster. */
     public interface Query<T> {

@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Answers the requests for information to a program with Ceph's syntax: shell completion, {@code --version}, and
- * {@code --help} of a subcommand. The program prints its general help itself, because Ceph's programs differ in the
- * stream and the exit code for that.
+ * Handles shell completion, {@code --version} and the {@code --help} of a subcommand, for the tools that copy the
+ * syntax of a Ceph tool. Each tool prints its general help itself, because Ceph's tools differ in the output stream and
+ * exit code that they use for it.
  *
  * @param owner a class in the package of the program's {@code help.txt}, which is read only on demand
  */
@@ -35,9 +35,10 @@ public record HelpHandler(String program, Class<?> owner) {
     }
 
     /**
-     * Checks the spelling of a subcommand. Leaves a word that resembles no subcommand to the program's own error.
+     * Fails the command if a word looks like a misspelled subcommand. Does nothing for a word that resembles no
+     * subcommand, so that the program reports its own error.
      *
-     * @throws CommandFailed with the nearest subcommand
+     * @throws CommandFailed with a suggestion of the nearest subcommand
      */
     public void refuseTypo(String command) {
         table().suggestion(List.of(command)).ifPresent(question -> {
@@ -58,8 +59,8 @@ public record HelpHandler(String program, Class<?> owner) {
     }
 
     /**
-     * Prints the version and returns true if the command line has {@code --version} and begins with an option. After a
-     * path or a subcommand, the option may have another meaning.
+     * Prints the version and returns true if the command line asks for {@code --version}. The first argument must be an
+     * option, because after a path or a subcommand, {@code --version} may mean something else.
      */
     private static boolean version(List<String> args, PrintStream out) {
         boolean isAsked =

@@ -101,7 +101,9 @@ public final class HelpTable {
         return overview + "\n'" + program + " COMMAND --help' shows the options of a command and an example.\n";
     }
 
-    /** Returns the question "did you mean ...?", or empty if the words are no misspelled subcommand. */
+    /**
+     * Returns a "did you mean ...?" question if the words look like a misspelled subcommand. Returns empty otherwise.
+     */
     public Optional<String> suggestion(List<String> words) {
         return SpellingSuggestions.suggestion(
                 words, subcommands.stream().map(Subcommand::name).toList());
@@ -163,7 +165,10 @@ public final class HelpTable {
         return Stream.concat(own, common);
     }
 
-    /** Returns a command line without its options and their values. Keeps an option that selects the subcommand. */
+    /**
+     * Returns the positional words of a command line, without options and their values. An option that is part of a
+     * subcommand's syntax is kept.
+     */
     private List<String> positionals(List<String> args) {
         List<String> words = new ArrayList<>();
         for (Iterator<String> rest = args.iterator(); rest.hasNext(); ) {

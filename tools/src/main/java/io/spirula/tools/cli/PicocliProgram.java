@@ -59,8 +59,8 @@ public final class PicocliProgram {
     }
 
     /**
-     * Adds {@code --help} and {@code --version} to a command. Avoids picocli's {@code mixinStandardHelpOptions}, which
-     * shifts the parameters of a method if it is called this late.
+     * Adds {@code --help} and {@code --version} to a command. Does not use picocli's {@code mixinStandardHelpOptions}:
+     * on a subcommand that has already been built from a method, it would shift the method's parameters.
      */
     private static CommandSpec addStandardOptions(CommandLine command) {
         return command.getCommandSpec()

@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 
 /**
  * A shell's request to complete a word. The scripts in {@code tools/packaging/src/main/dist/completion} call a program
- * with the single argument {@code --complete=WORDS}, with a line for each word up to the cursor. Because it is a single
- * argument, a program of upstream Ceph with the same name cannot mistake it for a command to run.
+ * with the single argument {@code --complete=WORDS}, with a line for each word up to the cursor. The words are packed
+ * into one argument for safety: if upstream Ceph's tool of the same name is called instead, it cannot run them as a
+ * command.
  *
  * @param before the words before the cursor's word; {@code --option=value} counts as two
  * @param prefix the beginning of the word to complete
@@ -46,7 +47,7 @@ public record ShellCompletion(List<String> before, String prefix) {
                 .toList();
     }
 
-    /** Returns the long options that a help text names, and the two that every program has. */
+    /** Returns the long options that a help text mentions, plus {@code --help} and {@code --version}. */
     public static Stream<String> optionsIn(String help) {
         return Pattern.compile("--[a-z][\\w-]*+(?!\\*)")
                 .matcher(help + " --help --version")

@@ -12,16 +12,19 @@ public final class SpellingSuggestions {
 
     private SpellingSuggestions() {}
 
-    /** Returns the question "did you mean ...?", or empty if the words are no misspelled command. */
+    /**
+     * Returns a "did you mean ...?" question if the typed words look like a misspelled command. Returns empty
+     * otherwise.
+     */
     public static Optional<String> suggestion(List<String> typed, Collection<String> commands) {
         return nearest(typed, commands).map(command -> "did you mean '" + command + "'?");
     }
 
     /**
-     * Returns the command that resembles most of the first words typed, and among those the one with the fewest edits.
-     * Returns empty if there is none, or if that command is spelled correctly.
+     * Returns the command that the user most likely meant: the one that resembles the most typed words, with the fewest
+     * edits as the tie-breaker. Returns empty if no command is similar, or if that command was typed correctly.
      *
-     * @param typed the words of the command, which its arguments may follow
+     * @param typed the typed words: a command name, possibly followed by arguments
      * @param commands the names of the commands, with a blank between their words
      */
     public static Optional<String> nearest(List<String> typed, Collection<String> commands) {

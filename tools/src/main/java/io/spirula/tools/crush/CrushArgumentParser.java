@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 final class CrushArgumentParser {
     private final CommandLine line;
 
-    /** The error messages about invalid numbers so far. As in Ceph, only some options check them. */
+    /**
+     * The error messages about invalid numeric option values so far. As in Ceph's crushtool, they fail the command only
+     * when one of certain options is parsed.
+     */
     private final StringBuilder complaints = new StringBuilder();
 
     CrushArgumentParser(String[] args) {
@@ -24,11 +27,12 @@ final class CrushArgumentParser {
     }
 
     /**
-     * Offers each word before {@code --} to a parser, which returns whether the word is an option. Returns the other
-     * words.
+     * Parses the options before {@code --} with two callbacks, and returns the words that are not options. Each
+     * callback returns whether it has recognized the option.
      *
-     * @param flags gets the whole word
-     * @param valued gets the word up to its equals sign, and takes the value from this object
+     * @param flags handles options without a value; receives the whole word
+     * @param valued handles options with a value; receives the option's name and then fetches the value, for example
+     *     with {@link #value}
      */
     List<String> parse(Predicate<String> flags, Predicate<String> valued) {
         return line.parse(word -> {

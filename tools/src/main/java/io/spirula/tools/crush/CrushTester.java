@@ -172,7 +172,10 @@ final class CrushTester {
         return expected;
     }
 
-    /** Computes one mapping. Returns the number of devices in {@link #result}. */
+    /**
+     * Maps the input {@code x} with the CRUSH rule {@code number}, and adds the outcome to the test's statistics and
+     * output. Returns the number of devices, which are left in {@link #result}.
+     */
     private int mapOne(
             int number, int size, int x, int[] stored, SortedMap<Integer, Integer> sizes, StringBuilder lines) {
         int length;
@@ -223,7 +226,8 @@ final class CrushTester {
     }
 
     /**
-     * Returns the smallest number of buckets of any type that the rule chooses from. Ceph:
+     * Returns an upper bound for the number of replicas that a CRUSH rule can place. For each bucket type that the rule
+     * chooses, takes the number of such buckets or the requested count if that is lower, and returns the minimum. Ceph:
      * get_maximum_affected_by_rule.
      */
     static int mostAffected(CrushMap map, Rule rule) {

@@ -111,8 +111,9 @@ final class CrushTesterCsvWriter implements AutoCloseable {
     }
 
     /**
-     * Writes the counts for each batch. As in Ceph, both files contain the actual counts, and the header has a column
-     * for each device with any input.
+     * Writes a CSV file with one row of per-device placement counts for each batch. Two quirks of Ceph are kept: the
+     * file of expected counts also gets the actual counts, and the header has columns only for devices that received an
+     * input.
      */
     private void writeBatches(String name, String column, int columns) throws IOException {
         batch(options.batches - 1);

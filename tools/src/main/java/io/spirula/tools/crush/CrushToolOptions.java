@@ -174,7 +174,10 @@ final class CrushToolOptions {
         return true;
     }
 
-    /** Takes the options {@code --set-NAME}. Pacific has none for the tunables of multi-step retry rules. */
+    /**
+     * Parses an option {@code --set-NAME} that sets a CRUSH tunable. Returns false if {@code name} is no such option.
+     * As in Ceph Pacific, the tunables of multi-step retry (MSR) rules have no options.
+     */
     private boolean tunable(String name, CrushArgumentParser args) {
         Optional<Tunables.Name> tunable = name.startsWith("--set-") && !name.startsWith("--set-msr")
                 ? Tunables.Name.ofLabel(name.substring("--set-".length()).replace('-', '_'))

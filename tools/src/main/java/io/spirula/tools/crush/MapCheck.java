@@ -43,8 +43,8 @@ record MapCheck(CrushMap map) {
     }
 
     /**
-     * Returns a description of the first item without a name, without a named type, or with a too large id. Returns an
-     * empty text if there is none.
+     * Checks that every item of the CRUSH map has a name, a named type and a device id below {@code maxId}. Returns an
+     * error message for the first item that fails, or an empty string.
      */
     String names(int maxId) {
         for (CrushTree.Node node : CrushTree.of(map, false)) {

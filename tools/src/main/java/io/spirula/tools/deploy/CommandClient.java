@@ -3,7 +3,10 @@ package io.spirula.tools.deploy;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 
-/** Sends commands to the cluster's monitors and manager, which hold all state of {@code spirula}. */
+/**
+ * Sends commands to the cluster's monitors and manager for the deployment tool {@code spirula}, which keeps all its
+ * state in the cluster.
+ */
 interface CommandClient {
     /**
      * Runs a monitor command and returns its JSON, or a text node if the answer is not JSON.

@@ -29,7 +29,10 @@ record Deployment(CommandClient cluster, Function<String, Host> hosts, PrintStre
         return values(KEY);
     }
 
-    /** Returns the hosts whose upgrade has started and not yet succeeded, each with the note of {@link #begin}. */
+    /**
+     * Returns the hosts whose upgrade has started but not succeeded yet. Each host's name maps to the note that was
+     * passed to {@link #begin}, which tells whether the upgrade has set the flag noout.
+     */
     Map<String, String> unfinished() {
         return values(UNFINISHED);
     }
@@ -172,7 +175,8 @@ record Deployment(CommandClient cluster, Function<String, Host> hosts, PrintStre
     }
 
     /**
-     * Returns the name of a host's metadata server. It must not begin with a digit, because numbers stand for ranks.
+     * Returns the name of the MDS on a host. An MDS name must not begin with a digit, because Ceph commands would take
+     * it for a rank.
      */
     static String mdsName(String host) {
         return Character.isDigit(host.charAt(0)) ? "host-" + host : host;

@@ -79,9 +79,9 @@ record HostCommands(Deployment deployment) {
     }
 
     /**
-     * Returns a host's short name.
+     * Connects to a host, checks that it can run daemons, and returns its short host name.
      *
-     * @throws DeployException if daemons could not use that name or the address
+     * @throws DeployException if the host is unreachable, or its name or the address is unusable for daemons
      */
     private String probe(Host host, String address) {
         Host.Result result = host.run(HostScript.PROBE_HOST.with());

@@ -26,11 +26,14 @@ final class HostDiagnosis {
      */
     record Finding(boolean isDangerous, String text) {}
 
-    /** The time during which a remote host was examined, by the local clock, in seconds since 1970. */
+    /**
+     * The period in which a diagnostic script ran on a remote host, in seconds since 1970 by the local clock. The
+     * remote host's clock is compared with it to detect skew.
+     */
     record TimeInterval(double start, double end) {
         /**
-         * Returns the least number of seconds by which the remote clock is ahead (negative: behind), or 0 if the clocks
-         * may agree.
+         * Returns by how many seconds a remote clock is at least ahead of the local one; negative if it is behind.
+         * Returns 0 if the remote reading {@code clock} lies within this interval.
          */
         double ahead(double clock) {
             return clock < start ? clock - start : Math.max(0, clock - end);

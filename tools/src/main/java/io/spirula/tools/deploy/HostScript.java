@@ -10,7 +10,8 @@ import java.util.stream.Stream;
  * {@code start-osd.sh} for {@link #START_OSD}, whose first comment lists its arguments. Each script is idempotent, also
  * after an interruption: a file {@code done} in a daemon's directory marks a complete store, as with ceph-deploy.
  *
- * <p>All scripts are read when the first one is used, because an upgrade replaces this program's jar while it runs.
+ * <p>All scripts are loaded at once, because an upgrade may replace this program's jar while it runs, and later reads
+ * would then fail.
  */
 enum HostScript {
     COLLECT_FACTS,

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that add and replace OSDs. The uuid on the disk tells which OSD it belongs to. */
+/**
+ * The commands that add and replace OSDs. Each disk is labelled with its OSD's uuid, by which a repeated command
+ * recognizes the disk.
+ */
 record OsdCommands(Deployment deployment) {
     private static final Duration START = Duration.ofMinutes(2);
 

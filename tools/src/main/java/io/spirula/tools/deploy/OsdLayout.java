@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 record OsdLayout(String data, boolean isRaw, @Nullable String database) {
     /**
-     * The directories that the unit ceph-osd@ hides or makes read-only, and the one in which {@code spirula} replaces
-     * mounts.
+     * The directories in which an OSD's data must not be placed. The systemd unit {@code ceph-osd@} hides most of them
+     * or makes them read-only. In {@code /var/lib/ceph/osd}, the deployment tool manages the mounts itself.
      */
     private static final List<String> RESERVED =
             List.of("/boot", "/etc", "/home", "/root", "/run/user", "/tmp", "/usr", "/var/lib/ceph/osd", "/var/tmp");

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The commands that change nothing: {@code status} and {@code doctor}. */
+/**
+ * The subcommands {@code spirula status} and {@code spirula doctor}, which report on the cluster and its hosts without
+ * changing anything.
+ */
 record ReportCommands(Deployment deployment, PrintStream out) {
     private static final int CONNECT_MILLIS = 3000;
 
@@ -75,7 +78,8 @@ record ReportCommands(Deployment deployment, PrintStream out) {
     }
 
     /**
-     * Prints the options in the monitors' configuration database that have no effect. Upstream programs may need them.
+     * Warns about the options in the monitors' configuration database that Spirula ignores or does not support. They
+     * are not errors, because upstream Ceph's programs in the cluster may need them.
      */
     void centralOptions() {
         for (JsonNode entry : deployment.cluster().run("config dump")) {

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Installs a package on all hosts, one after the other. A host is in one failure domain, so never more than one is
- * affected. Before the next host is upgraded, all PGs must be active and clean again.
+ * Installs a package on all hosts, one after the other. A host lies within one failure domain, so only one failure
+ * domain is down at a time. Before the next host is upgraded, all PGs must be active and clean again.
  *
  * @param timeout how long to wait for a healthy cluster before and after each host
  * @param interruptsClients whether daemons are stopped even if clients have to wait for them
@@ -18,7 +18,10 @@ import java.util.Set;
 record RollingUpgrade(Deployment deployment, Duration timeout, boolean interruptsClients) {
     private static final String PACKAGE_COPY = "/var/cache/spirula-upgrade.deb"; // Only root may write this directory.
 
-    /** How long the ok-to-stop checks are retried on a healthy cluster, whose answer is unlikely to change. */
+    /**
+     * How long the upgrade retries the ok-to-stop checks once the cluster is healthy. The time is short, because a
+     * refusal is then unlikely to go away.
+     */
     private static final Duration OK_TO_STOP_TIMEOUT = Duration.ofSeconds(20);
 
     private static final String NOOUT = "noout";
@@ -40,8 +43,8 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
     }
 
     /**
-     * Fails if a host runs none of its OSDs. The cluster may look healthy by now, because it has marked them out and
-     * recovered.
+     * Fails the upgrade if all OSDs of a host stay down. The cluster's health does not reveal this, because the cluster
+     * may have marked those OSDs out and recovered their data.
      */
     private void requireRunningOsd(String name) {
         List<String> osds = deployment.osdsOf(name);
@@ -124,8 +127,9 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
     }
 
     /**
-     * Runs work that restarts a host's daemons, and waits for them. Meanwhile the flag noout keeps the monitors from
-     * marking the host's OSDs out. A flag that the operator has set stays.
+     * Runs {@code work}, which restarts a host's daemons, and waits until the cluster is healthy again. Sets the flag
+     * noout for the host meanwhile, so that its OSDs are not marked out. If the operator had already set the flag, it
+     * is not cleared afterwards.
      */
     private void change(String name, Runnable work) {
         boolean isOwnFlag = !deployment.osdsOf(name).isEmpty()
@@ -150,7 +154,10 @@ record RollingUpgrade(Deployment deployment, Duration timeout, boolean interrupt
         deployment.finish(name);
     }
 
-    /** Clears the flag noout, so that the cluster recovers the data of a host whose OSDs may stay down. */
+    /**
+     * Clears a host's flag noout after its upgrade has failed. Its OSDs may stay down, so the cluster must be able to
+     * mark them out and recover their data.
+     */
     private void clearAfterFailure(String name, Map<String, Object> flag) {
         try {
             deployment.cluster().run("osd unset-group", flag);

@@ -25,7 +25,10 @@ record SshHost(List<String> prefix) implements Host {
         return new SshHost(List.of());
     }
 
-    /** Returns the host with an address. This host is not reached by ssh. */
+    /**
+     * Returns the host at an address. If the address belongs to the local host, scripts run directly instead of through
+     * ssh.
+     */
     static Host at(String address) {
         if (isHere(address)) {
             return local();

@@ -24,8 +24,9 @@ import java.util.Map;
 import org.slf4j.LoggerFactory;
 
 /**
- * Configures a daemon's log from its options. Levels above 1 of {@code debug_ms} and similar options log more. Nothing
- * is logged before the configuration has been read, which also saves logback the search for its own configuration file.
+ * Configures a daemon's log from its options. Levels above 1 of {@code debug_ms} and similar options log more. This
+ * class is also logback's initial configurator: it logs nothing until the daemon's configuration has been read, and
+ * spares logback the search for a configuration file.
  */
 public final class DaemonLogging extends ContextAwareBase implements Configurator {
     private static final int CHATTY = 5;

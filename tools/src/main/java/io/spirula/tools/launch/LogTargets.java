@@ -96,7 +96,10 @@ record LogTargets(@Nullable String file, Level stderr, String prefix) {
         root.addAppender(appender);
     }
 
-    /** Drops the entry about a fatal error on standard error, because the daemon prints the error itself. */
+    /**
+     * The filter for log entries on standard error. Drops entries below the configured level. Also drops the entry for
+     * a fatal error, which would appear twice because the daemon prints that error itself.
+     */
     private final class ConsoleFilter extends Filter<ILoggingEvent> {
         @Override
         public FilterReply decide(ILoggingEvent event) {

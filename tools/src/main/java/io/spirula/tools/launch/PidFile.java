@@ -52,7 +52,7 @@ record PidFile(Path path, FileChannel file, CountDownLatch removed) implements A
         return pidFile;
     }
 
-    /** Waits until the file has been removed, so that a stopped process does not leave it. */
+    /** Waits until the pid file has been removed, so that the process does not exit and leave the file behind. */
     private void awaitRemoval() {
         try {
             removed.await(END_SECONDS, TimeUnit.SECONDS);

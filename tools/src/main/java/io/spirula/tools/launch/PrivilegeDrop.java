@@ -26,7 +26,10 @@ import java.util.Arrays;
  */
 @SuppressWarnings("restricted")
 final class PrivilegeDrop {
-    /** The offset of the id in both struct passwd and struct group. In the former, the group's id follows it. */
+    /**
+     * The byte offset of {@code pw_uid} in C's struct passwd, and of {@code gr_gid} in struct group. In struct passwd,
+     * {@code pw_gid} follows it.
+     */
     private static final long ID_OFFSET = 16;
 
     private static final long PR_SET_DUMPABLE = 4;

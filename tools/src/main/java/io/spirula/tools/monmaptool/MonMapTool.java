@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code monmaptool} command, which shows and edits a monitor map in a file. Source of its behaviour:
- * tools/monmaptool.cc. {@code --add} and {@code --addv} parse addresses like {@code mon_host}: an address without a
- * port stands for both protocols at their default ports. Upstream Ceph's {@code --add} uses only msgr1 for it, and its
- * {@code --addv} port 0.
+ * tools/monmaptool.cc. With {@code --add} and {@code --addv}, an address without a port stands for both protocols at
+ * their default ports, as in {@code mon_host}. For such an address, upstream Ceph's {@code --add} uses only msgr1, and
+ * its {@code --addv} uses port 0.
  */
 public final class MonMapTool {
     private static final String ME = "monmaptool: ";

@@ -168,7 +168,12 @@ public final class MonstoreTool {
         });
     }
 
-    /** Returns the monitors in {@code mon_host}, with the given names and the first address of each host name. */
+    /**
+     * Returns the monitors for the rebuilt monitor map, by pairing names with the addresses in {@code mon_host}, in
+     * order.
+     *
+     * @param given the monitor names; if empty, {@code mon_initial_members} is used
+     */
     private List<MonInfo> monitors(List<String> given) {
         String hosts = config.get(MON_HOST);
         if (hosts.isBlank()) {

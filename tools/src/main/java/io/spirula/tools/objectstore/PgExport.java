@@ -32,11 +32,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Writes a stored PG to an {@link PgExportFile}, a few mebibytes at a time.
+ * Writes a stored PG to a {@link PgExportFile}, a few mebibytes at a time.
  *
- * <p>Damage ends the export unless it is forced. A forced export never presents a loss as a deletion: a damaged object
- * enters the exported PG's missing set. If not even the version of an object is known, the exported PG is marked
- * incomplete.
+ * <p>A damaged object aborts the export unless the export is forced. A forced export adds the object to the PG's
+ * missing set, so that it is recovered from other OSDs and does not look deleted. If even the object's version is
+ * unreadable, the exported PG is marked incomplete.
  */
 final class PgExport {
     private static final int BATCH_BYTES = 4 << 20;
@@ -140,8 +140,8 @@ final class PgExport {
     }
 
     /**
-     * Returns the next page of the PG's objects after {@code after}; empty at the end. Skips hash ranges that cannot be
-     * listed, doubling the skip each time.
+     * Returns the next page of the PG's objects after {@code after}, or an empty list at the end. If damage makes the
+     * listing fail in a forced export, skips ahead in hash order, twice as far on each attempt.
      */
     private List<ObjectId> page(ObjectId after) {
         ObjectId from = after;

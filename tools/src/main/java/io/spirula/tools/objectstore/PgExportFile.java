@@ -18,8 +18,9 @@ import java.util.zip.CRC32C;
 
 /**
  * The file of an exported PG: a line with the format's version, then sections from {@link Begin} to {@link End}. A
- * section has its length, its body, and the CRC-32C of all bodies so far, which also reveals lost and exchanged
- * sections. The format is not Ceph's, because a PG's log and an erasure-coded shard are stored differently.
+ * section consists of its length, its body, and the CRC-32C of all bodies so far. The running checksum also reveals
+ * missing or reordered sections. The format is not Ceph's, because a PG's log and an erasure-coded shard are stored
+ * differently.
  */
 final class PgExportFile {
     private static final Bytes MAGIC = Bytes.of("spirula-pg-export 1\n");

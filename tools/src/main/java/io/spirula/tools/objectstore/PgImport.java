@@ -31,12 +31,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a PG from an {@link PgExportFile}. The PG keeps its epoch, so the OSD takes it through all later maps, with
- * their splits and merges, when it starts. Until the last transaction, the PG is
- * {@linkplain OfflinePgMarks#isBeingImported marked}. Source of the refusals and their exit codes: do_import in
- * tools/ceph_objectstore_tool.cc.
+ * Imports a PG from a {@link PgExportFile} into a stopped OSD's store. The PG keeps its exported epoch, so when the OSD
+ * starts, it applies all later OSD maps to the PG, including splits and merges. Until the last transaction, the PG is
+ * {@linkplain OfflinePgMarks#isBeingImported marked as being imported}. Source of the refusals and their exit codes:
+ * do_import in tools/ceph_objectstore_tool.cc.
  *
- * @param force whether the PG is imported although the OSD lacks maps that the PG has not seen
+ * @param force whether to import the PG even if the OSD lacks some OSD maps after the PG's epoch
  * @param isDryRun whether the file is only verified
  */
 record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream out) {
@@ -144,7 +144,7 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
         return new CollectionRange(CollectionId.of(pg), bits);
     }
 
-    /** Returns the number of PGs in the pool, by the epochs of all stored maps that have the pool. */
+    /** Returns the pg_num of the PG's pool in each stored OSD map, by epoch. Omits the maps that lack the pool. */
     private static NavigableMap<Integer, Integer> pgNums(OsdMetaStore meta, ShardPgId pg) {
         NavigableMap<Integer, Integer> counts = new TreeMap<>();
         for (int epoch = Math.max(1, meta.oldest()); epoch <= meta.newest(); epoch++) {
@@ -156,7 +156,7 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
         return counts;
     }
 
-    /** Returns the number of PGs in the pool, or 0 without the map or the pool. */
+    /** Returns the pg_num of the PG's pool in an encoded OSD map. Returns 0 if the map is null or lacks the pool. */
     private static int pgNum(@Nullable Bytes map, ShardPgId pg) {
         PgPool pool = poolOf(map, pg);
         return pool == null ? 0 : pool.pgNum();
@@ -193,8 +193,8 @@ record PgImport(OfflineStore store, boolean force, boolean isDryRun, PrintStream
     }
 
     /**
-     * Rejects an imported change that is outside the PG, is of an unexpected type, or would remove the pgmeta object
-     * with its import marker.
+     * Validates one change from an export file. Fails if the change is outside the PG or has an unexpected type. Also
+     * fails if it would remove the pgmeta object, which marks the PG as being imported.
      */
     private static void check(ObjectChange change, ShardPgId pg, CollectionRange range) {
         boolean isExpected = switch (change) {

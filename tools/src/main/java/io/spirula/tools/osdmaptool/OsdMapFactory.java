@@ -82,8 +82,9 @@ record OsdMapFactory(Config config, Instant now) {
     }
 
     /**
-     * Returns the name of an OSD's bucket of a type. As in Ceph, the section {@code [osd]} has priority over an OSD's
-     * own section here.
+     * Returns the name of the CRUSH bucket of a type, such as host or rack, that the configuration file sets for an
+     * OSD. As in Ceph, a value in {@code [osd]} overrides the one in the OSD's own section. Returns {@code otherwise}
+     * if neither has one.
      */
     private String named(String section, String type, String otherwise) {
         CephConf file = config.file();

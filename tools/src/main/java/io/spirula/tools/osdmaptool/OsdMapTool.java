@@ -90,8 +90,8 @@ public final class OsdMapTool {
     }
 
     /**
-     * Returns the environment without the default configuration file. Ceph's map tools read a configuration file only
-     * if it is named.
+     * Returns a copy of the environment variables in which {@code CEPH_CONF} defaults to {@code /dev/null}. Like Ceph's
+     * osdmaptool, this tool thus reads a configuration file only if the user names one.
      */
     private static Map<String, String> environment(Map<String, String> variables) {
         Map<String, String> environment = new HashMap<>(variables);
@@ -414,7 +414,10 @@ public final class OsdMapTool {
         return format.isEmpty() || format.equals("plain");
     }
 
-    /** Returns an object as JSON, also for unknown formats. */
+    /**
+     * Returns the fields that {@code members} writes as a JSON object. The output is JSON even if {@code format} names
+     * an unknown format.
+     */
     private static String json(String format, Consumer<JsonFormatter> members) {
         JsonFormatter f = format.equals("json-pretty") ? JsonFormatter.pretty() : JsonFormatter.compact();
         return f.object("", () -> members.accept(f)).toString();

@@ -134,7 +134,7 @@ final class PlacementReport {
                 + "x) (expected " + number(expected) + " " + number(expected / average) + "x))");
     }
 
-    /** Formats a number. NaN has a sign, as on the machines that Ceph runs on. */
+    /** Formats a number for the report. NaN is printed with a sign, to match the output of Ceph's osdmaptool. */
     private static String number(double value) {
         return Double.isNaN(value) ? "-nan" : NumberFormats.plain(value);
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * starts the next one, so that no other thread has to wake up.
  */
 final class BenchEngine {
-    /** Starts an operation. Each slot has at most one operation in progress. */
+    /** Starts one asynchronous operation of the benchmark in a slot. There is one slot per concurrent operation. */
     interface OperationStarter {
         CompletableFuture<?> start(int operation, int slot);
     }

@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The objects of a benchmark, in the format of Ceph's ObjBencher (common/obj_bencher.cc). Each of the two programs can
- * verify the other's objects.
+ * The objects of a benchmark, in the format of Ceph's ObjBencher (common/obj_bencher.cc). Spirula's and Ceph's
+ * {@code rados bench} can therefore verify each other's objects.
  *
  * @param prefix the part of the objects' names before {@code _objectN}
  * @param objectSize the size of an object in bytes, a multiple of the operations' size
@@ -74,7 +74,10 @@ record BenchObjects(String prefix, long objectSize, int operations, int pid, lon
         return String.format("I'm the %16dth op!\0", operation).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Returns whether data that was read equals what the benchmark's write with this number has written. */
+    /**
+     * Returns whether data that was read back equals the data that the benchmark wrote in the operation with this
+     * number.
+     */
     boolean matches(int operation, Bytes data) {
         if (data.size() != operationSize) {
             return false;

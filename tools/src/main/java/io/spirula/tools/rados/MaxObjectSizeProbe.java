@@ -15,8 +15,8 @@ import java.util.OptionalLong;
  */
 record MaxObjectSizeProbe(IoCtx io, Bytes object) {
     /**
-     * Returns {@code osd_max_object_size} in bytes if it is below {@code sizeBytes}, and else empty. The latter case
-     * takes a single request.
+     * Returns the OSD's {@code osd_max_object_size} in bytes if it is below {@code sizeBytes}, and otherwise empty. An
+     * empty result takes only one request to the OSD.
      */
     OptionalLong below(long sizeBytes) {
         // A hook may answer any write with EFBIG, which says nothing about the limit.
@@ -46,7 +46,10 @@ record MaxObjectSizeProbe(IoCtx io, Bytes object) {
         throw new IllegalStateException("an OSD has created the existing object " + object);
     }
 
-    /** Returns a small operation whose last write ends at {@code sizeBytes}. */
+    /**
+     * Returns a write operation that would extend the object to {@code sizeBytes} while sending little data. It probes
+     * whether the OSD allows that size.
+     */
     private WriteOperation extension(long sizeBytes) {
         int alignment = RadosInternals.appendAlignment(io);
         if (alignment == 0) {

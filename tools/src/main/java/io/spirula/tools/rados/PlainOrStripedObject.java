@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** The object of a command: one RADOS object, or with {@code --striper} many. Failures throw RadosException. */
+/**
+ * The object that a {@code rados} command works on: one RADOS object, or with {@code --striper} an object that is
+ * striped over many. The methods throw RadosException if they fail.
+ */
 sealed interface PlainOrStripedObject permits PlainObject, StripedObject {
     /**
      * Returns the length in bytes of the block to write at an offset: {@code wantedBytes}, rounded up so that the next

@@ -62,7 +62,10 @@ final class PoolExport {
         dump.mark(PoolDumpFile.POOL_END);
     }
 
-    /** Writes an object, unless it does not exist: lists contain deleted objects that have snapshots. */
+    /**
+     * Writes one object of the pool to the export file. Skips an object whose head does not exist; a pool listing
+     * includes deleted objects that still have snapshots.
+     */
     private static void export(IoCtx pool, ListedObject object, PoolDumpFile.Writer dump) throws IOException {
         IoCtx io = pool.withNamespace(object.namespace()).withLocatorKey(object.locatorKey());
         ReadOperation start = new ReadOperation();

@@ -56,10 +56,10 @@ record RadosArguments(List<String> words, Map<String, String> values, Set<String
     }
 
     /**
-     * Fails on unknown options, and on import's options with other commands, instead of silently running the command
-     * without them.
+     * Fails the command if it has an option that would otherwise be silently ignored: an unknown option, or an option
+     * of {@code import} with another command.
      *
-     * @param given the command line, in which the words after {@code --} are no options
+     * @param given the command line; words after {@code --} are not treated as options
      * @throws CommandFailed with the nearest known option
      */
     void refuseIgnoredOptions(List<String> given) {

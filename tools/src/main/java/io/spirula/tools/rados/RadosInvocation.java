@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 record RadosInvocation(
         Rados rados, @Nullable IoCtx pool, RadosArguments arguments, InputStream in, PrintStream out, PrintStream err) {
     /**
-     * Makes a call to the cluster and returns its result. A failure ends the command with {@code what} and the error.
+     * Runs a librados call and returns its result. If the call fails, the command ends with an error message that
+     * begins with {@code what}.
      */
     static <T extends @Nullable Object> T fetch(String what, Supplier<T> call) {
         try {
@@ -91,17 +92,20 @@ record RadosInvocation(
         return stored(object());
     }
 
-    /** Returns an object with its pool for messages: {@code pool/object}. */
+    /** Formats an object's name for messages, as {@code pool/object}. */
     String path(Object object) {
         return io().poolName() + "/" + object;
     }
 
-    /** Returns the command's object with its pool. */
+    /** Formats the name of the command's object for messages, as {@code pool/object}. */
     String path() {
         return path(object());
     }
 
-    /** Changes the command's object. A failure ends the command with {@code what} and the error. */
+    /**
+     * Applies a write operation to the object that the command names. If it fails, the command ends with an error
+     * message that begins with {@code what}.
+     */
     void change(String what, WriteOperation operation) {
         attempt(what, () -> io().operate(object(), operation));
     }

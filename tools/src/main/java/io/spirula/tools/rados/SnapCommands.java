@@ -26,9 +26,10 @@ final class SnapCommands {
     private SnapCommands() {}
 
     /**
-     * Returns the pool at the snapshot that the options {@code --snap} or {@code --snapid} select.
+     * Returns an I/O context that reads from the snapshot which {@code --snap} or {@code --snapid} selects.
      *
-     * @param messages gets the name of the snapshot. Upstream Ceph prints it to standard output, among the data.
+     * @param messages the stream for the message that names the snapshot. Upstream Ceph prints that message to standard
+     *     output, where it mixes with the data.
      */
     static IoCtx selected(IoCtx io, RadosArguments arguments, PrintStream messages) {
         PoolSnap snap = select(io, arguments);

@@ -16,7 +16,10 @@ record StripedObject(Striper striper, Bytes object) implements PlainOrStripedObj
     private static final List<String> COMMANDS =
             List.of("put get append truncate stat stat2 rm ls getxattr setxattr rmxattr listxattr".split(" "));
 
-    /** Refuses {@code --striper} where a command would ignore it and act on another object than the user means. */
+    /**
+     * Fails if {@code --striper} is given with a command that does not support it. The command would otherwise act on a
+     * plain object instead of the striped one.
+     */
     static void checkSupported(RadosArguments arguments) {
         if (!arguments.has("--striper")) {
             return;
@@ -30,8 +33,8 @@ record StripedObject(Striper striper, Bytes object) implements PlainOrStripedObj
     }
 
     /**
-     * Rounds a block up to the end of a RADOS object, so that an erasure-coded pool of any stripe width accepts the
-     * next write.
+     * Returns the length of the next write: {@code wantedBytes}, rounded up so that the write ends with one of the
+     * underlying RADOS objects. The following write then starts at a boundary that every erasure-coded pool accepts.
      */
     @Override
     public int blockBytes(long offset, int wantedBytes) {

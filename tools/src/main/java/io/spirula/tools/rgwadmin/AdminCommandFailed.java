@@ -24,7 +24,10 @@ final class AdminCommandFailed extends RuntimeException {
         return new AdminCommandFailed(Errno.ENOENT, message);
     }
 
-    /** Returns the result of a search. Fails with the exit code ENOENT if it is null. */
+    /**
+     * Returns {@code result} if it is not null. Otherwise ends the command with {@code message} and the exit code
+     * ENOENT.
+     */
     static <T> T found(@Nullable T result, String message) {
         if (result == null) {
             throw notFound(message);

@@ -62,12 +62,15 @@ record AdminInvocation(
         return parameters.isOn("yes-i-really-mean-it");
     }
 
-    /** Returns this session with one more parameter. */
+    /** Returns a copy of this invocation in which the option {@code name} is set to {@code value}. */
     AdminInvocation withParameter(String name, String value) {
         return new AdminInvocation(site, users, parameters.with(name, value), out, err);
     }
 
-    /** Waits for a result. The store bounds the time of each of its steps. */
+    /**
+     * Blocks until a future completes, and returns its result or throws its exception. No timeout is needed, because
+     * each request to the gateway's store has its own.
+     */
     static <T> T await(CompletableFuture<T> future) {
         try {
             return future.get();
@@ -80,9 +83,10 @@ record AdminInvocation(
     }
 
     /**
-     * Waits for a result.
+     * Starts an asynchronous admin operation, and returns its result. If the operation is refused, the command ends
+     * with an error message.
      *
-     * @param failure the beginning of the message if the function is refused
+     * @param failure the beginning of that error message
      */
     <T> T await(String failure, Supplier<CompletableFuture<T>> function) {
         try {
@@ -107,7 +111,7 @@ record AdminInvocation(
         return parameters.text(option);
     }
 
-    /** Returns the parts of an option that is a list. */
+    /** Returns the elements of a command-line option whose value is a list. */
     List<String> list(String option) {
         return Stream.of(parameters.text(option).split("[,\\s]+"))
                 .filter(part -> !part.isEmpty())
@@ -129,7 +133,10 @@ record AdminInvocation(
         return await("ERROR: ", () -> CompletableFuture.completedFuture(parameters.number(option, otherwise)));
     }
 
-    /** Returns a formatter for the option format. Ceph's command always indents its output. */
+    /**
+     * Returns a formatter for the output format that {@code --format} selects. Like Ceph's radosgw-admin, it always
+     * indents.
+     */
     Formatter formatter() {
         return isXml() ? new XmlFormatter(true) : JsonFormatter.pretty();
     }

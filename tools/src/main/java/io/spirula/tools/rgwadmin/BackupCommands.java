@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The commands that take users and buckets from a backup of the cluster. */
+/** The {@code radosgw-admin} commands that restore users and buckets from a backup of the cluster. */
 final class BackupCommands {
     private BackupCommands() {}
 

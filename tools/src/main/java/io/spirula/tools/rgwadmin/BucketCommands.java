@@ -140,7 +140,10 @@ final class BucketCommands {
         session.print(out);
     }
 
-    /** Compares the counters of a bucket with its objects. Prints nothing if there is no such bucket, as Ceph. */
+    /**
+     * Runs {@code bucket check}, which compares a bucket's usage counters with its objects. As in Ceph, prints nothing
+     * and succeeds if the bucket does not exist.
+     */
     private static void check(AdminInvocation session) {
         Formatter out = session.formatter();
         try {
@@ -154,8 +157,8 @@ final class BucketCommands {
     }
 
     /**
-     * Prints the number of objects in the buckets of each user. Buckets are divided when they grow, so none is ever
-     * over a limit.
+     * Runs {@code bucket limit check}, which prints the number of objects in each user's buckets. No bucket is ever
+     * over the limit, because Spirula splits a bucket's index automatically as it grows.
      */
     private static void limitCheck(AdminInvocation session) {
         AdminParameters parameters = session.parameters();
@@ -200,7 +203,8 @@ final class BucketCommands {
     }
 
     /**
-     * Removes a bucket. Succeeds if there is none, as Ceph. Fails if it has objects, which Ceph reports as a success.
+     * Runs {@code bucket rm}. As in Ceph, succeeds if the bucket does not exist. Unlike Ceph, fails if the bucket stays
+     * because it still has objects.
      */
     private static void remove(AdminInvocation session) {
         try {

@@ -35,8 +35,8 @@ record JsonInput(JsonNode root) {
     }
 
     /**
-     * Fails with EOPNOTSUPP if the edited JSON has a value that differs from the document that the command would
-     * produce.
+     * Checks that a command such as {@code zonegroup set} can apply all of the input JSON. Fails with EOPNOTSUPP if an
+     * input value differs from the document that {@code result} writes, because that edit would be silently lost.
      */
     void requireSame(Consumer<Formatter> result) {
         Formatter out = JsonFormatter.compact();

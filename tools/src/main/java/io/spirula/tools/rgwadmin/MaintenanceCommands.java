@@ -61,7 +61,10 @@ final class MaintenanceCommands {
         setPool(session, pool);
     }
 
-    /** Changes the pool for new objects of a storage class, and prints the zone. Null removes the class. */
+    /**
+     * Sets the pool in which a storage class stores new objects, and prints the zone. A null pool removes the storage
+     * class.
+     */
     private static void setPool(AdminInvocation session, @Nullable String pool) {
         StorageClassPlacement before = ZoneCommands.placement(session);
         String name = session.has("storage-class") ? session.text("storage-class") : "STANDARD";

@@ -66,7 +66,10 @@ final class QuotaAndRateLimitCommands {
         return AdminCommandFailed.invalid("ERROR: failed to parse max size: strict_iecstrtoll: " + why);
     }
 
-    /** Returns the setting that the option quota-scope names. */
+    /**
+     * Returns the name of the default quota setting that {@code --quota-scope} selects: the one for users or the one
+     * for buckets.
+     */
     private static String quotaSetting(AdminInvocation session) {
         return switch (session.text("quota-scope")) {
             case "user" -> Quota.OF_USER;

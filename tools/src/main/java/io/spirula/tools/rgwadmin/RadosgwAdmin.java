@@ -68,11 +68,17 @@ public final class RadosgwAdmin {
 
     private static final Duration GARBAGE_DELAY = Duration.ofHours(2);
 
-    /** Matches the commands whose {@code --rgw-zone} may name another zone than this cluster's. */
+    /**
+     * Matches the commands whose {@code --rgw-zone} may name any zone of the realm. For all other commands it must name
+     * this cluster's zone.
+     */
     private static final Pattern OF_REALM =
             Pattern.compile("(realm|period|zonegroup|zone(?! placement)|sync group|sync policy) .*");
 
-    /** Matches upstream Ceph's commands for sync logs and markers, which do not exist here. */
+    /**
+     * Matches upstream Ceph's commands for sync logs and markers, such as {@code bilog}. Spirula's multisite
+     * replication has no such logs, so it does not support these commands.
+     */
     private static final Pattern OF_SYNC_LOGS = Pattern.compile(
             "(data sync|metadata sync|sync error|bilog|datalog|mdlog|bucket sync (init|run|markers))( .*)?");
 
@@ -141,8 +147,8 @@ public final class RadosgwAdmin {
     }
 
     /**
-     * Returns the arguments that are left after the common options, plus {@code --rgw-realm}, {@code --rgw-zonegroup}
-     * and {@code --rgw-zone}, which the configuration parser has consumed.
+     * Returns the arguments for the subcommand: those that the parser of Ceph's common options has left. That parser
+     * also consumes {@code --rgw-realm}, {@code --rgw-zonegroup} and {@code --rgw-zone}, so these are added back.
      */
     private static List<String> withZoneOptions(List<String> args, CommonOptions common) {
         List<String> words = new ArrayList<>(common.rest());

@@ -177,7 +177,8 @@ final class RealmCommands {
     }
 
     /**
-     * Commits the staging period. After {@code zone modify --master}, first copies the old master's users and buckets.
+     * Commits the staging period, and returns the new period. If the commit makes this zone the master, first copies
+     * the users and buckets from the old master zone.
      */
     private static Period commitDraft(AdminInvocation session) {
         if (!session.membership().isMaster()

@@ -14,8 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds the realm, the zone group and the zone that a command's options name. The commands change the staging period,
- * which takes effect when it is committed. A cluster has one realm and one zone, so {@code --default} changes nothing.
+ * Finds the realm, zone group and zone that the options of a {@code radosgw-admin} command name. They are looked up in
+ * the staging period, which collects changes until {@code period commit}. A Spirula cluster has only one realm and one
+ * zone, so {@code --default} has no effect.
  */
 final class StagingPeriodLookup {
     static final String NOT_FOUND = "(2) No such file or directory";
@@ -32,8 +33,8 @@ final class StagingPeriodLookup {
     }
 
     /**
-     * Stores the staging period if it has changed. An unchanged one would only become outdated by the next commit in
-     * another zone.
+     * Stores the staging period if the command has changed it, and returns it. An unchanged one is not stored, because
+     * the stored copy would become stale as soon as another zone commits a period.
      */
     static Period save(AdminInvocation session, Period draft) {
         if (!draft.equals(draft(session))) {
@@ -50,15 +51,18 @@ final class StagingPeriodLookup {
         return session.membership().self();
     }
 
-    /** Returns the id or else the name that the options give for a realm, a zonegroup or a zone, or an empty text. */
+    /**
+     * Returns the id or the name that the command's options give for a {@code kind}: realm, zonegroup or zone. The id
+     * has priority. Returns an empty string if neither is given.
+     */
     static String named(AdminInvocation session, String kind) {
         AdminParameters options = session.parameters();
         return options.text(options.has(kind + "-id") ? kind + "-id" : "rgw-" + kind);
     }
 
     /**
-     * Returns {@code period} after checking that it belongs to a realm, and to the one that the options name. Fails
-     * with ENOENT otherwise.
+     * Checks that a period belongs to a realm, and returns the period. If the options name a realm, it must be that
+     * one. Fails with ENOENT otherwise.
      */
     static Period realm(AdminInvocation session, Period period, String failure) {
         if (period.realmId().isEmpty()
@@ -103,8 +107,9 @@ final class StagingPeriodLookup {
     }
 
     /**
-     * Returns whether the options name the zone or zone group {@code default} after a realm has been created. Ceph's
-     * guides rename or remove both at that point, but here the realm's creation has already removed them.
+     * Returns whether the options name the zone or zone group {@code default} although a realm has already replaced it.
+     * Ceph's multisite guides rename or remove {@code default} after creating a realm, but in Spirula it is already
+     * gone by then.
      */
     static boolean namesFormerDefault(AdminInvocation session, String kind) {
         Period draft = draft(session);

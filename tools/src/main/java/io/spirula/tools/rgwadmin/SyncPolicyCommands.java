@@ -195,7 +195,7 @@ final class SyncPolicyCommands {
     /**
      * Returns the ids of the zones that an option such as {@code --zones}, or its variant {@code --zone-ids}, names.
      *
-     * @param missing the end of the message if there are none; empty if that is permitted
+     * @param missing the end of the error message if no zone is named; empty if the option is optional
      */
     private static List<String> zones(AdminInvocation session, String option, String missing) {
         Period period = draft(session);

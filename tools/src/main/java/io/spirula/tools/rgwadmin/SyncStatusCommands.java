@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 record SyncStatusCommands(
         AdminInvocation session, RealmMembership membership, Period period, String ownZone, long nowMs) {
     /**
-     * The age in seconds above which a gateway's sync status report counts as stale. Also the clock skew that is
-     * reported.
+     * The age in seconds above which a gateway's sync status report counts as stale. A clock skew between zones is also
+     * reported if it exceeds this value.
      */
     private static final long STALE_SECONDS = 30;
 
@@ -278,7 +278,8 @@ record SyncStatusCommands(
     }
 
     /**
-     * Describes the changes of a bucket that another zone has yet to send to this one, according to its last report.
+     * Returns a description of the changes to a bucket that another zone has not yet sent to this zone. It is based on
+     * the other zone's last report.
      */
     private String incoming(@Nullable SyncBacklog backlog, String bucket, SyncStatus.@Nullable Peer peer) {
         if (backlog == null) {

@@ -54,7 +54,11 @@ final class UserCommands {
         return new AccountAdmin(session.gateway());
     }
 
-    /** Returns a command that calls a function and prints the account. The verb names the function if it fails. */
+    /**
+     * Returns a subcommand that runs an operation on an IAM account and prints the account.
+     *
+     * @param verb the operation's name for the error message "failed to VERB account"
+     */
     private static AdminSubcommand ofAccount(
             String verb, BiFunction<AccountAdmin, AdminParameters, CompletableFuture<User>> function) {
         return session -> {
@@ -65,7 +69,11 @@ final class UserCommands {
         };
     }
 
-    /** Returns a command that calls a function and prints the user. The activity names the function if it fails. */
+    /**
+     * Returns a subcommand that runs an operation on a user and prints the user.
+     *
+     * @param activity the operation's name for the error message if it fails
+     */
     private static AdminSubcommand ofUser(
             String activity, BiFunction<UserAdmin, AdminParameters, CompletableFuture<User>> function) {
         return session -> {
@@ -83,7 +91,10 @@ final class UserCommands {
         ofUser("fetch user info", UserAdmin::find).run(session);
     }
 
-    /** Prints the sum over a user's buckets. It is computed now, so there is nothing to synchronize. */
+    /**
+     * Runs {@code user stats}, which prints the total usage of a user's buckets. The total is computed on each call, so
+     * Ceph's {@code --sync-stats} is not needed.
+     */
     private static void statistics(AdminInvocation session) {
         AdminParameters parameters = session.parameters();
         if (parameters.user().isEmpty()) {

@@ -97,8 +97,8 @@ final class ZoneCommands {
     }
 
     /**
-     * Runs {@code zonegroup add}, which only modifies a zone: a zone is in its zone group from its creation on, and
-     * cannot move.
+     * Runs {@code zonegroup add}. Here it can only change a zone's settings: a zone joins its zone group when it is
+     * created, and cannot move to another one.
      */
     private static void addToGroup(AdminInvocation session) {
         Period.ZoneGroup group = group(session);
@@ -150,8 +150,8 @@ final class ZoneCommands {
     }
 
     /**
-     * Applies the command's options to a zone in the staging period. A zone that the period lacks becomes this
-     * cluster's zone.
+     * Applies the command's options to a zone in the staging period, and returns the changed zone. If the period does
+     * not contain the zone yet, the zone is added as this cluster's own zone.
      */
     private static Period.Zone change(AdminInvocation session, Period.ZoneGroup group, Period.Zone old, String name) {
         AdminParameters options = session.parameters();
@@ -209,7 +209,10 @@ final class ZoneCommands {
         return resigns && group.zone(committed) != null ? group.withMaster(committed) : group;
     }
 
-    /** Prints this cluster's zone. For another zone, whose pools and key are not known here, prints its zone group. */
+    /**
+     * Prints a zone's configuration if the zone is this cluster's. The pools and the system key of another zone are
+     * unknown here, so its zone group is printed instead.
+     */
     private static void print(AdminInvocation session, Period.Zone zone) {
         if (zone.id().equals(self(session).id())) {
             printZone(session, session.gateway().placement());

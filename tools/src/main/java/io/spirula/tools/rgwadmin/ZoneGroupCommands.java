@@ -203,9 +203,9 @@ final class ZoneGroupCommands {
     }
 
     /**
-     * Prints the placement targets with the given storage class added, or removed if {@code pool} is null. Ceph needs
-     * this step before {@code zone placement}. Here a zone group has the storage classes of its zone, so nothing is
-     * stored.
+     * Runs {@code zonegroup placement} to add a storage class, or to remove it if {@code pool} is null. Only prints the
+     * resulting placement targets and stores nothing, because in Spirula a zone group has the storage classes of its
+     * zone. The command exists because Ceph requires this step before {@code zone placement}.
      */
     private static void announceClass(AdminInvocation session, @Nullable String pool) {
         SortedMap<String, String> pools =

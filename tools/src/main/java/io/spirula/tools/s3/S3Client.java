@@ -85,7 +85,10 @@ public record S3Client(URI endpoint, String accessKey, String secretKey) {
         }
     }
 
-    /** Adds signature 4 to the headers, or to the query if there are none. Returns the path with the query. */
+    /**
+     * Signs a request with AWS Signature Version 4, and returns the path with the query string. The signature is added
+     * to the headers; if there are none, it goes into the query, as in a presigned URL.
+     */
     private String sign(String method, String path, Map<String, String> query, Map<String, String> headers) {
         String time = TIME.format(Instant.now());
         List<String> scope = List.of(time.substring(0, 8), "us-east-1", "s3", "aws4_request");

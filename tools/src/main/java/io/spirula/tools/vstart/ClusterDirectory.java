@@ -24,10 +24,16 @@ record ClusterDirectory(Path root) {
     private static final String ACCESS_KEY = "vstart access key";
     private static final String SECRET_KEY = "vstart secret key";
 
-    /** The file that lists, separated by slashes, the entries that the directory had before the cluster was created. */
+    /**
+     * The name of the file that lists what the directory contained before the cluster was created, so that those files
+     * are never deleted. The names in it are separated by slashes.
+     */
     private static final String KEPT = "vstart.kept";
 
-    /** The characters that separate files, or start a comment or an escape, in the value of an option. */
+    /**
+     * The characters that have a special meaning in a ceph.conf value: they separate file names, or start a comment or
+     * an escape. The cluster directory's path must not contain them.
+     */
     private static final String CONF_SYNTAX = ",;#\\";
 
     /** The names of the files and directories that belong to a cluster. All others are the user's. */
@@ -39,7 +45,10 @@ record ClusterDirectory(Path root) {
         return root.resolve("ceph.conf");
     }
 
-    /** Returns the keyring of clients. Ceph 16.2 and 18.2 could not read it if it had the daemons' keys, too. */
+    /**
+     * Returns the path of the keyring for clients. The daemons' keys are in a separate keyring, because clients of Ceph
+     * 16.2 and 18.2 could not read a file that contains them.
+     */
     Path keyring() {
         return root.resolve("keyring");
     }
@@ -229,8 +238,8 @@ record ClusterDirectory(Path root) {
     }
 
     /**
-     * Returns an equal share of the file system's free space in GiB for each OSD, so that the OSDs do not count the
-     * same space several times.
+     * Returns the capacity to configure for each OSD, such as {@code 20G}: an equal share of the file system's free
+     * space. All OSDs share one file system, and would otherwise each report all of it.
      */
     private String shareOfDisk(int osds) throws IOException {
         return Math.max(1, Files.getFileStore(root).getUsableSpace() / Math.max(1, osds) >> 30) + "G";
@@ -283,7 +292,10 @@ record ClusterDirectory(Path root) {
         }
     }
 
-    /** Creates the directories for their owner alone, because stores and logs hold keys and data. */
+    /**
+     * Creates the cluster's directories with access only for their owner, because the stores and logs contain keys and
+     * data.
+     */
     void createDirectories(ClusterSpec plan) throws IOException {
         for (String name :
                 Stream.concat(Stream.of("run", "log"), plan.daemons().stream()).toList()) {

@@ -21,8 +21,8 @@ public final class ClusterHealth {
     private ClusterHealth() {}
 
     /**
-     * Waits until every OSD is up and in, and no health check except those about pool settings fails. Returns null
-     * then, or a description of the problem after a timeout.
+     * Waits until every OSD is up and in, and the cluster is healthy apart from warnings about pool settings. Returns
+     * null on success, or a description of the problem after the timeout {@code most}.
      *
      * @param connect creates a client; if it throws RadosException, it is called again
      * @param check called before every attempt; throws an exception to stop waiting

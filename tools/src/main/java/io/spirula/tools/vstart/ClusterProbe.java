@@ -23,8 +23,8 @@ record ClusterProbe(ClusterDirectory clusterDir, List<DaemonProcess> daemons) {
     private static final long PAUSE_MILLIS = 100;
 
     /**
-     * Waits until the given daemons have joined the cluster. If these are all daemons, also waits until the cluster is
-     * healthy or does not change any more.
+     * Waits until the given daemons have joined the cluster. If they are all of the cluster's daemons, also waits until
+     * the cluster is healthy or its state stops changing.
      *
      * @return the remaining health problems
      * @throws VstartException if a daemon ends or does not join within a minute

@@ -19,7 +19,10 @@ record ClusterState(JsonNode status, JsonNode osdDump) {
     /** Matches the transient PG states, which end by themselves when all daemons run. */
     private static final Pattern PASSING = Pattern.compile(".*(unknown|creating|peering|activating|stale).*");
 
-    /** Returns a message for each daemon that has not joined the cluster yet but can. */
+    /**
+     * Returns a message for each of the given daemons that is still expected to join the cluster. Omits daemons that
+     * cannot join, such as OSDs under {@code noup}.
+     */
     List<String> awaited(Collection<String> daemons) {
         List<String> awaited = new ArrayList<>();
         for (String name : daemons) {

@@ -26,9 +26,10 @@ import java.util.concurrent.locks.LockSupport;
  */
 record DaemonProcess(ClusterDirectory clusterDir, String name, Path bin) {
     /**
-     * Starts a command, whose process first writes its id to the file {@code $0}, and prints a line then. The process
-     * is no child of this one, because a JVM with children takes 300 ms longer to end. If a signal ends the outer
-     * shell, the line cannot be printed, and the command does not start.
+     * The shell script that starts a daemon in a new session. The daemon's process writes its id to the pid file
+     * {@code $0} and then prints a line to confirm the start. If the script is killed first, printing fails and the
+     * daemon does not start. The daemon is not a child of this JVM, because a JVM with children takes 300 ms longer to
+     * exit.
      */
     private static final String DETACH = ClasspathResources.text(DaemonProcess.class, "detach.sh");
 
@@ -110,8 +111,9 @@ record DaemonProcess(ClusterDirectory clusterDir, String name, Path bin) {
     }
 
     /**
-     * Returns the daemon's arguments. A keyring in the daemon's directory has priority over the cluster's, which lacks
-     * the daemon's key. A keyring that the configuration names for the daemon has priority over both.
+     * Returns the daemon's command-line arguments. If the daemon's data directory has a keyring, it is passed with
+     * {@code -k}, because the cluster's keyring then lacks the daemon's key. That is skipped if ceph.conf names a
+     * special keyring for the daemon.
      */
     List<String> arguments() {
         List<String> arguments =
@@ -134,8 +136,8 @@ record DaemonProcess(ClusterDirectory clusterDir, String name, Path bin) {
     }
 
     /**
-     * Stops daemons: the gateway first, because it needs the OSDs, and the monitors last, because the others notify
-     * them.
+     * Stops daemons in dependency order. The gateway stops first, because it needs the OSDs. The monitors stop last,
+     * because the other daemons report their shutdown to them.
      */
     static void stopAll(List<DaemonProcess> daemons) {
         daemons.stream().filter(d -> d.program().equals("radosgw")).forEach(DaemonProcess::stop);

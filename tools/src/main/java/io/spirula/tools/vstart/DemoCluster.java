@@ -20,8 +20,8 @@ import java.util.OptionalInt;
 /**
  * The daemons of a {@link Demo}: one monitor, three OSDs and an S3 gateway, on free ports.
  *
- * <p>A shutdown hook stops the daemons that this object has started. The hook waits for {@link #start}, so a signal
- * leaves neither half a cluster nor a daemon that was about to start.
+ * <p>A shutdown hook stops the daemons that this object has started. The shutdown hook first waits until {@link #start}
+ * has finished, so that a signal cannot leave a half-created cluster or a stray daemon behind.
  */
 final class DemoCluster implements AutoCloseable {
     private static final int GATEWAY_PORT = 7480;
@@ -75,7 +75,10 @@ final class DemoCluster implements AutoCloseable {
                 .toList();
     }
 
-    /** Stops the daemons of an older build, and replaces the ports that other programs have taken meanwhile. */
+    /**
+     * Prepares an existing demo cluster for another run. Stops daemons that still run an older build, and picks new
+     * ports where other programs have taken the old ones.
+     */
     private void prepareReuse() throws IOException {
         List<String> names = clusterDir.daemons();
         if (clusterDir.wasMoved()) {
@@ -134,13 +137,16 @@ final class DemoCluster implements AutoCloseable {
         }
     }
 
-    /** Returns a free port for the dashboard, or nothing if the monitor, which serves it, was running already. */
+    /**
+     * Returns a free port for the dashboard. Returns empty if the monitor was already running: its process serves the
+     * dashboard, which then keeps its port.
+     */
     synchronized OptionalInt dashboardPort() {
         return dashboardPort;
     }
 
     /**
-     * Returns a failure as one line.
+     * Converts a failure of the demo to an exception with a one-line message for the user.
      *
      * @throws VstartException if the disk is full, which is then the likely cause
      */
@@ -157,8 +163,8 @@ final class DemoCluster implements AutoCloseable {
     }
 
     /**
-     * The shutdown hook: stops the started daemons, and halts the JVM with the lock held, because the main thread would
-     * report their end as a failure.
+     * Stops the daemons that the demo has started, as the JVM's shutdown hook. Then halts the JVM while still holding
+     * this object's lock, so that the main thread cannot report the stopped daemons as a failure.
      */
     private synchronized void interrupt() {
         if (!started.isEmpty()) {

@@ -62,8 +62,8 @@ final class DirectoryOption {
     }
 
     /**
-     * Resolves the links in the path of a directory that need not exist yet. Daemons are recognized by the path in
-     * their command lines, so a directory must have only one.
+     * Returns the canonical path of a cluster directory, which need not exist yet, with all symbolic links resolved. A
+     * cluster's daemons are recognized by this path in their command lines, so it must always be spelled the same way.
      */
     private static Path realDirectory(Path path) throws IOException {
         Path parent = path.getParent();

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Finds TCP ports for daemons. Until the daemons listen, the UDP port with the first one's number is kept open, so that
- * clusters which start at the same time get different ports.
+ * Finds and reserves free TCP ports for the daemons of a cluster. As the reservation, it holds the UDP port with the
+ * same number as the first TCP port until the daemons listen. Clusters that start at the same time thus get different
+ * ports.
  */
 final class FreePorts implements AutoCloseable {
     private static final int FIRST_PORT = 13300;

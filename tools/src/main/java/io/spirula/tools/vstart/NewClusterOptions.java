@@ -73,7 +73,10 @@ final class NewClusterOptions {
         return value;
     }
 
-    /** Returns the value of an option whose default is the first choice. */
+    /**
+     * Returns the value of an option that must be one of {@code choices}. If {@code value} is null, returns the first
+     * choice.
+     */
     private static String oneOf(@Nullable String value, String option, List<String> choices) {
         if (value != null && !choices.contains(value)) {
             throw new VstartException("vstart: " + option + " is " + String.join(" or ", choices) + ", not " + value);

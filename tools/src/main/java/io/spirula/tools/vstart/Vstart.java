@@ -74,7 +74,8 @@ public final class Vstart {
     }
 
     /**
-     * Returns the error text to append to an I/O exception whose message is only a path; empty for other exceptions.
+     * Returns the reason to append to an I/O exception's message, such as {@code ": Permission denied"}. Some of Java's
+     * file exceptions have only the path as their message. For all others, returns an empty string.
      */
     private static String reason(IOException e) {
         return switch (e) {

@@ -1,6 +1,6 @@
 package io.spirula.tools.vstart;
 
-/** Thrown if a request for a cluster cannot be fulfilled. The message is for the user. */
+/** Thrown if the {@code vstart} command fails. The message is shown to the user. */
 final class VstartException extends RuntimeException {
     VstartException(String message) {
         super(message);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A user of the management API.
  *
  * @param password the hash of the password
- * @param roles the names of the roles; those that Spirula does not have permit nothing
+ * @param roles the names of the user's roles; a role that Spirula does not know grants no permission
  * @param updatedAt the time of the last change, in seconds since 1970; older tokens are invalid
  * @param expiresAt the time when the password expires, in seconds since 1970, or null
  */

@@ -49,7 +49,10 @@ public record DashboardUserCommands(DashboardUserStore accounts, Clock clock) {
                 "User '" + CommandCall.shown(call.string("username")) + "' does not exist");
     }
 
-    /** Returns JSON in one line whatever format was requested, as Ceph's module does. */
+    /**
+     * Returns a command result with the value as one line of JSON. Like Ceph's dashboard module, ignores the requested
+     * output format.
+     */
     private static Outcome output(Object value) {
         return Outcome.output(Json.render(value, "json"));
     }

@@ -55,7 +55,10 @@ public record DashboardUserStore(ModuleConfigKeyStore store, Clock clock, Random
         }
     }
 
-    /** Adds or replaces a dashboard user, as a staged write to the config-key store. */
+    /**
+     * Adds or replaces a dashboard user. The write to the config-key store is queued for the manager's next commit to
+     * the monitor.
+     */
     void put(DashboardUser account) {
         Map<String, DashboardUser> users = all();
         users.put(account.username(), account);
@@ -145,7 +148,8 @@ public record DashboardUserStore(ModuleConfigKeyStore store, Clock clock, Random
     }
 
     /**
-     * Revokes a token. If the list of revoked tokens is full, revokes all of the user's tokens up to this one instead.
+     * Revokes a session token by adding it to the list of revoked tokens. If that list is full, instead revokes all
+     * tokens that were issued to the user no later than this token.
      */
     public void logout(String token) {
         JwtSigner.Claims claims = tokens().verify(token, clock.now());

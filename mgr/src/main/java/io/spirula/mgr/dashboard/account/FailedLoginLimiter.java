@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Limits failed logins: after some of them, an address has to wait for five minutes before it can try the same user
- * again. The account is not locked, because then anybody could lock out the administrator.
+ * Limits failed logins: after too many, the client's IP address must wait five minutes before it can try the same user
+ * name again. The account is not locked, because then anybody could lock out the administrator.
  */
 public final class FailedLoginLimiter {
 

@@ -29,8 +29,8 @@ public enum Role {
     private static final List<String> ALL = List.of("create", "delete", "read", "update");
 
     /**
-     * The first words of commands that only read, but show passwords, keys or settings. Those are not for read-only
-     * users, who could become administrators with them.
+     * The first words of the commands whose output may contain passwords or keys. Read-only users may not run even the
+     * reading ones, because such a secret could make them administrators.
      */
     private static final Set<String> SECRET = Set.of("config", "config-key", "dashboard");
 

@@ -11,19 +11,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detaches clones from their parents, and removes the snapshots that only these clones have kept. Ceph: librbd's
- * image/DetachChildRequest.cc and operation/SnapshotRemoveRequest.cc.
+ * Detaches rbd clones from their parent images. Also removes a parent's snapshot that was deleted earlier and was kept
+ * only for the detached clone. Ceph: librbd's image/DetachChildRequest.cc and operation/SnapshotRemoveRequest.cc.
  */
 final class CloneDetacher {
     private static final Logger LOG = LoggerFactory.getLogger(CloneDetacher.class);
 
-    /** The maximum number of ancestor images that one removal cleans up, because corrupt headers may form a cycle. */
+    /**
+     * The maximum number of ancestor images that the removal of one clone cleans up. The limit prevents an endless loop
+     * if corrupt image headers form a cycle of parents.
+     */
     private static final int GENERATIONS_MAX = 64;
 
     private final Consumer<RbdImage> whenChildless;
     private int generation;
 
-    /** @param whenChildless receives each parent that has lost its last snapshot */
+    /**
+     * Creates a detacher for rbd clones.
+     *
+     * @param whenChildless is called with each parent image whose last snapshot has been removed
+     */
     CloneDetacher(Consumer<RbdImage> whenChildless) {
         this.whenChildless = whenChildless;
     }
@@ -88,8 +95,8 @@ final class CloneDetacher {
     }
 
     /**
-     * Removes a snapshot that has no clones, and frees its id in the pool {@code data}. The caller holds the image's
-     * lock if it needs one.
+     * Removes an rbd snapshot that has no clones, and releases its self-managed snapshot id in the pool {@code data}.
+     * The caller must hold the image's exclusive lock if the image's features require it.
      */
     void removeSnapshot(RbdImage image, RbdPool data, long snapshot) {
         List<Long> others = Stream.concat(image.snapshotIds().stream(), Stream.of(RbdImage.HEAD))
@@ -108,8 +115,8 @@ final class CloneDetacher {
     }
 
     /**
-     * Merges the fast-diff state of a snapshot that is being removed into the next object map, or invalidates that map
-     * if either cannot be loaded.
+     * Merges the fast-diff state of a snapshot that is being removed into the object map of the next snapshot or the
+     * head. If either object map cannot be loaded, marks the next one as invalid instead.
      */
     private static void mergeObjectMap(RbdImage image, long snapshot, long next) {
         RbdPool pool = image.pool();

@@ -26,8 +26,9 @@ record ImageExclusiveLock(RbdImage image, Watch watch) implements AutoCloseable 
     private static final String TAG = "internal";
     private static final String COOKIE = "auto ";
     /**
-     * The lock description that identifies a manager as the owner, so that the next manager can break the lock without
-     * waiting for the watch to time out.
+     * The description that a manager writes into the rbd exclusive locks that it takes. After a failover, the next
+     * manager recognizes such a lock by it, and breaks the lock without waiting for the old manager's watch to time
+     * out.
      */
     private static final String DESCRIPTION = "rbd task";
 
@@ -62,8 +63,8 @@ record ImageExclusiveLock(RbdImage image, Watch watch) implements AutoCloseable 
     }
 
     /**
-     * Blocklists a lock owner that is dead or is an earlier manager, and breaks its lock. Returns whether the image's
-     * exclusive lock is now free.
+     * Breaks an image's exclusive lock if the owner is dead or is an earlier manager, after blocklisting that owner.
+     * Returns whether the lock is now free.
      */
     static boolean breakAbandoned(RbdImage image) {
         IoCtx io = image.pool().io();
@@ -103,8 +104,8 @@ record ImageExclusiveLock(RbdImage image, Watch watch) implements AutoCloseable 
     }
 
     /**
-     * Releases the exclusive lock and its watch. A failure is only logged, because the next client breaks a lock whose
-     * owner has no watch.
+     * Releases the exclusive lock and its watch. A failure is only logged: once the watch is gone, the next client
+     * treats the lock as abandoned and breaks it.
      */
     @Override
     public void close() {

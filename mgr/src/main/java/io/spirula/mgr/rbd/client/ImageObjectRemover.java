@@ -30,11 +30,14 @@ record ImageObjectRemover(BooleanSupplier canceled) {
     private static final int IN_FLIGHT_MAX = 16;
     /** The maximum number of objects in an object map that is loaded. Such a map takes 16 MiB. */
     private static final long MAPPED_OBJECTS_MAX = 64L << 20;
-    /** The number of objects that can be listed for the price of one removal. */
+    /**
+     * The assumed cost of one removal request, measured in listed objects. It decides whether to list the pool to find
+     * an image's objects, or to send a removal for every possible object name.
+     */
     private static final long LISTED_PER_REMOVAL = 20;
     /**
-     * The object count up to which an image's objects are removed by trying every name, without considering a listing
-     * of the pool.
+     * The image size, in objects, up to which a removal request is always sent for every possible object name. For
+     * larger images, listing the pool may be cheaper.
      */
     private static final long FEW = 1024;
 
@@ -77,8 +80,8 @@ record ImageObjectRemover(BooleanSupplier canceled) {
     }
 
     /**
-     * Returns the numbers of the image's data objects that may exist: from a valid object map, otherwise all numbers or
-     * a listing of the pool, whichever is cheaper.
+     * Returns the numbers of the image's data objects that may exist. Uses the object map if it is valid. Otherwise
+     * returns all possible numbers, or lists the pool if that is cheaper.
      */
     private Supplier<LongStream> candidates(RbdImage image, RbdPool data, String prefix) {
         long count = objectCount(image);
@@ -167,7 +170,11 @@ record ImageObjectRemover(BooleanSupplier canceled) {
         pool.remove(header);
     }
 
-    /** @param started receives the number of removals that have been started, before each further one */
+    /**
+     * Removes the given RADOS objects, with several requests in flight at a time.
+     *
+     * @param started is called before each removal with the number of removals started so far
+     */
     private void remove(IoCtx io, Stream<String> objects, LongConsumer started) {
         ArrayDeque<CompletableFuture<Void>> inFlight = new ArrayDeque<>();
         long count = 0;

@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt to remove an image. Nothing is deleted before all checks have passed and the trash lists the image as
- * being removed, so that nobody can restore it. That entry is deleted last, and every step can be repeated: another
- * attempt, or {@code rbd rm}, completes an interrupted one. Ceph: librbd's api/Trash.cc, image/PreRemoveRequest.cc and
- * image/RemoveRequest.cc.
+ * One attempt to remove an image. After all checks have passed, the image is marked as being removed in the rbd trash,
+ * so that nobody can restore it. Only then is data deleted, and the trash entry is deleted last. Every step can be
+ * repeated, so another attempt or {@code rbd rm} can complete an interrupted removal. Ceph: librbd's api/Trash.cc,
+ * image/PreRemoveRequest.cc and image/RemoveRequest.cc.
  */
 final class ImageRemoval {
     private static final Logger LOG = LoggerFactory.getLogger(ImageRemoval.class);
@@ -69,7 +69,11 @@ final class ImageRemoval {
         return true;
     }
 
-    /** @param markRemoving makes the trash list the image as being removed */
+    /**
+     * Locks an rbd image, checks that it may be removed, and deletes its data and metadata.
+     *
+     * @param markRemoving marks the image as being removed in the rbd trash; runs before anything is deleted
+     */
     private void remove(RbdImage image, Runnable markRemoving, DoubleConsumer progress) {
         RbdPool pool = image.pool();
         if (image.exists()) {
@@ -191,7 +195,10 @@ final class ImageRemoval {
                         in -> in.string(image.id()).u8(TrashEntry.REMOVING).u8(expected));
     }
 
-    /** Removes a parent image that was kept in the trash only until its last clone was gone. */
+    /**
+     * Removes a parent image after its last clone is gone, if the user had already deleted the parent and it stayed in
+     * the rbd trash only for its clones.
+     */
     private void removeUnusedParent(RbdImage parent) {
         TrashEntry entry = TrashEntry.of(parent);
         if (entry != null && entry.source() == TrashEntry.SOURCE_PARENT) {

@@ -12,8 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Sends watch/notify requests to the clients that have an rbd image open. The messages have version 6, in which the
- * owner of the exclusive lock replies after it has done the work. Ceph: librbd/WatchNotifyTypes.h, ImageWatcher.cc.
+ * Sends watch/notify requests to the clients that have an rbd image open. Uses version 6 of librbd's notify messages,
+ * so that the owner of the exclusive lock replies only after it has done the work. Ceph: librbd/WatchNotifyTypes.h,
+ * ImageWatcher.cc.
  */
 record ImageWatcherNotifier(RbdImage image) {
     private static final int REQUEST_LOCK = 2;

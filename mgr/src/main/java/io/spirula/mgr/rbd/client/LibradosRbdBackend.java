@@ -54,23 +54,29 @@ public final class LibradosRbdBackend implements RbdBackend {
     private static final int IMAGES_A_PAGE = 1024;
 
     /**
-     * The maximum combined length of an image's name, id and namespace, which clients choose. Images above it get no
-     * metrics.
+     * The maximum combined length of an rbd image's name, id and namespace in Prometheus labels. Clients can choose
+     * very long names, so images that exceed the limit get no metrics.
      */
     private static final int MAX_LABELS_LENGTH = 400;
 
-    /** The maximum number of rbd tasks that are loaded from one pool, because its clients can store any number. */
+    /**
+     * The maximum number of rbd tasks that are loaded from one pool. It protects the manager's memory, because any
+     * client of the pool can store tasks there.
+     */
     private static final int STORED_MAX = 10_000;
 
     private static final int QUERIES_OF_A_POOL_MAX = 4;
 
-    /** The errors that affect a whole pool, not the contents of one namespace, and therefore abort a listing. */
+    /**
+     * The errnos that abort the listing of a whole pool, such as timeouts and missing permissions. Other errors concern
+     * only one namespace, which is then skipped.
+     */
     private static final Set<Integer> TEMPORARY =
             Set.of(Errno.ETIMEDOUT, Errno.ESHUTDOWN, Errno.EINTR, Errno.EAGAIN, Errno.EPERM, Errno.EACCES);
 
     /**
-     * The maximum number of equal shares into which {@link #NAMES_MAX} is divided among a pool's namespaces when
-     * mirrored images are listed.
+     * Sets each namespace's minimum share when a pool's mirrored images are listed. The limit {@link #NAMES_MAX} is
+     * divided by the number of namespaces, but by no more than this.
      */
     private static final int SHARES_MAX = 10;
 
@@ -145,7 +151,8 @@ public final class LibradosRbdBackend implements RbdBackend {
     }
 
     /**
-     * Returns the stored task after a key, or null. Tasks are read one by one, because a client may store huge ones.
+     * Returns the first omap entry after the key {@code after} in the object {@code rbd_task}, or null at the end.
+     * Entries are read one at a time, because a client may have stored huge values.
      */
     private static Map.@Nullable Entry<Bytes, Bytes> next(IoCtx io, Bytes after) {
         ReadOperation operation = new ReadOperation();

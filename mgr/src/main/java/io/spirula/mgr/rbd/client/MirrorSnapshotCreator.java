@@ -20,8 +20,9 @@ import java.util.function.Consumer;
  * lock, it is asked to do both, so that its writes continue. Ceph: librbd's mirror/snapshot/CreatePrimaryRequest.cc,
  * UnlinkPeerRequest.cc and SetImageStateRequest.cc, and operation/SnapshotCreateRequest.cc.
  *
- * <p>The header of an image can name any snapshot id of any data pool, also one where its writer has no rights. So the
- * name of a snapshot that this class takes contains a signature, without which it frees no id in another pool.
+ * <p>A client could forge an image header, to make the manager delete a RADOS snapshot in a data pool that the client
+ * cannot access. This class therefore signs the names of the snapshots that it takes. In a separate data pool, it
+ * removes only snapshots with a valid signature.
  */
 final class MirrorSnapshotCreator {
     /**
@@ -141,7 +142,10 @@ final class MirrorSnapshotCreator {
         }
     }
 
-    /** Adds the snapshot to the header and the object maps, and returns its id. */
+    /**
+     * Allocates a snapshot id in the pool {@code data}, and adds the mirror snapshot to the image's header and object
+     * maps. Returns the id.
+     */
     private long add(RbdPool data) {
         long id = data.io().createSelfManagedSnapshot();
         boolean isMapped = image.has(RbdImage.OBJECT_MAP);
@@ -223,8 +227,9 @@ final class MirrorSnapshotCreator {
     }
 
     /**
-     * Unlinks each peer from incomplete mirror snapshots and from those beyond the limit {@code kept}, then returns the
-     * snapshots that no peer needs. A peer keeps its oldest snapshots, which it may be syncing, and the newest.
+     * Returns the mirror snapshots that can be removed because no peer needs them. First unlinks each peer from
+     * incomplete snapshots and from snapshots beyond the limit {@code kept}. A peer stays linked to the newest
+     * snapshot, and to its oldest ones because it may be syncing them.
      */
     private List<RbdImage.Snapshot> obsolete(int kept) {
         List<MirrorSnapshotNamespace> marks = MirroringSettings.mirrorSnapshots(image);

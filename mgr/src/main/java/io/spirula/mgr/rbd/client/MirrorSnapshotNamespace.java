@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a mirror snapshot's namespace that the primary site needs. Ceph: cls::rbd::MirrorSnapshotNamespace.
+ * The mirroring state that an rbd mirror snapshot stores in its snapshot namespace. Has only the fields that the
+ * primary site needs. Ceph: cls::rbd::MirrorSnapshotNamespace.
  *
  * @param peers the peers that still need the snapshot
  */
@@ -28,7 +29,10 @@ record MirrorSnapshotNamespace(RbdImage.Snapshot snapshot, int state, boolean co
                                 snapshot, in.skip(4).u8(), in.bool(), in.list(Decoder::string)));
     }
 
-    /** Returns the namespace of a new snapshot of a primary image, which is not complete yet. */
+    /**
+     * Encodes the snapshot namespace for a new mirror snapshot of a primary image. The snapshot is marked as
+     * incomplete.
+     */
     static Bytes fresh(List<String> peers) {
         Consumer<Encoder> fields = out -> {
             out.u32(TYPE).u8(PRIMARY).bool(false).list(peers, (peer, o) -> o.string(peer));

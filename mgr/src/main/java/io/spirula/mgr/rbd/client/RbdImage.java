@@ -56,7 +56,10 @@ record RbdImage(RbdPool pool, String id) {
             return new Snapshot(id, namespace, name, in.skip(16).u32()); // skips the size and the time
         }
 
-        /** Returns whether the snapshot was removed while it had clones, and the last of them is gone. */
+        /**
+         * Returns whether the snapshot is no longer needed: a user has deleted it while it had clones, and now its last
+         * clone is gone, too.
+         */
         boolean isLeftOver() {
             return children == 0 && type() == TRASH;
         }
@@ -187,8 +190,8 @@ record RbdImage(RbdPool pool, String id) {
     }
 
     /**
-     * Returns whether the image has a separate data pool. The client that wrote the header may have no caps for that
-     * pool, so the manager must not modify it only because the header names it.
+     * Returns whether the image has a separate data pool. A client can name any pool in an image header, even one for
+     * which it has no caps. The header alone therefore does not entitle the manager to modify that pool.
      */
     boolean hasSeparateDataPool() {
         long data = query("get_data_pool").u64();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One namespace of a pool, with the calls of the object class {@code rbd}. All methods throw RadosException.
  *
- * @param queries limits the queries in flight, because the size of an answer is known only when it has arrived
+ * @param queries limits the number of concurrent read calls, and thereby the memory that their replies can take
  */
 record RbdPool(Rados rados, IoCtx io, Semaphore queries) {
     static final String DIRECTORY = "rbd_directory";
@@ -49,8 +49,8 @@ record RbdPool(Rados rados, IoCtx io, Semaphore queries) {
     }
 
     /**
-     * Calls a read-only method of the object class {@code rbd}. Fails with E2BIG if the reply, whose size the pool's
-     * clients control, is too large to decode.
+     * Calls a read-only method of the object class {@code rbd}, and returns its reply. Fails with E2BIG if the reply is
+     * too large; clients of the pool could otherwise exhaust the manager's memory.
      */
     Decoder query(String object, String method, Consumer<Encoder> input) {
         awaitTurn();
@@ -83,8 +83,8 @@ record RbdPool(Rados rados, IoCtx io, Semaphore queries) {
     }
 
     /**
-     * Reads a listing of names page by page, until it ends or has at least {@code most}. Clients choose the names, so
-     * their bytes are limited, too.
+     * Lists names by calling a paged method of the object class {@code rbd}, until the end or until there are at least
+     * {@code most}. Fails with E2BIG if the names are too long in total.
      */
     List<String> names(String object, String method, int most, Function<Decoder, Collection<String>> decoder) {
         List<String> all = new ArrayList<>();

@@ -6,10 +6,10 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry of an image in the trash. Ceph: cls::rbd::TrashImageSpec.
+ * The entry of an image in the rbd trash. Ceph: cls::rbd::TrashImageSpec.
  *
  * @param source the reason why the image is there
- * @param keptUntil the end of the deferment
+ * @param keptUntil the time before which the image may not be removed (the end of the deferment)
  */
 record TrashEntry(int source, String name, Instant deleted, Instant keptUntil, int state) {
     static final String OBJECT = "rbd_trash";

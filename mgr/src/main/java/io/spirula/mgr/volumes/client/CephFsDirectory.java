@@ -64,7 +64,10 @@ public record CephFsDirectory(MdsClient client, String path, InodeStat stat, Fil
         client.call(client.request(op, args, target, second, Bytes.EMPTY));
     }
 
-    /** Runs an action. Returns false if it fails with the given errno, and rethrows any other error. */
+    /**
+     * Runs an action and returns true if it succeeds. Returns false if it fails with the given errno, and rethrows any
+     * other error.
+     */
     static boolean unless(int errno, Runnable action) {
         try {
             action.run();
@@ -135,7 +138,10 @@ public record CephFsDirectory(MdsClient client, String path, InodeStat stat, Fil
         return found(made, path + "/" + name + " was removed while it was being created");
     }
 
-    /** Wraps a subdirectory's inode from a readdir reply. Its path is left empty, because it may be very long. */
+    /**
+     * Returns the directory object for a subdirectory from a readdir reply. Its {@code path} is left empty to save
+     * memory, because paths in a deep tree may be very long.
+     */
     CephFsDirectory listed(InodeStat child) {
         return new CephFsDirectory(client, "", child, layout);
     }
@@ -168,8 +174,8 @@ public record CephFsDirectory(MdsClient client, String path, InodeStat stat, Fil
     }
 
     /**
-     * Returns the directory's own snapshots by name, without those inherited from ancestors, whose names begin with an
-     * underscore.
+     * Returns the snapshots that were taken of this directory, by name. Omits the snapshots inherited from ancestor
+     * directories, which CephFS lists with a leading underscore.
      */
     SortedMap<Bytes, InodeStat> snapshots() {
         return byName(list(MdsOp.LSSNAP, FilePath.of(stat.ino()))

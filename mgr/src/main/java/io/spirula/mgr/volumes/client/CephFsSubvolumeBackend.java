@@ -34,7 +34,10 @@ import org.slf4j.LoggerFactory;
 public final class CephFsSubvolumeBackend implements SubvolumeBackend {
     private static final Logger LOG = LoggerFactory.getLogger(CephFsSubvolumeBackend.class);
 
-    /** The time slice for copying clones, and again for purging the trash. The volume's commands wait meanwhile. */
+    /**
+     * How long one background job of a volume may copy clone data, and then how long it may purge removed subvolumes.
+     * The volume's commands wait meanwhile.
+     */
     private static final Duration SLICE = Duration.ofSeconds(1);
 
     private final Config config;
@@ -57,7 +60,11 @@ public final class CephFsSubvolumeBackend implements SubvolumeBackend {
         this(config, clock, () -> RadosInternals.connect(config.with(Map.of("client_mount_timeout", "30"))));
     }
 
-    /** @param osds connects a new librados client, with which clones copy file data */
+    /**
+     * Creates the backend for CephFS subvolumes.
+     *
+     * @param osds connects a new librados client, with which clones copy file data
+     */
     CephFsSubvolumeBackend(Config config, Clock clock, Supplier<Rados> osds) {
         this.config = config;
         this.clock = clock;

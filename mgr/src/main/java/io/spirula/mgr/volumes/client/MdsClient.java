@@ -181,7 +181,7 @@ public final class MdsClient implements AutoCloseable {
         }
     }
 
-    /** Returns whether Spirula's metadata server serves the file system, and not Ceph's. */
+    /** Returns whether the file system is served by Spirula's MDS rather than by upstream Ceph's MDS. */
     boolean isServedBySpirula() {
         return mdsMap().compat().canWrite(MdsCompat.SPIRULA);
     }
@@ -211,7 +211,7 @@ public final class MdsClient implements AutoCloseable {
         return CompletableFuture.completedFuture(send).thenComposeAsync(Supplier::get, reactor);
     }
 
-    /** Creates a request on behalf of root. */
+    /** Creates an MDS request with the credentials of the user root. */
     ClientRequest request(MdsOp op, RequestArgs args, FilePath path, FilePath path2, Bytes data) {
         return ClientRequest.of(
                 ++lastTid,

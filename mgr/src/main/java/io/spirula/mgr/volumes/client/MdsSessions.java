@@ -69,7 +69,10 @@ final class MdsSessions {
         private int attempts;
         private int forwards;
 
-        /** The highest MDS rank to which the request was resent after another rank replied ESTALE. */
+        /**
+         * The highest MDS rank to which this request has been resent. After an ESTALE reply, the ranks are tried in
+         * ascending order.
+         */
         private int searchedUpTo;
 
         private boolean sent;
@@ -118,7 +121,7 @@ final class MdsSessions {
         return added.reply;
     }
 
-    /** Closes all sessions, so that no daemon waits for this client after a failover. */
+    /** Closes all MDS sessions. Otherwise an MDS that takes over a rank would wait for this client to reconnect. */
     CompletableFuture<Void> close() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         closed = done;
@@ -308,8 +311,9 @@ final class MdsSessions {
     }
 
     /**
-     * Resends a request that failed with ESTALE to the next MDS rank. Returns false if there is none. Ceph's MDS does
-     * not forward a snapshot request unless it has the directory in its cache.
+     * Resends a request that failed with ESTALE to the next MDS rank. Returns false if no rank is left. The client must
+     * search for the right rank itself, because Ceph's MDS forwards a snapshot request only if it has the directory in
+     * its cache.
      */
     private boolean askNextRank(InFlightMdsRequest p) {
         Integer next = map.in().higher(p.searchedUpTo);

@@ -39,8 +39,8 @@ final class SnapshotTreeCopier {
     private static final int PIECE_BYTES = 2 << 20;
     private static final int PIECES_IN_FLIGHT_MAX = 8;
     /**
-     * The maximum size of the directory stack {@link #levels}. It takes a full readdir page of subdirectories at each
-     * of 64 depths to reach it.
+     * The maximum number of directories on the stack {@link #levels}, which bounds the memory of a copy. Only an
+     * extreme tree reaches it: 64 nested directories, each with a full readdir page of subdirectories.
      */
     private static final int LEVELS_MAX = 16_384;
 
@@ -70,7 +70,12 @@ final class SnapshotTreeCopier {
         }
     }
 
-    /** A file whose data is being copied. The snap context keeps older snapshots from retaining the new objects. */
+    /**
+     * A file whose data is being copied.
+     *
+     * @param context the snap context for the writes, which keeps the new objects out of snapshots that were taken
+     *     earlier
+     */
     private record FileCopy(InodeStat source, InodeStat target, SnapContext context) {}
 
     /**
@@ -83,14 +88,20 @@ final class SnapshotTreeCopier {
     private Position position = Position.START;
     private long quotaLeftBytes;
 
-    /** The next piece of data: an index into {@link #files}, an object of that file, and an offset in the object. */
+    /**
+     * The position at which the copying of file data continues: an index into {@link #files}, the number of an object
+     * of that file, and an offset in the object.
+     */
     private record Position(int file, long object, long offset) {
         static final Position START = new Position(0, 0, 0);
     }
 
     /**
-     * @param quotaLeftBytes the maximum total size of the copied files, because CephFS leaves quota enforcement to
-     *     clients
+     * Prepares to copy the snapshot directory {@code path} into the empty directory with the inode number
+     * {@code target}.
+     *
+     * @param quotaLeftBytes the maximum total size of the copied files. The copier checks it, because in CephFS clients
+     *     enforce quotas.
      */
     SnapshotTreeCopier(FilePath path, InodeStat source, long target, long quotaLeftBytes) {
         this.quotaLeftBytes = quotaLeftBytes;
@@ -101,7 +112,10 @@ final class SnapshotTreeCopier {
         return levels.isEmpty();
     }
 
-    /** Returns whether the next step copies data. Only such a step may be repeated after it has failed. */
+    /**
+     * Returns whether the next step copies file data rather than creating inodes. A failed data step can be retried;
+     * any other failed step cannot.
+     */
     boolean isAtData() {
         return position.file < files.size();
     }
@@ -126,9 +140,9 @@ final class SnapshotTreeCopier {
     }
 
     /**
-     * Returns a readdir page in which possibly stale inodes have been fetched again with getattr. Ceph's MDS lists an
-     * inode before its writer has flushed it for the snapshot, and shows that by withholding capabilities. It may also
-     * omit inline data.
+     * Returns the entries of a snapshot's readdir page with up-to-date inodes. Ceph's MDS may list an inode before a
+     * writing client has flushed its state for the snapshot; the entry then lacks the shared caps. Such inodes, and
+     * those whose inline data was omitted, are fetched again with getattr.
      */
     private static List<ReaddirPage.Entry> completed(
             MdsClient client, FilePath directory, List<ReaddirPage.Entry> page) {
@@ -151,7 +165,10 @@ final class SnapshotTreeCopier {
         return entries;
     }
 
-    /** Returns the attributes of an inode in a snapshot with getattr, which includes what writers had yet to flush. */
+    /**
+     * Fetches the attributes of an inode in a snapshot with getattr. Unlike a readdir reply, the result includes the
+     * changes that writing clients had not flushed yet.
+     */
     static InodeStat stat(MdsClient client, FilePath path) {
         InodeStat inode = CephFsDirectory.target(client.call(client.request(MdsOp.GETATTR, WHOLE, path)));
         requireVersion(client, () -> path, inode);
@@ -159,16 +176,17 @@ final class SnapshotTreeCopier {
     }
 
     /**
-     * Fails the copy with EIO if an inode's version in the snapshot was lost: after a metadata repair, older snapshots
-     * show the inode's current size and owner.
+     * Fails the copy with EIO if the MDS has lost the attributes that an inode had in the snapshot. This can happen
+     * after a metadata repair; the snapshot then wrongly shows the inode's current size and owner.
      */
     private static void requireVersion(MdsClient client, Supplier<FilePath> path, InodeStat inode) {
         requireIntact(client, path, !inode.snapTime().equals(Instant.EPOCH));
     }
 
     /**
-     * Fails the copy with EIO if {@code isIntact} is false. Does nothing with Ceph's MDS, because only Spirula's
-     * guarantees exact counts and times in snapshots.
+     * Fails the copy with EIO if {@code isIntact} is false, which means that the snapshot is damaged. Does nothing with
+     * upstream Ceph's MDS: its entry counts and times in snapshots may be inexact, so the callers' checks prove
+     * nothing.
      */
     private static void requireIntact(MdsClient client, Supplier<FilePath> path, boolean isIntact) {
         if (!isIntact && client.isServedBySpirula()) {
@@ -225,7 +243,10 @@ final class SnapshotTreeCopier {
         return new FilePath(directory.ino(), Bytes.concat(List.of(directory.path(), Bytes.of("/"), name)));
     }
 
-    /** Returns the request that creates an inode like that of an entry, with its extended attributes. */
+    /**
+     * Returns the MDS request that creates a copy of an entry's inode in {@code directory}, with the same extended
+     * attributes.
+     */
     static ClientRequest creation(MdsClient client, long directory, ReaddirPage.Entry entry) {
         InodeStat source = entry.inode();
         FilePath path = new FilePath(directory, entry.name());

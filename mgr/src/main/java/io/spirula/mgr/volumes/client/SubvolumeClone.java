@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A subvolume that is cloned from a snapshot. Extended attributes record its source and any failure. The data is copied
  * into a hidden staging directory, which is renamed to the subvolume's data directory when it is complete. Until then,
- * a symbolic link in {@code /volumes/_index/clone} points to the clone. The link repeats the source and the pool,
- * because a client with caps for the subvolume group can change the attributes.
+ * a symbolic link in {@code /volumes/_index/clone} points to the clone. The link also records the source and the pool,
+ * so that the manager notices if a client of the subvolume group tampers with the attributes.
  *
  * @param xattrs the extended attributes, without their prefix
  */
@@ -83,7 +83,7 @@ record SubvolumeClone(CephFsDirectory base, SortedMap<String, String> xattrs) {
 
     /**
      * Marks an empty subvolume as a pending clone and adds it to the clone index. The extended attribute that
-     * {@link #of} tests is written last.
+     * identifies a clone is written last, so that an interrupted call leaves no half-described clone.
      *
      * @param pool the data pool of the copy; empty for that of the source
      */
@@ -166,8 +166,8 @@ record SubvolumeClone(CephFsDirectory base, SortedMap<String, String> xattrs) {
     }
 
     /**
-     * Turns the clone into an ordinary subvolume: moves its staging directories to the trash and removes the attribute
-     * that marks it.
+     * Turns the clone into an ordinary subvolume. Moves the directories with incomplete copies to the trash, and
+     * removes the extended attribute that marks the subvolume as a clone.
      */
     void forget(CephFsDirectory volumes) {
         discardCopies(volumes);
@@ -179,7 +179,10 @@ record SubvolumeClone(CephFsDirectory base, SortedMap<String, String> xattrs) {
         base.setAttribute(PREFIX + "errno", Integer.toString(why.errno()));
     }
 
-    /** Removes the clone from the index, so that no manager works on it any more. */
+    /**
+     * Removes the clone's link from the index of pending clones, {@code /volumes/_index/clone}, so that no manager
+     * continues to copy it.
+     */
     void unlinkFromIndex(CephFsDirectory volumes) {
         CephFsDirectory index = volumes.existing(INDEX).existing(CLONES);
         Bytes target = Bytes.of(IndexLink.target(base, source(), pool()));

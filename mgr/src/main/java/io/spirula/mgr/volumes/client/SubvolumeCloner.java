@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Copies the data of the pending subvolume clones of one volume. Progress is kept only in memory, so after a failover
- * the next manager starts over in new staging directories. Not thread-safe.
+ * the next manager copies each pending clone again from the start. Not thread-safe.
  */
 final class SubvolumeCloner {
     private static final Logger LOG = LoggerFactory.getLogger(SubvolumeCloner.class);
@@ -43,8 +43,8 @@ final class SubvolumeCloner {
     private static final Set<Integer> TEMPORARY = Set.of(Errno.ETIMEDOUT, Errno.EINTR, Errno.EAGAIN);
 
     /**
-     * The delay before a clone whose OSD requests have timed out is retried. Each attempt blocks all other work on the
-     * volume.
+     * The delay before a clone is retried after its OSD requests have timed out. It is long because each attempt blocks
+     * all other work on the volume.
      */
     private static final Duration RETRY_DELAY = Duration.ofMinutes(2);
 
@@ -104,8 +104,8 @@ final class SubvolumeCloner {
     }
 
     /**
-     * Selects the oldest pending clones to copy, but at most two per source subvolume, whose user could make them slow
-     * with huge sparse files.
+     * Selects the pending clones to copy next, oldest first. Takes at most two clones per source subvolume, so that one
+     * user cannot occupy all copy slots with huge sparse files.
      */
     static <T> List<T> selectFairly(List<T> waiting, Function<T, SubvolumeClone.SourceSnapshot> sourceOf) {
         Map<String, Integer> counts = new HashMap<>();
@@ -120,8 +120,8 @@ final class SubvolumeCloner {
     }
 
     /**
-     * Keeps only the oldest clone of each subvolume group that has a quota, because each copy assumes that it may use
-     * all the quota that is free when it starts.
+     * Filters pending clones so that only the oldest one runs in each subvolume group with a quota. Each copy checks
+     * its size against the quota that was free at its start, so concurrent copies could exceed the quota together.
      */
     private static List<SubvolumeClone> oneForEachQuota(CephFsDirectory volumes, List<SubvolumeClone> clones) {
         Set<String> groups = new HashSet<>();
@@ -179,8 +179,9 @@ final class SubvolumeCloner {
     }
 
     /**
-     * Marks a clone as failed. If the extended attributes cannot be written, for example because its user has filled
-     * them up, removes the clone from the index instead.
+     * Records a clone's failure in its extended attributes. That write can fail, for example if a client has used up
+     * the space for attributes. The clone is then removed from the index of pending clones, so that it is not retried
+     * forever.
      */
     private static void fail(CephFsDirectory volumes, SubvolumeClone clone, CommandException why) {
         try {
@@ -227,8 +228,8 @@ final class SubvolumeCloner {
     }
 
     /**
-     * Returns the bytes that a clone may use under its subvolume group's quota. The clone's own directory holds only
-     * trash so far, which does not count.
+     * Returns the bytes that a new clone may use before its subvolume group's quota is reached. Data in the clone's own
+     * directory {@code base} is not counted as used, because it is only trash from earlier attempts.
      */
     private static long quotaLeftBytes(InodeStat group, InodeStat base) {
         long used = Math.max(0, group.tree().bytes() - base.tree().bytes());

@@ -25,9 +25,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One command of {@code fs subvolume}. A subvolume is the directory {@code /volumes/GROUP/NAME}, which has the
- * snapshots and the custom metadata. Its files are in the one subdirectory whose name is a UUID. That subdirectory gets
- * its name when it is complete, so the directories alone tell the state; Ceph keeps it in a file {@code .meta}.
+ * Runs one {@code fs subvolume} command. A subvolume is the directory {@code /volumes/GROUP/NAME}, which holds the
+ * snapshots and the custom metadata. The user's files are in a subdirectory that is named by a UUID. That subdirectory
+ * gets its name only when the subvolume is complete, so no state file like Ceph's {@code .meta} is needed.
  */
 record SubvolumeCommand(VolumeDirectoryTree tree, CommandCall call, String name) {
     private static final Pattern DATA = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
@@ -239,8 +239,8 @@ record SubvolumeCommand(VolumeDirectoryTree tree, CommandCall call, String name)
     }
 
     /**
-     * Gives a subvolume its own RADOS namespace. The name includes the subvolume group; Ceph omits it, so that
-     * subvolumes of the same name share a namespace there.
+     * Gives a subvolume its own RADOS namespace. The namespace's name includes the subvolume group. Ceph omits the
+     * group, so there two subvolumes of the same name share a namespace.
      */
     static void isolate(CephFsDirectory data, String group, String name) {
         String prefix = group.equals(VolumeDirectoryTree.NO_GROUP) ? "" : group + "/";

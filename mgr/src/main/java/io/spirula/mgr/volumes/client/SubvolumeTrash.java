@@ -40,8 +40,8 @@ record SubvolumeTrash(CephFsDirectory volumes) {
     }
 
     /**
-     * Moves a directory of a subvolume into the subvolume's own {@code .trash}, and adds a symbolic link to it to the
-     * volume's trash.
+     * Schedules a directory inside a subvolume for purging. The directory cannot be renamed out of the subvolume, so it
+     * is moved to the subvolume's own {@code .trash}, and the volume's trash gets a symbolic link to it.
      */
     void addInside(CephFsDirectory subvolume, String name) {
         CephFsDirectory inner = subvolume.make(INNER, MODE);
@@ -97,8 +97,8 @@ record SubvolumeTrash(CephFsDirectory volumes) {
     }
 
     /**
-     * Removes a directory tree iteratively, because clients control its depth. Checks {@code pause} only after a
-     * removal, and returns false if it paused.
+     * Removes a directory tree. Uses no recursion, because a client can make the tree arbitrarily deep. Checks
+     * {@code pause} after each removal, and returns false if it stopped early for that reason.
      */
     private static boolean removeTree(DirectoryFrame top, BooleanSupplier pause) {
         ArrayDeque<DirectoryFrame> levels = new ArrayDeque<>(List.of(top));

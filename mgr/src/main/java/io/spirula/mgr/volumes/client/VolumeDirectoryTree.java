@@ -41,7 +41,10 @@ record VolumeDirectoryTree(
         this(volume, call, CephFsDirectory.root(client), "group_name");
     }
 
-    /** Returns a view that uses a clone command's {@code target_group_name} as its subvolume group. */
+    /**
+     * Returns this directory tree with the destination group of a clone command ({@code target_group_name}) as the
+     * subvolume group to work on.
+     */
     VolumeDirectoryTree ofTarget() {
         return new VolumeDirectoryTree(volume, call, root, "target_group_name");
     }
@@ -112,7 +115,10 @@ record VolumeDirectoryTree(
         return volume.pools().getOrDefault(layout.pool(), Long.toString(layout.pool()));
     }
 
-    /** Returns the mode and the owner that the command asks for. */
+    /**
+     * Returns the mode, uid and gid from the command's arguments. The mode defaults to 755; the uid and gid default to
+     * those of {@code otherwise}.
+     */
     ModeAndOwner wantedOwnership(ModeAndOwner otherwise) {
         String mode = call.string("mode", "755");
         if (!mode.matches("(0o)?0*[0-7]{1,6}")) {
@@ -133,8 +139,10 @@ record VolumeDirectoryTree(
     }
 
     /**
-     * Gives a directory the quota, the pool and the owner that the command asks for. It gets a layout of its own in any
-     * case, so that its pool stays the one that cephx keys were authorized for.
+     * Sets a directory's quota, data pool and owner from the command's arguments. The pool is always set explicitly. An
+     * inherited pool could change later, and cephx keys that were authorized for the old pool would stop working.
+     *
+     * @param badPool the error message for an invalid pool, with {@code %s} for its name
      */
     void configure(CephFsDirectory directory, ModeAndOwner owner, String badPool) {
         long size = call.integer("size", 0);
@@ -181,7 +189,11 @@ record VolumeDirectoryTree(
         return quota == 0 ? "undefined" : NumberFormats.fixed(100.0 * used / quota, 2);
     }
 
-    /** Changes the quota of a subvolume or a subvolume group, which is what {@code kind} says. */
+    /**
+     * Handles the command {@code resize}, which changes the quota of a subvolume or a subvolume group.
+     *
+     * @param kind says which of the two the directory is
+     */
     Outcome resize(CephFsDirectory directory, String kind) {
         String text = call.string("new_size").toLowerCase(Locale.ROOT);
         boolean infinite = text.equals("inf") || text.equals("infinite");
@@ -239,7 +251,10 @@ record VolumeDirectoryTree(
         return json(json);
     }
 
-    /** Returns indented JSON whatever format was requested, as Ceph's module volumes does. */
+    /**
+     * Returns a command result with the value as indented JSON. Like Ceph's module volumes, ignores the requested
+     * output format.
+     */
     private static Outcome json(Object value) {
         return Outcome.output(Json.render(value, "json-pretty"));
     }

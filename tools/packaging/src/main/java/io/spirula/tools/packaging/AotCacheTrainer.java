@@ -110,8 +110,9 @@ final class AotCacheTrainer {
     }
 
     /**
-     * Returns the command that runs a workload on this JVM's class path. A workload is only a client and records no
-     * cache. The programs in {@code bin/} record the caches, with the same class path as in production.
+     * Returns the command line that runs a training workload with this JVM's class path. The workload is only a client
+     * and records no AOT cache itself. The programs in {@code bin/} record the caches, because these must match the
+     * production class path.
      */
     private static List<String> workload(Class<?> main, String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -121,8 +122,9 @@ final class AotCacheTrainer {
     }
 
     /**
-     * Runs the steps, and returns those that have failed. Writing a cache takes seconds and replaces the earlier one,
-     * so only the last run of each program records, and so do the daemons that are restarted.
+     * Runs the training steps that record the AOT caches, and returns the steps that failed. Writing a cache takes
+     * seconds and replaces the previous one, so each program records only in its last step. The OSD and the MDS record
+     * when a step restarts them.
      */
     private List<String> record(List<List<String>> steps, Path work) throws IOException, InterruptedException {
         List<String> failed = new ArrayList<>();

@@ -25,7 +25,10 @@ final class CephFsTrainingLoad {
     private static final RequestArgs CREATE =
             new RequestArgs.Open(RequestArgs.Open.CREATE | RequestArgs.Open.WRITE_ONLY, MODE, FileLayout.NONE, 0);
 
-    /** A file with a size has to be purged from the data pool. */
+    /**
+     * The setattr arguments that give a file a nonzero size. Only then does removing the file make the MDS purge it
+     * from the data pool, so that this code is trained, too.
+     */
     private static final RequestArgs GROW = new RequestArgs.Setattr(
             RequestArgs.Setattr.LENGTH,
             new ModeAndOwner(0, 0, 0),
@@ -37,7 +40,11 @@ final class CephFsTrainingLoad {
 
     private CephFsTrainingLoad() {}
 
-    /** @param args the cluster's configuration file */
+    /**
+     * Runs the CephFS workload that trains the MDS's AOT cache.
+     *
+     * @param args the cluster's configuration file
+     */
     public static void main(String[] args) {
         Config config = Config.of(EntityName.client("admin"), CephConf.load(Path.of(args[0])));
         try (MdsClient client = MdsClient.connect(config, FIRST_FILE_SYSTEM)) {

@@ -123,8 +123,9 @@ public final class Distribution {
     }
 
     /**
-     * Copies a jar without its native libraries. Copies the entry {@code wanted}, if any, to {@code lib/native}, where
-     * the jar's loader looks before it unpacks anything into a temporary directory.
+     * Copies a jar into the distribution without its native libraries. The library {@code wanted}, if any, is extracted
+     * to {@code lib/native}. The jar's loader finds it there, and need not unpack it into a temporary directory at each
+     * start.
      */
     private void withoutNatives(Path jar, @Nullable String wanted) throws IOException {
         Path target = lib.resolve(jar.getFileName());
@@ -154,7 +155,8 @@ public final class Distribution {
     }
 
     /**
-     * Copies a signed jar without its signature. The JVM would verify it at each start, and cache none of its classes.
+     * Copies a signed jar into the distribution without its signature. The JVM would verify a signed jar at each start,
+     * and would keep its classes out of the AOT cache.
      */
     private void withoutSignature(Path jar) throws IOException {
         try (FileSystem copy = FileSystems.newFileSystem(Files.copy(jar, lib.resolve(jar.getFileName())))) {

@@ -82,7 +82,10 @@ record PackageBuilder(Path home, Path extra, String version) {
         }
     }
 
-    /** Returns a version that Debian sorts before the release: {@code 0.1.0~SNAPSHOT} is older than {@code 0.1.0}. */
+    /**
+     * Converts a Maven version to a Debian version. A snapshot becomes {@code 0.1.0~SNAPSHOT}, which Debian sorts
+     * before the release {@code 0.1.0}.
+     */
     static String debianVersion(String maven) {
         return maven.replace('-', '~');
     }

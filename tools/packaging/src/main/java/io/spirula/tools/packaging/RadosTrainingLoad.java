@@ -28,7 +28,11 @@ final class RadosTrainingLoad {
 
     private RadosTrainingLoad() {}
 
-    /** @param args the cluster's configuration file, a replicated pool, and an erasure-coded pool with overwrites */
+    /**
+     * Runs the RADOS workload that trains the OSD's AOT cache.
+     *
+     * @param args the cluster's configuration file, a replicated pool, and an erasure-coded pool with overwrites
+     */
     public static void main(String[] args) {
         try (Rados rados = Rados.builder().conf(Path.of(args[0])).connect()) {
             omaps(rados.ioCtx(args[1]));
@@ -56,8 +60,9 @@ final class RadosTrainingLoad {
     }
 
     /**
-     * Reads uncached blocks from osd.0, which records the AOT cache. The JVM profiles a method only after thousands of
-     * calls, so this load is counted instead of timed, and the other OSDs stop being primaries.
+     * Trains the OSD's AOT cache with reads of uncached blocks. Only osd.0 records the cache, so the other OSDs get
+     * primary affinity 0. The load has a fixed number of reads instead of a fixed duration, because the JVM profiles a
+     * method only after thousands of calls.
      */
     private static void coldReads(Rados rados, AsyncIoCtx pool) {
         for (int osd = 1; osd <= 2; osd++) {
@@ -97,7 +102,10 @@ final class RadosTrainingLoad {
         return (long) (operation % BLOCKS) * 2 * BLOCK;
     }
 
-    /** Runs numbered operations, {@code depth} at a time, for {@link #EACH_LOAD}, and at least one for each object. */
+    /**
+     * Runs {@code operation} with the indexes 0, 1, 2 and so on, keeping {@code depth} operations in flight. Stops once
+     * {@link #EACH_LOAD} has passed and there has been one operation for each object.
+     */
     private static void repeat(int depth, IntFunction<CompletableFuture<?>> operation) {
         long start = System.nanoTime();
         run(depth, i -> i < OBJECTS || System.nanoTime() - start < EACH_LOAD.toNanos(), operation);

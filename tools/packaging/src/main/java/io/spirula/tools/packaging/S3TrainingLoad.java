@@ -29,7 +29,11 @@ record S3TrainingLoad(S3Client client) {
     private static final String BUCKET = "/training";
     private static final int CLIENTS = 4;
 
-    /** @param args the gateway's address, and the number of objects, at least 400 */
+    /**
+     * Runs the S3 workload that trains the gateway's AOT caches.
+     *
+     * @param args the gateway's address, and the number of objects, at least 400
+     */
     public static void main(String[] args) {
         new S3TrainingLoad(new S3Client(URI.create(args[0]), ACCESS_KEY, SECRET_KEY)).run(Integer.parseInt(args[1]));
     }
@@ -88,7 +92,7 @@ record S3TrainingLoad(S3Client client) {
         }
     }
 
-    /** Returns the text of the last XML element with a name. */
+    /** Returns the text of the last element with the given name in an XML document. */
     private static String last(String document, String name) {
         int start = document.lastIndexOf("<" + name + ">") + name.length() + 2;
         return document.substring(start, document.indexOf('<', start));
