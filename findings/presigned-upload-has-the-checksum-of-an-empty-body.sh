@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # AWS SDK for JavaScript 3.1194: a presigned URL for PutObject has a CRC32 among its parameters, although the body is not
-# known yet: it is the checksum of no bytes. A gateway that heeds this parameter refuses each upload that is not empty.
+# known yet: it is the checksum of no bytes. A gateway that honors this parameter refuses each upload that is not empty.
 # The client's setting requestChecksumCalculation = WHEN_REQUIRED leaves it out.
 set -euo pipefail
 work=$(mktemp -d)

@@ -103,10 +103,10 @@ public final class ClientPermissions {
     }
 
     /**
-     * Returns whether the client's MDS auth caps allow it to write at an inode's path as the given owner, regardless of
-     * the mode.
+     * Returns whether the client's MDS auth caps allow it to make {@code owner} the owner of a file at the path of
+     * {@code place}. Mode bits are not checked.
      *
-     * @param role {@link MdsCaps#CHOWN} for the user; {@link MdsCaps#CHGRP} for the user and the group
+     * @param role {@link MdsCaps#CHOWN} to check the uid; {@link MdsCaps#CHGRP} to check the uid and the gid
      */
     public boolean actsAs(Inode place, CallerCredentials caller, ModeAndOwner owner, int role) {
         return allowsAll

@@ -87,9 +87,9 @@ public final class LargeClusterRun {
                 seeds.take("--racks", 10),
                 seeds.take("--hosts", 3),
                 seeds.take("--disks", 10),
-                seeds.take("--groups", 1024));
+                seeds.take("--pgs", 1024));
         seeds.refuseOthers();
-        String replay = "replay: it/simulator/simulate large --racks %d --hosts %d --disks %d --groups %d --seed "
+        String replay = "replay: it/simulator/simulate large --racks %d --hosts %d --disks %d --pgs %d --seed "
                 .formatted(size.racks, size.hosts, size.disks, size.pgs);
         return seeds.run(seed -> of(seed, size, System.out::println), seed -> replay + seed)
                 .exitCode();

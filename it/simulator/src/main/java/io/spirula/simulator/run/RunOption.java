@@ -12,7 +12,7 @@ enum RunOption {
     /** The number of operations of each client. */
     OPERATIONS(false),
     /** The number of fault injections. */
-    STRIKES(false),
+    FAULTS(false),
     /** The number of clients that watch objects and notify each other. */
     WATCHERS(true),
     /** The number of clients with short deadlines. */

@@ -138,7 +138,7 @@ final class RunPlan {
         // With few objects, many clients write to the same one. With many, some are unused for long after a fault.
         objects = settings.get(RunOption.OBJECTS, random.nextInt(2, random.nextBoolean() ? 6 : 24));
         operations = settings.get(RunOption.OPERATIONS, random.nextInt(20, 80));
-        int injectionCount = settings.get(RunOption.STRIKES, random.nextInt(3, 12));
+        int injectionCount = settings.get(RunOption.FAULTS, random.nextInt(3, 12));
         filling = random.nextBoolean() ? 0 : random.nextInt(60);
         int drawnLog = LOGS.get(random.nextInt(LOGS.size()));
         messageDelay = Duration.ofNanos(500_000L << random.nextInt(6));

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class GatewaySimulationTest {
     private static final RunSettings SETTINGS =
-            RunSettings.DEFAULT.with("--gateways", "2").with("--strikes", "3").with("--osds", "3");
+            RunSettings.DEFAULT.with("--gateways", "2").with("--faults", "3").with("--osds", "3");
 
     static List<Long> seeds() {
         return List.of(1L, 2L, new Random().nextLong(1_000_000, Integer.MAX_VALUE));

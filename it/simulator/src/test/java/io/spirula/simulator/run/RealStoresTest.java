@@ -47,6 +47,6 @@ class RealStoresTest {
     }
 
     private static RunSettings small(String nemeses) {
-        return REAL.with("--nemeses", nemeses).with("--strikes", 3).with("--snapshots", 1);
+        return REAL.with("--nemeses", nemeses).with("--faults", 3).with("--snapshots", 1);
     }
 }

@@ -51,7 +51,7 @@ class SimulatorTest {
     void runsWithEachNemesisAreReproducible(Nemesis nemesis) {
         RunSettings settings = RunSettings.DEFAULT
                 .with("--nemeses", nemesis.name() + ",crash-osd")
-                .with("--strikes", "4")
+                .with("--faults", "4")
                 .with("--osds", "4")
                 .with("--monitors", "3");
         long seed = 1;
@@ -70,7 +70,7 @@ class SimulatorTest {
         assertThat(LongStream.of(1008, 1028, 1192, 1210)
                         .mapToObj(seed -> run(seed, settings).faults())
                         .toList())
-                .anyMatch(strikes -> strikes.containsKey("crash-everything"));
+                .anyMatch(faults -> faults.containsKey("crash-everything"));
     }
 
     /** Such a write was queued behind the client's next write. */
@@ -79,7 +79,7 @@ class SimulatorTest {
         runUntilLogged(
                 "acquired the object lock and waits for recovery",
                 1,
-                "--watchers 0 --snapshots 0 --strikes 14 --erasure 0 --osds 3 --objects 2 --nemeses rot-block");
+                "--watchers 0 --snapshots 0 --faults 14 --erasure 0 --osds 3 --objects 2 --nemeses rot-block");
     }
 
     /** The client never repeated such a write, because the OSD map never marked the OSD as full. */
@@ -88,7 +88,7 @@ class SimulatorTest {
         runUntilLogged(
                 "drops a write for lack of space",
                 2,
-                "--watchers 0 --snapshots 0 --strikes 8 --monitors 1 --nemeses fill-disk,flags");
+                "--watchers 0 --snapshots 0 --faults 8 --monitors 1 --nemeses fill-disk,flags");
     }
 
     /** A backfill target took the primary's estimated number of objects, as after a split, for an exact one. */
@@ -97,7 +97,7 @@ class SimulatorTest {
         runUntilLogged(
                 "takes estimated statistics",
                 6,
-                "--watchers 0 --snapshots 0 --events 0 --strikes 12 --erasure 0 --osds 5 --nemeses pg-num,out-osd");
+                "--watchers 0 --snapshots 0 --events 0 --faults 12 --erasure 0 --osds 5 --nemeses pg-num,out-osd");
     }
 
     /** After a restart, an OSD processed maps from before the creation of some pools, and removed these pools' PGs. */
@@ -106,7 +106,7 @@ class SimulatorTest {
         runUntilLogged(
                 "which is older than its pool",
                 1,
-                "--watchers 3 --snapshots 0 --strikes 8 --nemeses pools,crash-everything,mark-down");
+                "--watchers 3 --snapshots 0 --faults 8 --nemeses pools,crash-everything,mark-down");
     }
 
     /** A write waited for an OSD that did not belong to its PG. */
@@ -115,7 +115,7 @@ class SimulatorTest {
         runUntilLogged(
                 "which delays no write",
                 8,
-                "--watchers 0 --snapshots 0 --events 0 --strikes 12 --erasure 0 --osds 5 --nemeses pg-num,out-osd");
+                "--watchers 0 --snapshots 0 --events 0 --faults 12 --erasure 0 --osds 5 --nemeses pg-num,out-osd");
     }
 
     /** Such a write was dropped. The client's next write was executed before the repetition. */
@@ -124,7 +124,7 @@ class SimulatorTest {
         runUntilLogged(
                 "before it saw the pausewr flag",
                 3,
-                "--watchers 0 --snapshots 0 --events 0 --strikes 20 --erasure 0 --osds 3 --nemeses flags,slow-network");
+                "--watchers 0 --snapshots 0 --events 0 --faults 20 --erasure 0 --osds 3 --nemeses flags,slow-network");
     }
 
     /**
@@ -136,7 +136,7 @@ class SimulatorTest {
         runUntilLogged(
                 "reconnects over the connection",
                 1,
-                "--watchers 3 --snapshots 0 --strikes 8 --nemeses pools,crash-everything,mark-down");
+                "--watchers 3 --snapshots 0 --faults 8 --nemeses pools,crash-everything,mark-down");
     }
 
     /**
@@ -148,7 +148,7 @@ class SimulatorTest {
         runUntilLogged(
                 "which shards it misses",
                 1,
-                "--watchers 0 --snapshots 0 --strikes 8 --erasure 1 --nemeses take-turns,crash-at-write,out-osd");
+                "--watchers 0 --snapshots 0 --faults 8 --erasure 1 --nemeses take-turns,crash-at-write,out-osd");
     }
 
     /** A rollback on such a record failed with EIO, or ended the OSD. */
@@ -157,7 +157,7 @@ class SimulatorTest {
         runUntilLogged(
                 "damaged on the primary",
                 3,
-                "--watchers 0 --events 0 --snapshots 2 --strikes 14 --erasure 1 --objects 2 --data-shards 2 --nemeses rot-record");
+                "--watchers 0 --events 0 --snapshots 2 --faults 14 --erasure 1 --objects 2 --data-shards 2 --nemeses rot-record");
     }
 
     /**
@@ -220,7 +220,7 @@ class SimulatorTest {
                 .with("--plugin", code.plugin().number())
                 .with("--data-shards", code.dataShards())
                 .with("--coding-shards", code.codingShards())
-                .with("--strikes", 3)
+                .with("--faults", 3)
                 .with("--nemeses", "stale-shard,torn-shard");
         run(1 + ErasureProfileChoice.OTHERS.indexOf(code), settings);
     }

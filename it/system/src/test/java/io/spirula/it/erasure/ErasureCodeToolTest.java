@@ -60,7 +60,7 @@ class ErasureCodeToolTest {
         List<String> command = new ArrayList<>(
                 List.of("ceph-erasure-code-tool", "-c", "/dev/null", "--no-log-to-stderr", "--log-file", "/dev/null"));
         command.addAll(List.of(args));
-        Path err = directory.resolve("stock.err");
+        Path err = directory.resolve("upstream.err");
         Process process = new ProcessBuilder(command)
                 .redirectError(Redirect.to(err.toFile()))
                 .start();
@@ -128,7 +128,7 @@ class ErasureCodeToolTest {
         String all = numbers(IntStream.range(0, chunks).boxed().toList());
         String unit = Integer.toString(profile.stripeUnit());
         String ours = directory.resolve("ours").toString();
-        String upstreams = directory.resolve("stock").toString();
+        String upstreams = directory.resolve("upstream").toString();
         Files.write(Path.of(ours), object);
         Files.write(Path.of(upstreams), object);
 

@@ -62,7 +62,7 @@ class BackupGuideTest {
                             .ok()
                             .out())
                     .contains("intact backup of cluster ", "with 1 users and 0 buckets of the S3 gateway");
-            guide.run(SITE + "/usr/bin/ceph mon backup -o /tmp/stock; ceph-monstore-tool /tmp/stock check-backup")
+            guide.run(SITE + "/usr/bin/ceph mon backup -o /tmp/upstream; ceph-monstore-tool /tmp/upstream check-backup")
                     .ok();
             guide.run(SITE + AFTER).ok();
 

@@ -60,10 +60,10 @@ class TreeOfFilesTest {
             Config config = Config.of(EntityName.client("admin"), CephConf.load(cluster.conf()));
             List<String> names = List.copyOf(sums.keySet());
             try (Rados rados = RadosInternals.connect(config)) {
-                rados.createPool("stock");
+                rados.createPool("upstream");
                 rados.createPool("ours");
                 putByUpstream(cluster, tree, names);
-                IoCtx byUpstream = rados.ioCtx("stock");
+                IoCtx byUpstream = rados.ioCtx("upstream");
                 for (String name : names) {
                     assertThat(sumByUs(byUpstream, name)).as(name).isEqualTo(sums.get(name));
                 }
@@ -71,7 +71,7 @@ class TreeOfFilesTest {
             List<String> acknowledged = putByUsUntilTheCut(cluster, config, tree, names);
             cluster.vstart("start");
             assertThat(sumsByUpstream(cluster, "ours", acknowledged)).isEqualTo(expected(acknowledged));
-            assertThat(sumsByUpstream(cluster, "stock", names)).isEqualTo(expected(names));
+            assertThat(sumsByUpstream(cluster, "upstream", names)).isEqualTo(expected(names));
         }
     }
 
@@ -112,7 +112,7 @@ class TreeOfFilesTest {
                     .run(
                             "/usr/bin/rados",
                             "-p",
-                            "stock",
+                            "upstream",
                             "put",
                             name,
                             tree.resolve(name).toString())
@@ -120,7 +120,7 @@ class TreeOfFilesTest {
         }
         List<String> rest = new ArrayList<>(names);
         rest.removeAll(byRados);
-        assertThat(python(cluster, "stock", rest, "put", tree.toString())).isEqualTo("put " + rest.size() + "\n");
+        assertThat(python(cluster, "upstream", rest, "put", tree.toString())).isEqualTo("put " + rest.size() + "\n");
     }
 
     private static String sumByUs(IoCtx io, String name) {

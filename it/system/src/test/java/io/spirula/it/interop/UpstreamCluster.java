@@ -176,7 +176,7 @@ public final class UpstreamCluster implements AutoCloseable {
             run("ceph-osd", "-i", id);
         }
         Await.that(
-                "all stock OSDs up",
+                "all upstream OSDs up",
                 () -> shell.run("ceph", "osd", "stat", "-f", "json").ok().out(),
                 stat -> stat.contains("\"num_up_osds\":" + osds));
     }

@@ -28,8 +28,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The catalog of an {@link ExtentStore}: its collections, the ranges of removed collections, the allocation of object
- * numbers, and a cache of onodes.
+ * The catalog of an {@link ExtentStore}: its collections, the allocation of object numbers, and a cache of onodes. It
+ * also keeps the hash range of each removed collection, so that objects which still await deletion there stay
+ * invisible.
  */
 public final class OnodeCatalog {
     private static final int NUMBERS_PER_RESERVATION = 1 << 20;

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up keys in the {@linkplain OmapPages pages} of omaps, and remembers the gaps between pages that it finds. A key
- * in a known gap costs no search of the database. A gap stays valid, because new pages only get keys greater than those
- * of all earlier pages. Only the reactor may call the methods.
+ * Looks up omap keys in {@linkplain OmapPages pages}, the database values that each hold a sorted run of omap entries.
+ * Remembers the key ranges between two pages, so that a lookup of an absent key there needs no database search. Such a
+ * range stays empty, because pages are only appended. Only the reactor may call the methods.
  */
 public final class OmapPageLookup {
     private static final int MAX_OMAPS = 256;

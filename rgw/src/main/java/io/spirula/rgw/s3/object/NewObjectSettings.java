@@ -16,7 +16,10 @@ import java.util.function.Function;
 
 /** The ACL and the encryption that a request asks for the object that it uploads or copies. */
 public record NewObjectSettings(AccessControlList acl, ServerSideEncryption encryption) {
-    /** Reads the headers of a request. Fails if the bucket refuses the ACL, or if the key is not available. */
+    /**
+     * Reads the ACL and encryption headers of a request. Fails if the bucket refuses the ACL, or if the encryption key
+     * is not available.
+     */
     public static CompletableFuture<NewObjectSettings> of(RequestContext call) {
         return RequestedAcl.ofUpload(call)
                 .thenCompose(acl -> ServerSideEncryption.ofUpload(call)

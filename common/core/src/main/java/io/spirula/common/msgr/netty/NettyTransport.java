@@ -36,8 +36,8 @@ public final class NettyTransport implements Transport {
     private static final Logger log = LoggerFactory.getLogger(NettyTransport.class);
     private static final Duration ACCEPT_PAUSE = Duration.ofSeconds(1);
     /**
-     * The water marks for the bytes that Netty buffers off-heap for one socket. The limits for unread replies do not
-     * count these bytes.
+     * Netty's low and high water marks for the outgoing bytes that one socket buffers off-heap. These bytes come on top
+     * of the messenger's own limit for the replies that a slow client has not read.
      */
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
