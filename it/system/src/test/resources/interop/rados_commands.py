@@ -287,12 +287,12 @@ def printed(output):
 
 
 class Part:
-    """A list of commands with two pools and a folder of its own. The parts run at the same time."""
+    """A list of commands with two pools and a directory of its own. The parts run at the same time."""
 
     def __init__(self, name, lines):
         self.name = name
         self.lines = lines.strip().splitlines()
-        self.folder = tempfile.mkdtemp()
+        self.directory = tempfile.mkdtemp()
         self.printed = [f"== {name}"]
 
     def own(self, word):
@@ -300,7 +300,7 @@ class Part:
 
     def run(self):
         for name, data in FILES.items():
-            with open(os.path.join(self.folder, name), "wb") as file:
+            with open(os.path.join(self.directory, name), "wb") as file:
                 file.write(data)
         for pool in map(self.own, POOLS):
             ceph("rm", pool, pool, "--yes-i-really-really-mean-it")
@@ -316,7 +316,7 @@ class Part:
             command = words[1:]
         else:
             command = [RADOS, "-c", CONF, *([] if "-p" in words else ["-p", self.own(POOLS[0])]), *words]
-        result = subprocess.run(command, capture_output=True, timeout=60, stdin=subprocess.DEVNULL, cwd=self.folder)
+        result = subprocess.run(command, capture_output=True, timeout=60, stdin=subprocess.DEVNULL, cwd=self.directory)
         self.printed += [f"$ {line}", f"  exit {result.returncode}"]
         if set(words) & {"bench", "load-gen", "df", "lspools"} or line == "export":
             return  # numbers of the machine, pools of the cluster, and versions of objects

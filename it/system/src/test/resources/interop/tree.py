@@ -1,4 +1,4 @@
-"""A tree of files and a pool, by python-rados. Usage: tree.py CONF POOL put FOLDER LIST | tree.py CONF POOL sums LIST. LIST is a file with one name a line: a path within FOLDER and the object's name."""
+"""A tree of files and a pool, by python-rados. Usage: tree.py CONF POOL put DIRECTORY LIST | tree.py CONF POOL sums LIST. LIST is a file with one name a line: a path within DIRECTORY and the object's name."""
 import hashlib
 import sys
 

@@ -1,4 +1,4 @@
-"""Checks watch and notify through the C API of upstream librados while clients hang and primaries are killed. Usage: watch.py CONF POOL VSTART FOLDER."""
+"""Checks watch and notify through the C API of upstream librados while clients hang and primaries are killed. Usage: watch.py CONF POOL VSTART DIRECTORY."""
 import ctypes
 import errno
 import json
@@ -13,7 +13,7 @@ import time
 sys.dont_write_bytecode = True  # nothing is left beside the sources
 from upstream_librados import LIB, PATIENCE, Client, expect, ok, until
 
-CONF, POOL, VSTART, FOLDER = sys.argv[1:5]
+CONF, POOL, VSTART, DIRECTORY = sys.argv[1:5]
 WATCH = ctypes.CFUNCTYPE(None, *[ctypes.c_void_p, ctypes.c_uint64, ctypes.c_uint64, ctypes.c_uint64, ctypes.c_void_p, ctypes.c_size_t])
 BROKEN = ctypes.CFUNCTYPE(None, ctypes.c_void_p, ctypes.c_uint64, ctypes.c_int)
 
@@ -92,12 +92,12 @@ def primary(name):
 
 
 def kill(osd):
-    with open(f"{FOLDER}/run/osd.{osd}.pid") as f:
+    with open(f"{DIRECTORY}/run/osd.{osd}.pid") as f:
         os.kill(int(f.read()), signal.SIGKILL)
 
 
 def start(osd):
-    subprocess.run([VSTART, "start", f"osd.{osd}", "--dir", FOLDER], check=True, stdout=subprocess.DEVNULL)
+    subprocess.run([VSTART, "start", f"osd.{osd}", "--dir", DIRECTORY], check=True, stdout=subprocess.DEVNULL)
 
 
 def answered(notifier, one, other, clients):

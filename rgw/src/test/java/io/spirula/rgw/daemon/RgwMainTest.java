@@ -37,7 +37,7 @@ class RgwMainTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<Process> processes = new ArrayList<>();
 
@@ -63,7 +63,7 @@ class RgwMainTest {
     private HttpClient certify() throws Exception {
         return HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
-                .sslContext(TestCertificate.create(folder, "EC").forClient())
+                .sslContext(TestCertificate.create(directory, "EC").forClient())
                 .build();
     }
 
@@ -76,11 +76,11 @@ class RgwMainTest {
     private Started start(boolean first) throws Exception {
         Process process = radosgw(
                 "--standalone",
-                folder.resolve("data").toString(),
+                directory.resolve("data").toString(),
                 "--admin-socket",
-                folder.resolve("rgw.asok").toString(),
+                directory.resolve("rgw.asok").toString(),
                 "--rgw-frontends",
-                "endpoint=127.0.0.1:0 ssl_endpoint=127.0.0.1:0 ssl_certificate=" + folder.resolve("s3.pem"));
+                "endpoint=127.0.0.1:0 ssl_endpoint=127.0.0.1:0 ssl_certificate=" + directory.resolve("s3.pem"));
         List<String> words = CompletableFuture.supplyAsync(() -> process.inputReader(StandardCharsets.UTF_8)
                         .lines()
                         .filter(line -> line.matches("(S3 endpoint|access key|secret key) .*"))
@@ -102,7 +102,7 @@ class RgwMainTest {
             """)
     void aMistakeInTheArgumentsIsExplained(String arguments, String message) throws Exception {
         Process process = radosgw(Stream.of(arguments.split(" "))
-                .map(word -> word.equals("DIR") ? folder.toString() : word)
+                .map(word -> word.equals("DIR") ? directory.toString() : word)
                 .toArray(String[]::new));
         assertThat(process.waitFor(PATIENCE)).isTrue();
         assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
@@ -134,7 +134,7 @@ class RgwMainTest {
     }
 
     private String askAdminSocket(String command) throws IOException {
-        try (SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(folder.resolve("rgw.asok")))) {
+        try (SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve("rgw.asok")))) {
             socket.write(StandardCharsets.UTF_8.encode(command + "\n"));
             return new String(Channels.newInputStream(socket).readAllBytes(), StandardCharsets.UTF_8);
         }
@@ -180,7 +180,7 @@ class RgwMainTest {
     void aGivenSecretKeyIsNotPrinted() throws Exception {
         Process process = radosgw(
                 "--standalone",
-                folder.toString(),
+                directory.toString(),
                 "--rgw-frontends",
                 "endpoint=127.0.0.1:0",
                 "--access-key=a",

@@ -61,10 +61,10 @@ fi
 
 # Drop-in files make the OSD's unit depend on its mounts and its raw disk, and permit access to only that disk.
 drop_ins=/etc/systemd/system/ceph-osd@$id.service.d
-rm -f "$drop_ins/folder.conf"
+rm -f "$drop_ins/directory.conf"
 if [ -L "$directory" ]; then # RequiresMountsFor of the packaged unit does not follow the link.
   mkdir -p "$drop_ins"
-  printf '[Unit]\nRequiresMountsFor=%s\n' "$(readlink "$directory")" > "$drop_ins/folder.conf"
+  printf '[Unit]\nRequiresMountsFor=%s\n' "$(readlink "$directory")" > "$drop_ins/directory.conf"
 fi
 [ -L "$directory/block.db" ] || rm -f "$drop_ins/devices.conf"
 if [ -n "$db" ]; then

@@ -112,7 +112,7 @@ class OsdScriptsTest {
 
     @Test
     void anOsdWaitsForTheMountOfItsDirectoryUntilItGetsADisk() {
-        Path settings = settings(0).resolveSibling("folder.conf");
+        Path settings = settings(0).resolveSibling("directory.conf");
         add(0, new OsdLayout("/srv/slow/osd", false, null));
         assertThat(settings).content().contains("RequiresMountsFor=" + root.resolve("slow/osd") + "\n");
         add(0, new OsdLayout(disk(), false, null));

@@ -109,8 +109,8 @@ final class RocksDevices implements StoreDevices {
         reserve = new ReserveFile(directory.metadata);
         dataReserve = device != null || sharesDisk ? null : new ReserveFile(path);
         adjustReserves(startBytes());
-        Path folder = StoreRebuild.currentDatabase(directory, isWritable);
-        db = keep(RocksDatabase.open(folder, options, metadataDiskBytes, mode));
+        Path database = StoreRebuild.currentDatabase(directory, isWritable);
+        db = keep(RocksDatabase.open(database, options, metadataDiskBytes, mode));
         journal = new JournalFiles("the store in " + path, openJournal(), options.journalBytes() / 2, openMark());
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MemoryTargetTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private static Config config() {
         return Config.of(EntityName.parse("osd.3"), CephConf.EMPTY);
@@ -21,8 +21,8 @@ class MemoryTargetTest {
     /** Starts an OSD that gets these options from the monitors, and returns the target that it has started with. */
     private long start(Map<String, String> monitors) {
         Config config = config();
-        MemoryTarget target = MemoryTarget.read(config, folder);
-        MemoryTarget.follow(config, folder);
+        MemoryTarget target = MemoryTarget.read(config, directory);
+        MemoryTarget.follow(config, directory);
         config.setMonitors(monitors);
         return target.bytes();
     }
@@ -40,7 +40,7 @@ class MemoryTargetTest {
     void aStartThatDoesNotReachTheMonitorsKeepsTheirValue() {
         Map<String, String> set = Map.of("osd_memory_target", "8G");
         start(set);
-        MemoryTarget.follow(config(), folder);
+        MemoryTarget.follow(config(), directory);
         assertThat(start(set)).isEqualTo(8L << 30);
     }
 
@@ -48,7 +48,7 @@ class MemoryTargetTest {
     void aLocalValueIsNotNotedAsThatOfTheMonitors() {
         Map<String, String> set = Map.of("osd_memory_target", "8G");
         Config local = config().with(Map.of("osd_memory_target", "2G"));
-        MemoryTarget.follow(local, folder);
+        MemoryTarget.follow(local, directory);
         local.setMonitors(set);
         assertThat(start(set)).isEqualTo(8L << 30);
     }
@@ -56,7 +56,7 @@ class MemoryTargetTest {
     @Test
     void theLocalConfigurationComesFirst() {
         start(Map.of("osd_memory_target", "8589934592"));
-        assertThat(MemoryTarget.read(config().with(Map.of("osd_memory_target", "2G")), folder)
+        assertThat(MemoryTarget.read(config().with(Map.of("osd_memory_target", "2G")), directory)
                         .bytes())
                 .isEqualTo(2L << 30);
     }

@@ -71,7 +71,7 @@ final class FileBlobStore implements BlobStore {
     private static void move(Path fresh, DirectorySync home, Path file) throws IOException {
         try {
             Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-        } catch (NoSuchFileException e) { // The first piece in this folder.
+        } catch (NoSuchFileException e) { // The first piece in this directory.
             Files.createDirectories(home.path());
             Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
         }

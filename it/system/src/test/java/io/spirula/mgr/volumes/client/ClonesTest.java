@@ -100,10 +100,10 @@ class ClonesTest {
     private String group;
 
     @BeforeAll
-    void startCluster(@TempDir Path folder) throws IOException {
+    void startCluster(@TempDir Path directory) throws IOException {
         cluster = InProcessCluster.builder().osds(1).poolPlacementGroups(1).start();
-        config = Config.of(EntityName.client("admin"), CephConf.load(cluster.writeConf(folder)));
-        Path keyring = folder.resolve("mds.keyring");
+        config = Config.of(EntityName.client("admin"), CephConf.load(cluster.writeConf(directory)));
+        Path keyring = directory.resolve("mds.keyring");
         try (Rados rados = cluster.connect()) {
             rados.createPool("meta");
             rados.createPool("data");
