@@ -165,7 +165,7 @@ record OsdRoutes(ManagerRequestBridge manager, PgMap pgMap) {
         try {
             OsdSafetyCommands safety = new OsdSafetyCommands(manager.cluster(), manager.monitor(), pgMap);
             OsdSafetyCommands.SafeToDestroyReport verdict = manager.read(() -> safety.verdict(ids));
-            return verdict.json().put("is_safe_to_destroy", verdict.safe().size() == ids.size());
+            return verdict.json().put("is_safe_to_destroy", verdict.areAllSafe());
         } catch (CommandException e) {
             return Json.object().put("message", e.text()).put("is_safe_to_destroy", false);
         }

@@ -95,6 +95,10 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
                     .put("stored_pgs", stored);
         }
 
+        public boolean areAllSafe() {
+            return trouble().isEmpty();
+        }
+
         int errno() {
             return !active.isEmpty() || missing.isEmpty() ? Errno.EBUSY : Errno.EAGAIN;
         }
@@ -103,14 +107,15 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
     /**
      * Classifies the given OSDs as safe or unsafe to destroy.
      *
-     * @throws CommandException if a string is not an OSD id
+     * @throws CommandException if a string is not an OSD id, or with EAGAIN if the state of a PG is unknown
      */
     public SafeToDestroyReport verdict(List<String> ids) {
-        return sorted(osds(ids));
+        return sorted(osds(ids), cluster.osdMap(), pgMap, "");
     }
 
-    private SafeToDestroyReport sorted(TreeSet<Integer> osds) {
-        OsdMap map = cluster.osdMap();
+    static SafeToDestroyReport sorted(TreeSet<Integer> osds, OsdMap map, PgMap pgMap, String advice) {
+        long unknown = pgMap.count(state -> state == 0);
+        refuseIf(unknown > 0, Errno.EAGAIN, unknown + " pgs have unknown state; cannot draw any conclusions" + advice);
         SafeToDestroyReport sorted =
                 new SafeToDestroyReport(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), 0);
         int mappedPgs = 0;
@@ -141,14 +146,12 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
     /**
      * Throws a CommandException unless the OSDs are safe to destroy. {@code advice} is appended to the error message.
      */
-    private void requireSafe(SafeToDestroyReport sorted, String advice) {
-        long unknown = pgMap.count(state -> state == 0);
-        refuseIf(unknown > 0, Errno.EAGAIN, unknown + " pgs have unknown state; cannot draw any conclusions" + advice);
+    private static void requireSafe(SafeToDestroyReport sorted, String advice) {
         refuseIf(!sorted.trouble().isEmpty(), sorted.errno(), sorted.trouble() + advice);
     }
 
     private Outcome safeToDestroy(CommandCall call) {
-        SafeToDestroyReport sorted = sorted(osds(call.strings("ids")));
+        SafeToDestroyReport sorted = verdict(call.strings("ids"));
         if (!call.format().equals("plain")) {
             return Json.answer(call, sorted.json());
         }
@@ -165,10 +168,9 @@ public record OsdSafetyCommands(ClusterView cluster, MonitorClient monitor, PgMa
             return Outcome.text("osd." + osd + " does not exist");
         }
         if (!call.flag("force") && !call.flag("yes_i_really_mean_it")) {
-            requireSafe(
-                    sorted(new TreeSet<>(List.of(osd))),
-                    "\nYou can proceed by passing --force, but be warned that this will likely"
-                            + " mean real, permanent data loss.");
+            String advice = "\nYou can proceed by passing --force, but be warned that this will likely"
+                    + " mean real, permanent data loss.";
+            requireSafe(sorted(new TreeSet<>(List.of(osd)), map, pgMap, advice), advice);
         }
         refuseIf(map.isUp(osd), Errno.EBUSY, "osd." + osd + " is not `down`.");
         monitor.stageCommand(
