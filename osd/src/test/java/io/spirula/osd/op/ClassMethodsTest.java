@@ -122,6 +122,52 @@ class ClassMethodsTest {
     }
 
     @Test
+    void aTrimOfALogOrATimeIndexRemovesItsRangeIncludingTheEnd() {
+        List<String> keys = List.of(
+                "1_0000000009.999999_a", "1_0000000010.000000_a", "1_0000000020.000000_a", "1_0000000020.000001_a");
+        Bytes range = struct(
+                2,
+                out -> out.time(Instant.ofEpochSecond(10))
+                        .time(Instant.ofEpochSecond(20))
+                        .string("")
+                        .string(""));
+        Bytes markers = struct(
+                2,
+                out -> out.time(Instant.EPOCH)
+                        .time(Instant.EPOCH)
+                        .string(keys.get(0))
+                        .string(keys.get(2)));
+        for (String className : List.of("log", "timeindex")) {
+            for (Bytes input : List.of(range, markers)) {
+                keys.forEach(key -> object.run(omapSet(key, "")));
+                assertThat(object.result(call(className, "trim", input))).isZero();
+                assertThat(object.result(call(className, "trim", input))).isEqualTo(-Errno.ENODATA);
+                assertThat(omapKeys()).as(className).containsExactly(keys.getFirst(), keys.getLast());
+            }
+        }
+    }
+
+    @Test
+    void aConditionalRemovalKeepsTheKeysThatFailTheComparison() {
+        object.run(omapSet("equal", "5", "newer", "6", "older", "4", "unnamed", "1"));
+        int greater = 3; // CEPH_OSD_CMPXATTR_OP_GT, with the given value on the left
+        Bytes input = struct(
+                1,
+                out -> out.u8(1)
+                        .u8(greater)
+                        .list(
+                                List.of("absent", "equal", "newer", "older"),
+                                (key, o) -> o.string(key).string("5")));
+        assertThat(object.result(call("cmpomap", "cmp_rm_keys", input))).isZero();
+        assertThat(omapKeys()).containsExactly("equal", "newer", "unnamed");
+    }
+
+    private List<String> omapKeys() {
+        return SingleObjectFixture.listing(
+                object.run(SingleObjectFixture.omapKeys("", 10)).output(0), false);
+    }
+
+    @Test
     void malformedEntriesAreLeftOutOfLists() {
         object.run(omapSet("1_a", "junk"));
         Bytes logList = struct(
