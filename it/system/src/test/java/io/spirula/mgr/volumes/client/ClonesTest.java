@@ -62,8 +62,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Copies subvolume clones step by step in an in-process cluster. It is in this package to access the manager's CephFS
- * client.
+ * Copies subvolume clones and removes subvolumes step by step in an in-process cluster. It is in this package to access
+ * the manager's CephFS client.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClonesTest {
@@ -357,6 +357,127 @@ class ClonesTest {
         }
     }
 
+    @Test
+    void aPurgeRemovesTheSubvolumeAndFollowsNoLinkOutOfIt() {
+        CephFsDirectory kept = sourceData().make("kept", VolumeDirectoryTree.MODE);
+        run("fs subvolume create", "sub_name", "old");
+        CephFsDirectory nested =
+                subvolume("old").make("a", VolumeDirectoryTree.MODE).make("b", VolumeDirectoryTree.MODE);
+        nested.symlink("link", sourceData().path());
+        run("fs subvolume rm", "sub_name", "old");
+        trash().symlink("stray", sourceData().path());
+        assertRefused(Errno.ENOENT, "fs subvolume rm", "sub_name", "old");
+        runWith("force", "fs subvolume rm", "sub_name", "old");
+        run("fs subvolume create", "sub_name", "old");
+        String successor = run("fs subvolume getpath", "sub_name", "old");
+        finish();
+        assertThat(trash().entries()).isEmpty();
+        assertThat(sourceData().existing("kept").stat().ino())
+                .isEqualTo(kept.stat().ino());
+        assertThat(run("fs subvolume getpath", "sub_name", "old")).isEqualTo(successor);
+    }
+
+    @Test
+    void forceRemovesNoSubvolumeWithSnapshotsAndNoGroupWithSubvolumes() {
+        snapshotWithFile(1);
+        assertRefused(Errno.ENOTEMPTY, "fs subvolume rm", "sub_name", "source");
+        assertFails(Errno.ENOTEMPTY, () -> runWith("force", "fs subvolume rm", "sub_name", "source"));
+        assertFails(Errno.ENOTEMPTY, () -> runWith("force", "fs subvolumegroup rm"));
+        run("fs subvolume snapshot rm", "sub_name", "source", "snap_name", "s");
+        finish();
+        assertThat(sourceData().existing("d").entries()).hasSize(1);
+        run("fs subvolume rm", "sub_name", "source");
+        run("fs subvolumegroup rm");
+        assertRefused(Errno.ENOENT, "fs subvolumegroup getpath");
+        finish();
+    }
+
+    @Test
+    void retainedSnapshotsKeepTheirFilesAndTheLastOneTakesTheSubvolumeWithIt() {
+        snapshotWithFile(1);
+        subvolume("source").makeSnapshot("t");
+        runWith("retain_snapshots", "fs subvolume rm", "sub_name", "source");
+        finish();
+        assertThat(subvolume("source").existing(".trash").entries()).isEmpty();
+        assertThat(run("fs subvolume info", "sub_name", "source")).contains("snapshot-retained");
+        assertRefused(Errno.ENOENT, "fs subvolume getpath", "sub_name", "source");
+        run("fs subvolume snapshot rm", "sub_name", "source", "snap_name", "t");
+        beginClone("copy");
+        finish();
+        CephFsDirectory copy = subvolume("copy");
+        assertThat(copy.existing(copy.directories().getFirst()).existing("d").entries())
+                .hasSize(1);
+        run("fs subvolume snapshot rm", "sub_name", "source", "snap_name", "s");
+        assertThat(run("fs subvolume ls")).contains("copy").doesNotContain("source");
+        finish();
+    }
+
+    @Test
+    void aSubvolumeThatIsCreatedAgainOutlivesThePurgeAndTheSnapshotsOfTheOldOne() {
+        snapshotWithFile(1);
+        runWith("retain_snapshots", "fs subvolume rm", "sub_name", "source");
+        run("fs subvolume create", "sub_name", "source");
+        String path = run("fs subvolume getpath", "sub_name", "source");
+        run("fs subvolume snapshot rm", "sub_name", "source", "snap_name", "s");
+        finish();
+        assertThat(run("fs subvolume getpath", "sub_name", "source")).isEqualTo(path);
+    }
+
+    @Test
+    void aPendingCloneKeepsItselfAndItsSnapshotUntilItIsCanceled() {
+        snapshotWithFile(1);
+        subvolume("source").makeSnapshot("other");
+        beginClone("copy");
+        String[] snapshot = {"sub_name", "source", "snap_name", "s"};
+        assertFails(Errno.EAGAIN, () -> runWith("force", "fs subvolume snapshot rm", snapshot));
+        assertFails(Errno.EAGAIN, () -> runWith("force", "fs subvolume rm", "sub_name", "copy"));
+        run("fs subvolume snapshot rm", "sub_name", "source", "snap_name", "other");
+        assertThat(subvolume("source").snapshots()).containsOnlyKeys(Bytes.of("s"));
+        run("fs clone cancel", "clone_name", "copy");
+        assertRefused(Errno.EAGAIN, "fs subvolume rm", "sub_name", "copy");
+        runWith("force", "fs subvolume rm", "sub_name", "copy");
+        run("fs subvolume snapshot rm", snapshot);
+        finish();
+        assertThat(sourceData().existing("d").entries()).hasSize(1);
+    }
+
+    @Test
+    void neitherARemovalNorAFailedCreationTakesFilesThatWereThereBefore() {
+        CephFsDirectory parent = CephFsDirectory.root(client)
+                .existing(VolumeDirectoryTree.VOLUMES)
+                .existing(group);
+        parent.make("foreign", VolumeDirectoryTree.MODE).make("files", VolumeDirectoryTree.MODE);
+        sourceData().make("files", VolumeDirectoryTree.MODE);
+        assertFails(Errno.ENOTEMPTY, () -> runWith("force", "fs subvolume rm", "sub_name", "foreign"));
+        for (String name : List.of("source", "foreign", "new")) {
+            assertRefused(Errno.EINVAL, "fs subvolume create", "sub_name", name, "pool_layout", "none");
+        }
+        for (String name : List.of(".", "..", "source/..")) {
+            assertRefused(Errno.EINVAL, "fs subvolume rm", "sub_name", name);
+        }
+        finish();
+        assertThat(parent.directories()).containsExactly("foreign", "source");
+        assertThat(subvolume("foreign").directories()).contains("files");
+        assertThat(sourceData().directories()).containsExactly("files");
+    }
+
+    private CephFsDirectory trash() {
+        return CephFsDirectory.root(client)
+                .existing(VolumeDirectoryTree.VOLUMES)
+                .existing(SubvolumeTrash.NAME);
+    }
+
+    private void assertRefused(int errno, String prefix, String... arguments) {
+        assertFails(errno, () -> run(prefix, arguments));
+    }
+
+    private static void assertFails(int errno, Runnable command) {
+        assertThatThrownBy(command::run)
+                .cause()
+                .isInstanceOfSatisfying(
+                        CommandException.class, e -> assertThat(e.errno()).isEqualTo(errno));
+    }
+
     private void tell(String prefix) {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         CommandCall call = CommandCall.parse(List.of(json(prefix)), Bytes.EMPTY, CommandCall.Caller.NOBODY);
@@ -440,7 +561,15 @@ class ClonesTest {
     }
 
     private String run(String prefix, String... arguments) {
-        Json command = command(prefix, arguments).put("group_name", group);
+        return run(command(prefix, arguments));
+    }
+
+    private void runWith(String flag, String prefix, String... arguments) {
+        run(command(prefix, arguments).put(flag, true));
+    }
+
+    private String run(Json withoutGroup) {
+        Json command = withoutGroup.put("group_name", group);
         CommandCall call =
                 CommandCall.parse(List.of(Json.render(command, "json").utf8()), Bytes.EMPTY, CommandCall.Caller.NOBODY);
         return await(manager.run(volume, call)).output().utf8();
