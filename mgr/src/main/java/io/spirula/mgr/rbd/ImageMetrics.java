@@ -117,7 +117,8 @@ public final class ImageMetrics {
         pool.isListing = true;
         pool.lacksNames = false;
         pool.listedAt = now;
-        lister.apply(pool.name).whenCompleteAsync((names, error) -> listed(pool, names, error, isDue), reactor);
+        lister.apply(pool.name)
+                .whenComplete((names, error) -> reactor.execute(() -> listed(pool, names, error, isDue)));
     }
 
     private void listed(

@@ -4,7 +4,8 @@ import static io.spirula.common.config.MgrConf.MGR_RBD_SUPPORT_MAX_CONCURRENT_SN
 
 import io.spirula.common.command.CommandCall;
 import io.spirula.common.config.Config;
-import io.spirula.common.env.Clock;
+import io.spirula.common.env.Futures;
+import io.spirula.common.env.Reactor;
 import io.spirula.mgr.cluster.ModuleConfigKeyStore;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,12 +18,16 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes the mirror snapshots that the schedules ask for. A pool's images are listed only when one of its schedules is
  * due. A snapshot that fails is tried again each minute. Ceph: pybind/mgr/rbd_support/mirror_snapshot_schedule.py.
  */
 public final class MirrorSnapshotScheduler {
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorSnapshotScheduler.class);
+
     /**
      * How far back a newly active manager looks for due snapshots, because its predecessor may have failed to take
      * them.
@@ -35,7 +40,7 @@ public final class MirrorSnapshotScheduler {
     private final RbdModuleConnection client;
     private final ModuleConfigKeyStore keys;
     private final Config config;
-    private final Clock clock;
+    private final Reactor reactor;
     private final Consumer<String> warnings;
 
     /** For each pool id, the time (minutes since 1970) up to which images with a due snapshot have been queued. */
@@ -58,12 +63,12 @@ public final class MirrorSnapshotScheduler {
             RbdModuleConnection client,
             ModuleConfigKeyStore keys,
             Config config,
-            Clock clock,
+            Reactor reactor,
             Consumer<String> warnings) {
         this.client = client;
         this.keys = keys;
         this.config = config;
-        this.clock = clock;
+        this.reactor = reactor;
         this.warnings = warnings;
         client.whenStopped(() -> {
             List.of(poolsBeingListed, queues.keySet(), running, failing).forEach(Set::clear);
@@ -78,7 +83,7 @@ public final class MirrorSnapshotScheduler {
      * manager.
      */
     public void tick() {
-        long minute = clock.now().getEpochSecond() / 60;
+        long minute = reactor.clock().now().getEpochSecond() / 60;
         if (minute == lastMinute) {
             return;
         }
@@ -106,9 +111,8 @@ public final class MirrorSnapshotScheduler {
         runNext();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the action gets the error
     private void queueDue(MirrorScheduleStore schedules, long pool, String name, long since, long minute) {
-        client.ask(images -> images.mirrored(name)).whenComplete((listing, error) -> {
+        Futures.whenDone(client.ask(images -> images.mirrored(name)), reactor, (listing, error) -> {
             poolsBeingListed.remove(pool);
             if (error != null) {
                 warn("the images of pool " + name, error);
@@ -136,8 +140,16 @@ public final class MirrorSnapshotScheduler {
                             && !present.contains(level))
                     .filter(level -> !listing.incomplete().containsKey(level.namespace()))
                     .toList();
-            client.commit(
+            var removed = client.commit(
                     () -> stale.forEach(level -> MirrorScheduleStore.write(keys, level, MirrorSnapshotSchedule.NONE)));
+            Futures.whenDone(removed, (_, refusal) -> {
+                if (refusal != null) {
+                    LOG.info(
+                            "cannot remove the stale schedules of pool {} now: {}",
+                            pool,
+                            RbdTaskQueue.refusal(refusal).text());
+                }
+            });
         });
     }
 
@@ -158,7 +170,6 @@ public final class MirrorSnapshotScheduler {
         return first.getValue().removeFirst();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the action gets the error
     private void runNext() {
         long most = Math.clamp(config.get(MGR_RBD_SUPPORT_MAX_CONCURRENT_SNAP_CREATE), 1, 100);
         while (running.size() < most && queued > 0) {
@@ -167,7 +178,7 @@ public final class MirrorSnapshotScheduler {
                 continue; // The previous snapshot of this image is not finished yet.
             }
             running.add(due);
-            client.ask(images -> images.snapshot(due.image)).whenComplete((done, error) -> {
+            Futures.whenDone(client.ask(images -> images.snapshot(due.image)), reactor, (done, error) -> {
                 running.remove(due);
                 if (error == null) {
                     failing.remove(due);

@@ -45,7 +45,7 @@ public final class RbdSupportModule implements ManagerModule {
         tasks = new RbdTaskCommands(client, cluster, progress, config, reactor, random);
         schedules = new MirrorScheduleCommands(client, cluster, monitor, store, reactor.clock());
         snapshots = new MirrorSnapshotScheduler(
-                client, store, config, reactor.clock(), text -> monitor.log(LogEntry.Level.WARN, text));
+                client, store, config, reactor, text -> monitor.log(LogEntry.Level.WARN, text));
         metrics = new ImageMetrics(config, reactor, client::names);
     }
 

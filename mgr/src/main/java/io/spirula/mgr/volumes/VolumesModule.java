@@ -243,21 +243,19 @@ public final class VolumesModule implements ManagerModule {
     private void work(SubvolumeBackend client, int id) {
         working.add(id);
         client.work(volume(id))
-                .whenCompleteAsync(
-                        (done, error) -> {
-                            working.remove(id);
-                            if (error != null) {
-                                LOG.info(
-                                        "cannot copy the clones or empty the trash of file system {} now: {}",
-                                        id,
-                                        refused(error).text());
-                                settled.remove(id);
-                            } else if (!done || !settled.contains(id)) {
-                                settled.remove(id);
-                                tick();
-                            }
-                        },
-                        reactor);
+                .whenComplete((done, error) -> reactor.execute(() -> {
+                    working.remove(id);
+                    if (error != null) {
+                        LOG.info(
+                                "cannot copy the clones or empty the trash of file system {} now: {}",
+                                id,
+                                refused(error).text());
+                        settled.remove(id);
+                    } else if (!done || !settled.contains(id)) {
+                        settled.remove(id);
+                        tick();
+                    }
+                }));
     }
 
     private void disconnect() {

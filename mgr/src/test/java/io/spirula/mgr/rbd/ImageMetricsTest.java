@@ -1,6 +1,7 @@
 package io.spirula.mgr.rbd;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
@@ -91,6 +92,21 @@ class ImageMetricsTest {
         }
         assertThat(page()).contains("image=\"fresh\"} 6\n");
         assertThat(listings).isEqualTo(2);
+    }
+
+    @Test
+    void aBugInTheHandlingOfAListingReachesTheReactor() {
+        Map<ImageId, String> broken = new HashMap<>() {
+            @Override
+            public Set<ImageId> keySet() {
+                throw new IllegalStateException("planted");
+            }
+        };
+        config.set("mgr/prometheus/rbd_stats_pools", "vms");
+        ImageMetrics buggy = new ImageMetrics(config, reactor, pool -> CompletableFuture.completedFuture(broken));
+        buggy.tick(Map.of(1L, "vms"), pool -> true);
+
+        assertThatThrownBy(() -> reactor.pass(Duration.ofSeconds(5))).hasMessage("planted");
     }
 
     @Test
