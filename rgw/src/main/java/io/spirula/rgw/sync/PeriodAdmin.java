@@ -9,9 +9,9 @@ import io.spirula.rgw.zone.Period;
 import io.spirula.rgw.zone.RealmMembership;
 import io.spirula.rgw.zone.ZoneConfigStore;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** Commits and pulls periods for {@code radosgw-admin}. Rejections are {@link SyncException}s. */
@@ -80,21 +80,22 @@ public final class PeriodAdmin {
      * metadata if the master is among them. The realm loses any metadata that its new master lacks.
      */
     public CompletableFuture<Void> preparePromotion() {
-        Set<String> answered = new HashSet<>();
+        Map<String, Period> answers = new TreeMap<>();
         return zones.refresh()
                 .thenCompose(membership -> {
                     ZoneRpc.HelloRequest hello = new ZoneRpc.HelloRequest(membership.period(), null);
                     CompletableFuture<Void> asked = CompletableFuture.allOf(zones.peers().stream()
                             .map(zone -> zones.link(zone)
                                     .call(ZoneRpc.HELLO, hello)
-                                    .thenCompose(greeting -> zones.adopt(greeting.period()))
-                                    .handle((x, error) -> error == null && answered.add(zone)))
+                                    .handle((greeting, error) ->
+                                            error == null ? answers.put(zone, greeting.period()) : null))
                             .toArray(CompletableFuture<?>[]::new));
                     return CompletableFuture.anyOf(asked, asked.isDone() ? asked : zones.after(REPLY_TIMEOUT));
                 })
+                .thenCompose(x -> AsyncLoop.each(List.copyOf(answers.values()), zones::adopt))
                 .thenCompose(x -> {
                     String master = zones.membership().period().master();
-                    return answered.contains(master) && zones.peers().contains(master)
+                    return answers.containsKey(master) && zones.peers().contains(master)
                             ? copyMetadata()
                             : CompletableFuture.allOf();
                 });

@@ -89,6 +89,18 @@ class RealmChangesTest {
     }
 
     @Test
+    void aPromotionFailsIfItCannotStoreTheMastersPeriod() {
+        found();
+        b.isFull = true;
+        realm.await(SimRealm.commit(a.site(), group -> group.without("c")));
+
+        CompletableFuture<Void> prepared = b.site().periods().preparePromotion();
+        simulation.runFor(Duration.ofSeconds(10));
+        assertThat(prepared).isCompletedExceptionally();
+        assertThat(prepared.exceptionNow()).hasMessageContaining("the pool is full");
+    }
+
+    @Test
     void aPromotionGivesUpACopyOfTheMetadataThatTakesTooLong() {
         found();
         for (int i = 0; i < 200; i++) {
