@@ -317,6 +317,8 @@ class NotificationTest {
         "kafka://u:p@broker, other, true, InvalidArgument",
         "kafka://broker:99999, other, true, InvalidArgument",
         "kafka://broker, mechanism, true, NotImplemented",
+        "'', password, false, AccessDenied",
+        "https://server, password, false, AccessDenied",
     })
     void passwordsNeverTravelWithoutTls(String url, String option, boolean https, String code) {
         s3.secure = https;

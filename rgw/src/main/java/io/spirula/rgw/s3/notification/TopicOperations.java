@@ -103,7 +103,9 @@ public final class TopicOperations {
         boolean hasLogin = kafka != null ? kafka.hasCredentials() : url.matches("https?://[^/?#@]*@.*");
         S3Error.INVALID_ARGUMENT.throwIf(
                 hasLogin && url.startsWith("http:"), "An endpoint with a password needs HTTPS.");
-        if (hasLogin && !call.request().secure()) {
+        // The attribute outlives a change of the endpoint, and can be set before it.
+        boolean hasPassword = !attributes.getOrDefault("password", "").isEmpty();
+        if ((hasLogin || hasPassword) && !call.request().secure()) {
             throw S3Error.ACCESS_DENIED.exception("A topic with a password needs requests over HTTPS.");
         }
     }
