@@ -384,4 +384,16 @@ class ObjectsTest {
     void aClientMaySignAnIdOfItsOwn() {
         assertThat(s3.send("GET", "/bucket", "x-request-id", "7").status()).isEqualTo(200);
     }
+
+    @Test
+    void aStoreThatFailsOneOfSeveralDeletionsIsReported() {
+        put("a", "hello");
+        put("b", "hello");
+        s3.slow.failsReads = row -> row.utf8().equals("a");
+        String deletion = "<Delete><Object><Key>a</Key></Object><Object><Key>b</Key></Object></Delete>";
+
+        assertThat(s3.sendAs("alice", "POST", "/bucket?delete", deletion).body())
+                .contains("<Error><Key>a</Key><Code>InternalError", "<Deleted><Key>b</Key>");
+        assertThat(s3.gateway.background().failures()).isEqualTo(1);
+    }
 }

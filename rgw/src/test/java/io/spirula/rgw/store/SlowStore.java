@@ -27,6 +27,9 @@ public final class SlowStore implements GatewayStore {
     /** The rows whose reads wait. */
     public Predicate<Bytes> holdsReads = row -> false;
 
+    /** The rows whose reads fail. */
+    public Predicate<Bytes> failsReads = row -> false;
+
     /** True while pages that have been read wait. */
     public boolean holdsPages;
     /** True while scans fail. */
@@ -103,7 +106,9 @@ public final class SlowStore implements GatewayStore {
         return new Table() {
             @Override
             public CompletableFuture<Map<TableCell, Bytes>> read(Bytes row, Collection<TableCell> cells) {
-                return call(holdsReads.test(row), () -> table.read(row, cells));
+                return failsReads.test(row)
+                        ? CompletableFuture.failedFuture(new StoreException("no reply"))
+                        : call(holdsReads.test(row), () -> table.read(row, cells));
             }
 
             @Override

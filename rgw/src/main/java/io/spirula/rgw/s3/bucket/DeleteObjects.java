@@ -77,6 +77,7 @@ public final class DeleteObjects implements S3Operation {
     }
 
     private static CompletableFuture<ObjectDeletion> attempt(RequestContext call, ObjectDeletion item) {
+        String task = "delete objects of bucket " + call.bucket().name();
         return delete(call, item).handle((deleted, error) -> {
             item.deleted = deleted;
             if (error != null && FutureFailures.cause(error) instanceof S3Exception refusal) {
@@ -84,6 +85,10 @@ public final class DeleteObjects implements S3Operation {
                 if (item.error == S3Error.ACCESS_DENIED) {
                     call.gateway().denials().add(call.sender().user(), call.request(), "delete " + item.key);
                 }
+            } else if (error != null) {
+                call.gateway().background().failed(task, error);
+            } else {
+                call.gateway().background().succeeded(task);
             }
             return item;
         });

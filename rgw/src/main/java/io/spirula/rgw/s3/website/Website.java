@@ -103,10 +103,17 @@ public final class Website {
         if (key == null) {
             return CompletableFuture.completedFuture(page(error));
         }
-        return read(key)
-                .handle((response, failure) -> failure != null
-                        ? page(error)
-                        : new Response(error.error().status(), response.headers(), response.body(), response.length()));
+        String task = "read the error document of bucket " + call.bucket().name();
+        return read(key).handle((response, failure) -> {
+            if (failure == null) {
+                call.gateway().background().succeeded(task);
+                return new Response(error.error().status(), response.headers(), response.body(), response.length());
+            }
+            if (!(FutureFailures.cause(failure) instanceof S3Exception)) {
+                call.gateway().background().failed(task, failure);
+            }
+            return page(error);
+        });
     }
 
     private static Response page(S3Exception error) {

@@ -60,6 +60,18 @@ class WebsiteTest {
     }
 
     @Test
+    void aStoreThatCannotReadTheErrorDocumentIsReported() {
+        s3.slow.failsReads = row -> row.utf8().equals("error.html");
+        assertThat(visit("/missing").status()).isEqualTo(404);
+        assertThat(s3.gateway.background().failures()).isEqualTo(1);
+
+        s3.slow.failsReads = row -> false;
+        s3.send("DELETE", "/site/error.html");
+        assertThat(visit("/missing").status()).isEqualTo(404);
+        assertThat(s3.gateway.background().failures()).isEqualTo(1);
+    }
+
+    @Test
     void aSiteCanMoveAsAWhole() {
         configure("<RedirectAllRequestsTo><HostName>new.example</HostName></RedirectAllRequestsTo>");
         assertThat(visit("/a/b").headers().get("location")).isEqualTo("http://new.example/a/b");
