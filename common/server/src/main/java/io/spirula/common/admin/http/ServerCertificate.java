@@ -136,7 +136,8 @@ public record ServerCertificate(String chain, String key) {
             Certificate[] certificates = certificates();
             PrivateKey privateKey = privateKey(certificates[0].getPublicKey());
             char[] none = new char[0];
-            KeyStore store = KeyStore.getInstance("PKCS12");
+            // A PKCS12 store would refuse a chain with duplicates or in another order, which OpenSSL serves.
+            KeyStore store = KeyStore.getInstance("JKS");
             store.load(null, none);
             store.setKeyEntry("server", privateKey, none, certificates);
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());

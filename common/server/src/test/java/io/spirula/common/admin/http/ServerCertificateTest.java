@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509KeyManager;
 import org.bouncycastle.asn1.pkcs.EncryptedPrivateKeyInfo;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -107,6 +108,21 @@ class ServerCertificateTest {
                 assertNotNull(new ServerCertificate(text, text).context());
             }
         }
+    }
+
+    /** Authorities deliver bundles in any order, and clients build their own path from them. */
+    @Test
+    void theCertificatesAfterTheFirstAreServedAsTheyAre() throws Exception {
+        String other = ServerCertificate.selfSigned("other", HOSTS, NOW, BigInteger.ONE)
+                .chain();
+        String chain = CERTIFICATE.chain() + other + CERTIFICATE.chain();
+        X509KeyManager keys = (X509KeyManager)
+                new ServerCertificate(chain, CERTIFICATE.key()).keyManagers().getKeyManagers()[0];
+        assertEquals(3, keys.getCertificateChain(keys.getServerAliases("EC", null)[0]).length);
+
+        IOException refusal =
+                assertThrows(IOException.class, new ServerCertificate(other + chain, CERTIFICATE.key())::context);
+        assertEquals("the private key does not belong to the first certificate", refusal.getMessage());
     }
 
     @Test
