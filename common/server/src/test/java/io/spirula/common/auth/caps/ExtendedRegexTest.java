@@ -47,6 +47,9 @@ class ExtendedRegexTest {
                 "^[^/]+/[0-9]+$ 1.2.3.4:0/99 true",
                 "^[^/]+/[0-9]+$ 1.2.3.4:0/ false",
                 "a|| '' true",
+                "(x(y{0,90}|z{0,8})){0,6} xyyxzx true",
+                "(x(y{0,90}|z{0,8})){0,6} xxxxxxx false",
+                "([a-z]{1,60}\\.){1,12} a.bc. true",
                 // RE2 would read these differently.
                 "\\d 1 false",
                 "\\d d true",
