@@ -103,8 +103,13 @@ public final class DashboardModule implements ManagerModule {
             settings = DashboardServerSettings.of(config, store);
         }
         if (!settings.equals(applied)) {
-            deactivate();
+            // The certificate and its key arrive in two commands, so the old pair serves until the new one is valid.
+            if (applied == null || !applied.equalsIgnoringCertificate(settings)) {
+                deactivate();
+            }
             start(settings);
+        } else {
+            reported = "";
         }
         monitor.publishService(MODULE, uri);
     }
@@ -114,14 +119,18 @@ public final class DashboardModule implements ManagerModule {
         String failure = "";
         try {
             InetSocketAddress address = settings.socketAddress();
-            HttpServer started = HttpServer.listen(address, context(settings), api(settings));
+            SSLContext context = context(settings);
+            deactivate();
+            HttpServer started = HttpServer.listen(address, context, api(settings));
             server = started;
             applied = settings;
             uri = uri(settings, started.address());
             monitor.log(LogEntry.Level.INFO, "The management API serves " + uri);
         } catch (IOException | IllegalArgumentException e) {
-            failure = "The management API cannot serve " + settings.address() + " port " + settings.port() + ": "
-                    + e.getMessage();
+            failure = server == null
+                    ? "The management API cannot serve " + settings.address() + " port " + settings.port()
+                    : "The management API keeps its previous certificate";
+            failure += ": " + e.getMessage();
         }
 
         if (!failure.isEmpty() && !failure.equals(reported)) {

@@ -45,6 +45,12 @@ record DashboardServerSettings(
                 tls ? store.latest(KEY) : null);
     }
 
+    /** Returns whether two settings are equal apart from the certificate and its key. */
+    boolean equalsIgnoringCertificate(DashboardServerSettings other) {
+        return other.equals(
+                new DashboardServerSettings(address, port, tls, tokenSeconds, other.certificate, other.key));
+    }
+
     /**
      * Returns the address to listen on. The default, {@code ::}, means all addresses, also on hosts without IPv6. Does
      * not resolve host names, because DNS would block the manager's reactor.

@@ -45,8 +45,8 @@ record TlsCertificateCommands(
 
     private Outcome set(CommandCall call, String key, String done) {
         invalidIf(
-                !call.input().utf8().startsWith("-----BEGIN ") || call.input().size() > MAX_BYTES,
-                "Please specify the PEM file with \"-i\" option; it begins with -----BEGIN");
+                !call.input().utf8().contains("-----BEGIN ") || call.input().size() > MAX_BYTES,
+                "Please specify the PEM file with \"-i\" option; it has a line with -----BEGIN");
         store.put(key, call.input());
         return Outcome.committed("", Bytes.of(done));
     }

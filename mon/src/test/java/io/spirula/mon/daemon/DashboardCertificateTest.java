@@ -1,0 +1,94 @@
+package io.spirula.mon.daemon;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spirula.common.admin.http.ServerCertificate;
+import io.spirula.common.encoding.Bytes;
+import io.spirula.common.types.Errno;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests how an operator replaces the certificate of the management API. */
+class DashboardCertificateTest {
+    private static final Duration TICK = Duration.ofSeconds(6);
+
+    private final TestMonitor mon = new TestMonitor();
+    private final ServerCertificate renewed =
+            ServerCertificate.selfSigned("a", List.of(), Instant.EPOCH, BigInteger.ONE);
+
+    @AfterEach
+    void stop() {
+        mon.mgr().stop();
+        mon.reactor.settle();
+    }
+
+    private int set(String what, String text) {
+        return mon.command(mon.admin, "{\"prefix\":\"dashboard set-ssl-" + what + "\"}", Bytes.of(text))
+                .result();
+    }
+
+    private String run(String command) {
+        return mon.output(command.replace('\'', '"'));
+    }
+
+    private void configure(String option, String value) {
+        run("{'prefix':'config set','who':'mgr','name':'mgr/dashboard/%s','value':'%s'}".formatted(option, value));
+    }
+
+    private String servicesAfterATick() {
+        mon.pass(TICK);
+        return run("{'prefix':'mgr services'}");
+    }
+
+    private String log() {
+        return run("{'prefix':'log last','num':100}");
+    }
+
+    private void enable() {
+        configure("server_addr", "127.0.0.1");
+        configure("server_port", "0");
+        configure("ssl_server_port", "0");
+        run("{'prefix':'mgr module enable','module':'dashboard'}");
+    }
+
+    @Test
+    void theOldCertificateServesUntilTheNewOneHasItsKey() {
+        enable();
+        String before = servicesAfterATick();
+        assertThat(before).contains("https://");
+
+        assertThat(set("certificate", renewed.chain())).isZero();
+        assertThat(servicesAfterATick()).isEqualTo(before);
+        assertThat(log()).contains("does not belong to the first certificate").containsOnlyOnce("API serves");
+
+        assertThat(set("certificate-key", renewed.key())).isZero();
+        assertThat(servicesAfterATick()).contains("https://");
+        assertThat(log().lines().filter(line -> line.contains("API serves"))).hasSize(2);
+    }
+
+    @Test
+    void aWrongCertificateDoesNotKeepAServerWithoutTlsOpen() {
+        configure("ssl", "false");
+        enable();
+        assertThat(servicesAfterATick()).contains("http://");
+
+        assertThat(set("certificate", renewed.chain())).isZero();
+        configure("ssl", "true");
+        assertThat(servicesAfterATick()).doesNotContain("http");
+    }
+
+    @Test
+    void textMayPrecedeThePemBlocksAsInFilesThatOpenSslExports() {
+        assertThat(set("certificate", "subject=CN = a\n" + renewed.chain())).isZero();
+        assertThat(set("certificate-key", "\ufeffBag Attributes\n" + renewed.key()))
+                .isZero();
+        assertThat(set("certificate", "chain.pem")).isEqualTo(-Errno.EINVAL);
+        enable();
+
+        assertThat(servicesAfterATick()).contains("https://");
+    }
+}
