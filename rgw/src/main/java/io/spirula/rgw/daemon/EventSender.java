@@ -3,6 +3,7 @@ package io.spirula.rgw.daemon;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.rgw.http.WebhookClient;
 import io.spirula.rgw.kafka.KafkaSender;
+import io.spirula.rgw.message.UrlAuthority;
 import io.spirula.rgw.notification.EventQueue;
 import io.spirula.rgw.notification.KafkaEndpoint;
 import io.spirula.rgw.notification.Topic;
@@ -30,7 +31,8 @@ record EventSender(WebhookClient webhooks, KafkaSender kafka, AllowedNotificatio
         } catch (IllegalArgumentException e) {
             return CompletableFuture.failedFuture(new IOException("the endpoint is not a valid URL"));
         }
-        if (endpoint.getHost() == null) {
+        UrlAuthority server = UrlAuthority.parse(endpoint.getRawAuthority());
+        if (server == null) {
             return CompletableFuture.failedFuture(new IOException("the endpoint has no host"));
         }
         boolean verify = !topic.attribute("verify-ssl").equalsIgnoreCase("false");
@@ -38,6 +40,6 @@ record EventSender(WebhookClient webhooks, KafkaSender kafka, AllowedNotificatio
                 .thenCompose(status -> status / 100 == 2
                         ? CompletableFuture.completedFuture(null)
                         : CompletableFuture.failedFuture(
-                                new IOException(endpoint.getHost() + " answered with status " + status)));
+                                new IOException(server.host() + " answered with status " + status)));
     }
 }

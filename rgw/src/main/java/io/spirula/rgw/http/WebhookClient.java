@@ -21,6 +21,7 @@ import io.netty.util.concurrent.Future;
 import io.spirula.common.encoding.Bytes;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.msgr.netty.NettyReactor;
+import io.spirula.rgw.message.UrlAuthority;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,6 +30,7 @@ import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -68,17 +70,18 @@ public final class WebhookClient {
      * @param verify whether the server's certificate must be valid
      */
     public CompletableFuture<Integer> post(URI uri, Bytes document, boolean verify) {
+        UrlAuthority server = Objects.requireNonNull(UrlAuthority.parse(uri.getRawAuthority()));
         CompletableFuture<Integer> status = new CompletableFuture<>();
         Reactor.Timer deadline = reactor.schedule(
                 timeout, () -> status.completeExceptionally(new IOException("the server did not answer in time")));
         boolean secure = "https".equalsIgnoreCase(uri.getScheme());
-        int port = uri.getPort() >= 0 ? uri.getPort() : secure ? 443 : 80;
+        int port = server.portOr(secure ? 443 : 80);
         // The JDK blocks while it resolves a name or reads the trusted certificates.
         Thread.ofVirtual().name("rgw-lookup").start(() -> {
             try {
-                InetSocketAddress address = new InetSocketAddress(resolve(uri.getHost()), port);
-                SSLEngine tls = secure ? engine(uri.getHost(), port, verify) : null;
-                Exchange exchange = new Exchange(request(uri, document), status);
+                InetSocketAddress address = new InetSocketAddress(resolve(server.host()), port);
+                SSLEngine tls = secure ? engine(server.host(), port, verify) : null;
+                Exchange exchange = new Exchange(request(uri, server, document), status);
                 reactor.execute(() -> connect(address, tls, exchange));
             } catch (IOException | GeneralSecurityException | RuntimeException e) {
                 status.completeExceptionally(e);
@@ -106,7 +109,7 @@ public final class WebhookClient {
         return engine;
     }
 
-    private static FullHttpRequest request(URI uri, Bytes document) {
+    private static FullHttpRequest request(URI uri, UrlAuthority server, Bytes document) {
         String path = uri.getRawPath() == null || uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
         FullHttpRequest request = new DefaultFullHttpRequest(
                 HttpVersion.HTTP_1_1,
@@ -114,12 +117,12 @@ public final class WebhookClient {
                 uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery(),
                 Unpooled.wrappedBuffer(document.backingArray(), document.backingOffset(), document.size()));
         request.headers()
-                .set("host", uri.getPort() < 0 ? uri.getHost() : uri.getHost() + ":" + uri.getPort())
+                .set("host", server.toString())
                 .set("content-type", "application/json")
                 .set("content-length", document.size())
                 .set("connection", "close");
-        if (uri.getUserInfo() != null) {
-            Bytes login = Bytes.of(uri.getUserInfo() + (uri.getUserInfo().contains(":") ? "" : ":"));
+        if (server.login() != null) {
+            Bytes login = Bytes.of(server.login() + (server.login().contains(":") ? "" : ":"));
             request.headers()
                     .set("authorization", "Basic " + Base64.getEncoder().encodeToString(login.toArray()));
         }

@@ -1,7 +1,6 @@
 package io.spirula.rgw.notification;
 
-import java.net.URI;
-import java.net.URISyntaxException;
+import io.spirula.rgw.message.UrlAuthority;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -12,24 +11,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record KafkaBroker(String host, int port, boolean tls) {
     private static final int DEFAULT_PORT = 9092;
-    private static final int MAX_PORT = 65_535;
 
     /** Parses {@code HOST[:PORT]}. Returns null if the text is malformed. */
     public static @Nullable KafkaBroker parse(String address, boolean tls) {
-        try {
-            URI uri = new URI("kafka://" + address);
-            return address.equals(uri.getRawAuthority()) && uri.getUserInfo() == null ? of(uri, tls) : null;
-        } catch (URISyntaxException e) {
-            return null;
-        }
-    }
-
-    /** Returns the broker of a URI, or null if the URI has no valid host and port. */
-    static @Nullable KafkaBroker of(URI uri, boolean tls) {
-        int port = uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort();
-        return uri.getHost() == null || port > MAX_PORT
+        UrlAuthority parts = UrlAuthority.parse(address);
+        return parts == null || parts.login() != null
                 ? null
-                : new KafkaBroker(uri.getHost().toLowerCase(Locale.ROOT), port, tls);
+                : new KafkaBroker(parts.host().toLowerCase(Locale.ROOT), parts.portOr(DEFAULT_PORT), tls);
     }
 
     /** Returns {@code HOST:PORT}. */

@@ -4,13 +4,15 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.spirula.rgw.message.S3Error;
 import io.spirula.rgw.message.S3Exception;
-import java.net.URI;
-import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,9 @@ public record KafkaEndpoint(
 
     private static final List<String> MECHANISMS = List.of(PLAIN, "SCRAM-SHA-256", "SCRAM-SHA-512");
 
+    /** The user, the password and the broker of a URL. As in Ceph, a password may contain {@code /?#} unescaped. */
+    private static final Pattern URL = Pattern.compile("kafka://(?:([^:@]*)(?::([^@]*))?@)?([^@/]*)/?");
+
     /** With these attributes, any user could have the gateway read the files of its host. */
     private static final List<String> FILE_ATTRIBUTES =
             List.of("ca-location", "ssl-certificate-location", "ssl-key-location");
@@ -43,16 +48,18 @@ public record KafkaEndpoint(
         if (!url.startsWith("kafka://")) {
             return null;
         }
-        URI uri = parse(url);
+        Matcher parts = URL.matcher(url);
+        if (!parts.matches()) {
+            throw malformedUrl();
+        }
         boolean tls = !isDefault(attributes, "use-ssl", "false", "true");
-        String[] credentials = requireNonNullElse(uri.getUserInfo(), "").split(":", 2);
         KafkaEndpoint endpoint = new KafkaEndpoint(
-                brokers(uri, attributes.getOrDefault("kafka-brokers", ""), tls),
+                brokers(parts.group(3), attributes.getOrDefault("kafka-brokers", ""), tls),
                 isDefault(attributes, "verify-ssl", "true", "false"),
                 isDefault(attributes, "kafka-ack-level", "broker", "none"),
                 attributes.getOrDefault("mechanism", PLAIN),
-                attributes.getOrDefault("user-name", credentials[0]),
-                attributes.getOrDefault("password", credentials.length < 2 ? "" : credentials[1]));
+                attributes.getOrDefault("user-name", decoded(parts.group(1))),
+                attributes.getOrDefault("password", decoded(parts.group(2))));
         for (String name : FILE_ATTRIBUTES) {
             if (attributes.containsKey(name)) {
                 throw S3Error.NOT_IMPLEMENTED.exception(
@@ -77,10 +84,10 @@ public record KafkaEndpoint(
         return value.equals(byDefault);
     }
 
-    private static URI parse(String url) {
+    private static String decoded(@Nullable String part) {
         try {
-            return new URI(url);
-        } catch (URISyntaxException e) {
+            return URLDecoder.decode(requireNonNullElse(part, "").replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
             throw malformedUrl();
         }
     }
@@ -89,8 +96,8 @@ public record KafkaEndpoint(
         return S3Error.INVALID_ARGUMENT.exception("The endpoint must be kafka://[USER:PASSWORD@]HOST[:PORT].");
     }
 
-    private static List<KafkaBroker> brokers(URI uri, String further, boolean tls) {
-        KafkaBroker first = KafkaBroker.of(uri, tls);
+    private static List<KafkaBroker> brokers(String ofUrl, String further, boolean tls) {
+        KafkaBroker first = KafkaBroker.parse(ofUrl, tls);
         if (first == null) {
             throw malformedUrl();
         }

@@ -97,7 +97,7 @@ class EventSenderTest {
         "127.0.0.0/8, kafka://127.0.0.1:PORT, is not in rgw_notification_allowed_kafka_brokers",
         "127.0.0.0/8, http://u:MARKER@127.0.0.1:PORT/MARKER?MARKER, status 500",
         "'', http://u:MARKER@a b, not a valid URL",
-        "'', http://u:MARKER@a_b, has no host"
+        "'', http://u:MARKER@a..b, has no host"
     })
     void aFailureNamesItsReasonAndNoSecret(String option, String url, String reason) throws IOException {
         try (NettyReactor reactor = NettyReactor.start("test");

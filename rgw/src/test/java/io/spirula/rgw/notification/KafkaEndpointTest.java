@@ -9,6 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KafkaEndpointTest {
     @Test
@@ -40,5 +41,29 @@ class KafkaEndpointTest {
         assertThatThrownBy(() -> KafkaEndpoint.of(Map.of(Topic.ENDPOINT, "kafka://one", name, value)))
                 .isInstanceOf(S3Exception.class)
                 .hasMessageContaining(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "kafka://stack_kafka_1, stack_kafka_1:9092, '', ''",
+        "kafka://u:p@stack_kafka_1:9093/, stack_kafka_1:9093, u, p",
+        "kafka://u:a+b/c=@one, one:9092, u, a+b/c=",
+        "kafka://u:12/3?4#5:6@one, one:9092, u, 12/3?4#5:6",
+        "kafka://u%40x:%25@[::1]:9, [::1]:9, u@x, %",
+    })
+    void aUrlMayHaveTheNameOfAContainerAndAGeneratedPassword(String url, String address, String user, String password) {
+        KafkaEndpoint endpoint = requireNonNull(KafkaEndpoint.of(Map.of(Topic.ENDPOINT, url, "use-ssl", "true")));
+
+        assertThat(endpoint.brokers().getFirst().address()).isEqualTo(address);
+        assertThat(endpoint.user()).isEqualTo(user);
+        assertThat(endpoint.password()).isEqualTo(password);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"one?use-ssl=true", "one/topic", "one#x", "one,two", "u:%@one", "u:p@q@one", "[x]"})
+    void aUrlWithPartsThatHaveNoEffectIsRefused(String rest) {
+        assertThatThrownBy(() -> KafkaEndpoint.of(Map.of(Topic.ENDPOINT, "kafka://" + rest)))
+                .isInstanceOf(S3Exception.class)
+                .hasMessageContaining("must be kafka://");
     }
 }

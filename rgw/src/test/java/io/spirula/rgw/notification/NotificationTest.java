@@ -335,6 +335,28 @@ class NotificationTest {
                 .doesNotContain("u:p");
     }
 
+    @Test
+    void aTopicForKafkaNeedsANameThatKafkaAccepts() {
+        String longest = "n".repeat(249);
+        assertThat(topic("alice", "CreateTopic", "Name=" + longest, endpoint("kafka://broker"))
+                        .code())
+                .isEmpty();
+        assertThat(topic("alice", "CreateTopic", "Name=n" + longest, endpoint("kafka://broker"))
+                        .code())
+                .isEqualTo("InvalidArgument");
+
+        assertThat(topic("alice", "CreateTopic", "Name=n" + longest, endpoint("http://server"))
+                        .code())
+                .isEmpty();
+        Answer changed = topic(
+                "alice",
+                "SetTopicAttributes",
+                "TopicArn=arn:aws:sns:default::n" + longest,
+                "AttributeName=push-endpoint",
+                "AttributeValue=kafka://broker");
+        assertThat(changed.code()).isEqualTo("InvalidArgument");
+    }
+
     private void putAll(String bucket, int count) {
         BucketObjects objects = s3.gateway.objects(
                 s3.gateway.buckets().find("", bucket).join(),

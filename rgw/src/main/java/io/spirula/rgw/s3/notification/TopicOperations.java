@@ -26,6 +26,7 @@ public final class TopicOperations {
     private static final String NAMESPACE = "https://sns.amazonaws.com/doc/2010-03-31/";
     private static final int PAGE = 100;
     private static final int MAX_ATTRIBUTE_CHARS = 64 << 10;
+    private static final int MAX_KAFKA_NAME_CHARS = 249;
 
     private static final Map<String, Handler> HANDLERS = Map.of(
             "CreateTopic", TopicOperations::create,
@@ -65,6 +66,7 @@ public final class TopicOperations {
             put(attributes, form.get(entry + ".key", ""), form.get(entry + ".value", ""));
         }
         checkPassword(call, attributes);
+        checkKafkaName(name, attributes);
         Arn arn = topics.arn(call.tenant(), name);
         TopicAccess.requireOwn(call, arn, Action.CREATE_TOPIC);
         return topics.update(arn, present -> {
@@ -94,6 +96,13 @@ public final class TopicOperations {
                 > MAX_ATTRIBUTE_CHARS) {
             throw S3Error.INVALID_ARGUMENT.exception("The topic's attributes are too long.");
         }
+    }
+
+    /** Refuses a name that SNS allows but Kafka does not, because no event could be delivered. */
+    private static void checkKafkaName(String name, Map<String, String> attributes) {
+        S3Error.INVALID_ARGUMENT.throwIf(
+                name.length() > MAX_KAFKA_NAME_CHARS && KafkaEndpoint.of(attributes) != null,
+                "The name of a topic for Kafka has at most " + MAX_KAFKA_NAME_CHARS + " characters.");
     }
 
     /** Refuses invalid settings for Kafka, and a request or response that would carry a password without TLS. */
@@ -170,6 +179,7 @@ public final class TopicOperations {
                     Map<String, String> attributes = new TreeMap<>(present.attributes());
                     put(attributes, form.get("AttributeName", ""), form.get("AttributeValue", ""));
                     checkPassword(call, attributes);
+                    checkKafkaName(present.name(), attributes);
                     return new Topic(present.region(), present.tenant(), present.name(), present.owner(), attributes);
                 })
                 .thenApply(x -> respond("SetTopicAttributes", call, null));

@@ -1,0 +1,46 @@
+package io.spirula.rgw.message;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part {@code [USER:PASSWORD@]HOST[:PORT]} of a URL. Unlike {@link URI#getHost}, it allows underscores in the host
+ * name, which the names of containers often have.
+ *
+ * @param login the decoded user and password, or null
+ * @param host a name, an IPv4 address, or an IPv6 address in brackets
+ * @param port the port, or -1
+ */
+public record UrlAuthority(@Nullable String login, String host, int port) {
+    private static final int MAX_PORT = 65_535;
+
+    /** Parses an authority as {@link URI#getRawAuthority} returns it. Returns null if it is missing or malformed. */
+    public static @Nullable UrlAuthority parse(@Nullable String text) {
+        if (text == null) {
+            return null;
+        }
+        int hostStart = text.lastIndexOf('@') + 1;
+        String masked = text.substring(0, hostStart) + text.substring(hostStart).replace('_', 'x');
+        try {
+            URI uri = new URI("//" + masked);
+            if (uri.getHost() == null || uri.getPort() > MAX_PORT || !masked.equals(uri.getRawAuthority())) {
+                return null;
+            }
+            String host = text.substring(hostStart, hostStart + uri.getHost().length());
+            return new UrlAuthority(uri.getUserInfo(), host, uri.getPort());
+        } catch (URISyntaxException e) {
+            return null;
+        }
+    }
+
+    public int portOr(int byDefault) {
+        return port < 0 ? byDefault : port;
+    }
+
+    /** Returns {@code HOST[:PORT]}, without the password. */
+    @Override
+    public String toString() {
+        return port < 0 ? host : host + ":" + port;
+    }
+}
