@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /** Tests the annotation that provides an S3 gateway for JUnit tests. AwsSdkTest stores objects in it. */
@@ -16,6 +17,24 @@ class S3GatewayTest {
             HttpResponse<String> response = client.send(
                     HttpRequest.newBuilder(s3.uri().resolve("/missing")).build(), HttpResponse.BodyHandlers.ofString());
             assertThat(response.body()).contains("<Code>NoSuchBucket</Code>");
+        }
+    }
+
+    @Nested
+    @S3Gateway
+    class Annotated {
+        private final S3Endpoint outer;
+
+        Annotated(S3Endpoint outer) {
+            this.outer = outer;
+        }
+
+        @Nested
+        class Inside {
+            @Test
+            void aNestedClassSharesTheGateway(S3Endpoint s3) {
+                assertThat(s3).isEqualTo(outer);
+            }
         }
     }
 }

@@ -8,6 +8,7 @@ import io.spirula.common.types.PgId;
 import io.spirula.librados.IoCtx;
 import io.spirula.librados.Rados;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /** Tests the annotation that provides a cluster for JUnit tests. */
@@ -91,5 +92,37 @@ class SpirulaClusterTest {
         cluster.awaitHealthy();
         IntStream.range(0, 20)
                 .forEach(i -> assertThat(io.read(Bytes.of("o" + i), 0, 100)).isEqualTo(Bytes.of("before " + i)));
+    }
+
+    @Nested
+    @SpirulaCluster(osds = 1)
+    class Annotated {
+        private final InProcessCluster outer;
+
+        Annotated(InProcessCluster outer) {
+            this.outer = outer;
+        }
+
+        private void assertIsShared(Rados rados, InProcessCluster cluster) {
+            assertThat(cluster).isSameAs(outer);
+            assertThat(cluster.osds()).isEqualTo(1);
+            rados.monCommand("{\"prefix\":\"health\"}").orThrow();
+        }
+
+        @Nested
+        class First {
+            @Test
+            void aNestedClassSharesTheNearestCluster(Rados rados, InProcessCluster cluster) {
+                assertIsShared(rados, cluster);
+            }
+        }
+
+        @Nested
+        class Second {
+            @Test
+            void theClusterOutlivesOtherNestedClasses(Rados rados, InProcessCluster cluster) {
+                assertIsShared(rados, cluster);
+            }
+        }
     }
 }
