@@ -56,4 +56,12 @@ class FailedModuleTest {
         assertThat(connections).isEqualTo(attempts + 1);
         assertThat(health()).doesNotContain("MGR_MODULE_ERROR");
     }
+
+    @Test
+    void theModulesAnswerImmediatelyAfterAFailover() {
+        run("{'prefix':'mgr fail'}");
+
+        assertThat(run("{'prefix':'crash ls'}").result()).isZero();
+        assertThat(health()).doesNotContain("MGR_MODULE_ERROR");
+    }
 }
