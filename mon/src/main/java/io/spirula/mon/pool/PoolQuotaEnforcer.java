@@ -19,7 +19,10 @@ public record PoolQuotaEnforcer(OsdmapService osdmap, ManagerReportCache reports
         Map<Long, PgMapDigest.PoolSummary> known = reports.digest().pools();
         osdmap.pendingMap().pools().forEach((id, pool) -> {
             PgMapDigest.PoolSummary stats = known.get(id);
-            if (stats != null) {
+            // The sums lack the PGs that have not reported to a new manager, so they cannot show that there is room.
+            boolean staysFull =
+                    pool.has(PoolFlag.FULL_QUOTA) && (pool.quotaMaxBytes() > 0 || pool.quotaMaxObjects() > 0);
+            if (stats != null && (stats.isComplete() || !staysFull)) {
                 check(id, pool, stats.quotaBytes(), stats.objects());
             }
         });

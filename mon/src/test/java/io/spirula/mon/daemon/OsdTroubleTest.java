@@ -147,6 +147,24 @@ class OsdTroubleTest {
     }
 
     @Test
+    void aPoolStaysFullWhileANewLeaderHasNoStatisticsUnlessItsQuotaIsRemoved() {
+        FakeConnection osd = mon.bootOsd(0);
+        mon.command("{\"prefix\":\"osd pool create\",\"pool\":\"p\",\"pg_num\":1}");
+        String quota = "{\"prefix\":\"osd pool set-quota\",\"pool\":\"p\",\"field\":\"max_objects\",\"val\":";
+        mon.command(quota + "\"10\"}");
+        report(osd, 100, 10);
+        mon.pass(Duration.ofSeconds(10));
+
+        TestMonitor next = new TestMonitor(mon.store, false);
+        next.pass(Duration.ofSeconds(10));
+        assertThat(next.daemon.osdmap().map().pools().values()).allMatch(pool -> pool.has(PoolFlag.FULL_QUOTA));
+
+        next.command(quota + "\"0\"}");
+        next.pass(Duration.ofSeconds(10));
+        assertThat(next.daemon.osdmap().map().pools().values()).noneMatch(pool -> pool.has(PoolFlag.FULL_QUOTA));
+    }
+
+    @Test
     void aFullOsdFillsItsPools() {
         FakeConnection osd = mon.bootOsd(0);
         mon.command("{\"prefix\":\"osd pool create\",\"pool\":\"p\",\"pg_num\":1}");
