@@ -42,6 +42,7 @@ public final class SimMonitor {
     private @Nullable MgrDaemon manager;
     private @Nullable Config managerConfig;
     private Runnable afterWrite = () -> {};
+    private boolean toleratesManagerFailures;
 
     /** @param firstMap returns the monitor map with which the monitor's store is created */
     SimMonitor(int rank, ClusterBlueprint blueprint, SimNetwork network, Function<Instant, MonMap> firstMap) {
@@ -104,9 +105,25 @@ public final class SimMonitor {
     private MgrDaemon createManager(MonitorLink link, ManagerLink.Context context) {
         // The modules' clients have threads, which would make a run depend on more than its seed.
         manager = new MgrDaemon(
-                new MgrDaemon.Env(host, random, network.messengers(host), ModuleClients.NONE), link, context);
+                new MgrDaemon.Env(host, random, network.messengers(host), ModuleClients.NONE, this::managerFailed),
+                link,
+                context);
         managerConfig = context.config();
         return manager;
+    }
+
+    /** Fails the simulation, because the manager survives its own bugs and would hide them. */
+    private void managerFailed(Throwable error) {
+        if (!toleratesManagerFailures) {
+            host.execute(() -> {
+                throw new IllegalStateException("the manager of mon." + name() + " has failed", error);
+            });
+        }
+    }
+
+    /** Lets the simulation go on after an exception in this monitor's manager, for tests that plant one. */
+    public void tolerateManagerFailures() {
+        toleratesManagerFailures = true;
     }
 
     private void commit(StoreTransaction transaction, Runnable durable) {

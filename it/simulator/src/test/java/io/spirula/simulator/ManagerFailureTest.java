@@ -1,6 +1,7 @@
 package io.spirula.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spirula.librados.CommandResult;
 import io.spirula.librados.Rados;
@@ -21,6 +22,7 @@ class ManagerFailureTest {
         Rados client = simulation.await(cluster.connect(cluster.operator()), PATIENCE);
         simulation.runFor(Duration.ofSeconds(2));
         int election = cluster.leader().status().electionEpoch();
+        cluster.leader().tolerateManagerFailures();
 
         // No command accepts this value. The balancer is its only reader, and throws because it is no duration.
         cluster.leader().managerConfig().set("mgr/balancer/sleep_interval", "planted");
@@ -40,6 +42,15 @@ class ManagerFailureTest {
         assertThat(run(client, "{'prefix':'osd pool autoscale-status'}").code())
                 .as("other modules go on")
                 .isZero();
+    }
+
+    @Test
+    void anExceptionThatNoTestHasAnnouncedFailsTheSimulation() {
+        simulation.await(cluster.connect(cluster.operator()), PATIENCE);
+        cluster.leader().managerConfig().set("mgr/balancer/sleep_interval", "planted");
+
+        assertThatThrownBy(() -> simulation.runFor(Duration.ofMinutes(2)))
+                .hasStackTraceContaining("the manager of mon.");
     }
 
     private CommandResult run(Rados client, String command) {

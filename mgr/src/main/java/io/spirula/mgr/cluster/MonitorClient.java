@@ -153,7 +153,7 @@ public final class MonitorClient {
             reply.accept(outcome);
         };
         if (cluster.isActive()) {
-            request(answer -> link.submit(changes, answer), end);
+            request(answer -> link.submit(cluster.state().term(), changes, answer), end);
         } else {
             end.accept(NOT_READY);
         }

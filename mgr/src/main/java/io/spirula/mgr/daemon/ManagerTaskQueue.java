@@ -1,8 +1,13 @@
 package io.spirula.mgr.daemon;
 
+import io.spirula.common.encoding.MalformedInput;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
+import io.spirula.common.message.Message;
+import io.spirula.common.message.MessageType;
 import io.spirula.common.mgrlink.MonitorState;
+import io.spirula.common.msgr.Connection;
+import io.spirula.common.msgr.Dispatcher;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,6 +27,7 @@ final class ManagerTaskQueue implements Reactor {
 
     private final Reactor reactor;
     private final Consumer<MonitorState> receiver;
+    private final Consumer<Throwable> onFailure;
     private final AtomicInteger waiting = new AtomicInteger();
 
     /** The newest monitor state while updates are coalesced, otherwise null. One queued task delivers it. */
@@ -29,7 +35,9 @@ final class ManagerTaskQueue implements Reactor {
 
     private volatile boolean closed;
 
-    ManagerTaskQueue(Reactor reactor, Consumer<MonitorState> receiver) {
+    /** @param onFailure receives the exceptions of tasks, which would otherwise end the monitor's process */
+    ManagerTaskQueue(Reactor reactor, Consumer<MonitorState> receiver, Consumer<Throwable> onFailure) {
+        this.onFailure = onFailure;
         this.reactor = reactor;
         this.receiver = receiver;
     }
@@ -75,10 +83,41 @@ final class ManagerTaskQueue implements Reactor {
         return closed ? () -> {} : reactor.schedule(delay, () -> runIfOpen(task));
     }
 
-    private void runIfOpen(Runnable task) {
+    /** Runs a task now, unless the queue is closed. Must be called on the reactor. */
+    void runIfOpen(Runnable task) {
         if (!closed) {
-            task.run();
+            try {
+                task.run();
+            } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
+                onFailure.accept(e);
+            }
         }
+    }
+
+    /** Returns a dispatcher whose exceptions are handled like those of tasks. */
+    Dispatcher guarded(Dispatcher server) {
+        return new Dispatcher() {
+            @Override
+            public void dispatch(Connection connection, Message message) {
+                try {
+                    server.dispatch(connection, message);
+                } catch (MalformedInput e) {
+                    throw e; // The messenger closes the connection.
+                } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
+                    onFailure.accept(e);
+                }
+            }
+
+            @Override
+            public void denied(Connection connection, MessageType<?> type) {
+                runIfOpen(() -> server.denied(connection, type));
+            }
+
+            @Override
+            public void reset(Connection connection) {
+                runIfOpen(() -> server.reset(connection));
+            }
+        };
     }
 
     @Override

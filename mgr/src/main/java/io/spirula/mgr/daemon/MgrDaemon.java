@@ -24,6 +24,7 @@ import io.spirula.common.control.SingleTaskTimer;
 import io.spirula.common.env.Clock;
 import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.mgr.MgrMap;
+import io.spirula.common.message.mon.LogEntry;
 import io.spirula.common.metrics.PerfRegistry;
 import io.spirula.common.mgrlink.ManagerLink;
 import io.spirula.common.mgrlink.ManagerReport;
@@ -78,12 +79,16 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A manager with all of its modules. Runs in a monitor's process, on a reactor of its own, and is active while that
  * monitor leads. Starts no thread itself; only the {@link ModuleClients} and the HTTP servers do. Ceph: ceph-mgr.
  */
 public final class MgrDaemon implements ManagerLink {
+    private static final Logger LOG = LoggerFactory.getLogger(MgrDaemon.class);
     private static final Duration TICK = Duration.ofSeconds(5);
 
     /**
@@ -97,7 +102,17 @@ public final class MgrDaemon implements ManagerLink {
     };
 
     /** The environment that a manager needs. The messengers must run on the manager's reactor. */
-    public record Env(Reactor reactor, RandomGenerator random, MessengerFactory messengers, ModuleClients clients) {}
+    public record Env(
+            Reactor reactor,
+            RandomGenerator random,
+            MessengerFactory messengers,
+            ModuleClients clients,
+            Consumer<Throwable> failureObserver) {
+        /** Creates an environment in which only the logs and the health show the errors that the manager survives. */
+        public Env(Reactor reactor, RandomGenerator random, MessengerFactory messengers, ModuleClients clients) {
+            this(reactor, random, messengers, clients, error -> {});
+        }
+    }
 
     private final Env env;
     private final Context context;
@@ -117,6 +132,12 @@ public final class MgrDaemon implements ManagerLink {
     private final Messenger messenger;
     private final SingleTaskTimer timer;
 
+    /** The monitor's latest state. Unlike {@link #cluster}, it has the role that the monitor has assigned. */
+    private MonitorState assigned;
+
+    /** The error that has made this manager a standby until its next tick, or null. */
+    private @Nullable String failure;
+
     /** Creates a manager without starting it. May be called on the monitor's reactor. */
     public MgrDaemon(Env env, MonitorLink link, Context context) {
         this.env = env;
@@ -124,13 +145,14 @@ public final class MgrDaemon implements ManagerLink {
         this.link = link;
         Config config = context.config();
         Clock clock = env.reactor().clock();
-        inbox = new ManagerTaskQueue(env.reactor(), this::apply);
+        assigned = context.state();
+        inbox = new ManagerTaskQueue(env.reactor(), this::receive, this::failed);
         timer = new SingleTaskTimer(inbox);
         cluster = new ClusterView(context.state());
         monitor = new MonitorClient(link, inbox, cluster, config.name());
         reports = new DaemonReports(clock);
         progress = new ProgressTracker(clock, env.random(), () -> config.get(MGR_PROGRESS_ENABLED));
-        modules = new ModuleRegistry(inbox, monitor);
+        modules = new ModuleRegistry(inbox, monitor, env.failureObserver());
         ProgressModule bars =
                 modules.add("progress", r -> new ProgressModule(progress, cluster, reports.pgMap(), monitor, clock));
         sender = new MonitorReportSender(link, cluster, reports, modules, bars, inbox);
@@ -144,7 +166,7 @@ public final class MgrDaemon implements ManagerLink {
         EntityId self = new EntityId(EntityType.MGR, MonitorLink.MANAGER_GLOBAL_ID);
         messenger = env.messengers()
                 .make(self, MESSENGER, NO_CONNECTIONS, new ServiceAuthServer(settings, serviceKeys, env.random()));
-        messenger.setDispatcher(server);
+        messenger.setDispatcher(inbox.guarded(server));
         TrafficCounters traffic = new TrafficCounters();
         messenger.countIn(traffic);
         registerProcessCommands(config, traffic);
@@ -245,7 +267,8 @@ public final class MgrDaemon implements ManagerLink {
 
     @Override
     public void start(String host) {
-        inbox.execute(() -> {
+        // This task bypasses the inbox, so that an address that is not available ends the process.
+        env.reactor().execute(() -> {
             Config local = context.monitorConfig();
             messenger.bind(EntityAddr.msgr2(
                     local.ifSet(MGR_HOST).orElse(host),
@@ -262,6 +285,37 @@ public final class MgrDaemon implements ManagerLink {
         inbox.update(state);
     }
 
+    private void receive(MonitorState next) {
+        // A monitor that was cut off may win the next election without ever following the leader that replaced it.
+        boolean wasReplaced = assigned.mgrMap().activeAddrs().equals(messenger.addrs())
+                && !assigned.mgrMap().activeChange().equals(next.mgrMap().activeChange())
+                && (next.role() != MonitorState.Role.ACTIVE || next.term() != assigned.term());
+        assigned = next;
+        if (wasReplaced || failure != null) {
+            apply(next.asStandby());
+        }
+        if (failure == null) {
+            apply(next);
+        }
+    }
+
+    /**
+     * Handles an error outside of all modules. The statistics may now be inconsistent, so the manager drops them with
+     * its sessions, and is a standby until its next tick.
+     */
+    private void failed(Throwable error) {
+        failure = CommandCall.shown(error.toString());
+        LOG.error("the manager has failed and restarts", error);
+        monitor.log(LogEntry.Level.ERROR, "The manager has failed and restarts: " + failure);
+        env.failureObserver().accept(error);
+        monitor.discard();
+        try {
+            apply(cluster.state().asStandby());
+        } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
+            LOG.error("the manager has failed again while it became a standby", e);
+        }
+    }
+
     private void apply(MonitorState next) {
         MonitorState before = cluster.state();
         cluster.update(next);
@@ -273,10 +327,8 @@ public final class MgrDaemon implements ManagerLink {
             server.deactivate();
             sender.clear();
         }
-        if (next.term() != before.term()) {
-            modules.forEach(ManagerModule::pause);
-        }
         if (next.term() != before.term() || isStandby && !wasStandby) {
+            modules.forEach(ManagerModule::pause);
             monitor.abort();
         }
         if (isStandby && !wasStandby) {
@@ -315,7 +367,17 @@ public final class MgrDaemon implements ManagerLink {
 
     @Override
     public void requestReport(boolean withPgDump, Consumer<ManagerReport> reply) {
-        inbox.execute(() -> reply.accept(sender.requested(withPgDump)));
+        inbox.execute(() -> {
+            // The monitor sends no further request before this one is answered, so even a failure needs a reply.
+            inbox.runIfOpen(() -> {
+                if (failure == null) {
+                    reply.accept(sender.requested(withPgDump));
+                }
+            });
+            if (failure != null) {
+                reply.accept(ManagerReport.ofFailure(failure));
+            }
+        });
     }
 
     private Duration untilTick() {
@@ -325,6 +387,10 @@ public final class MgrDaemon implements ManagerLink {
 
     private void tick() {
         timer.set(untilTick(), this::tick);
+        if (failure != null) {
+            failure = null;
+            apply(assigned);
+        }
         server.tick();
         if (cluster.isActive()) {
             reports.pgMap().sample(env.reactor().clock().now());

@@ -73,7 +73,7 @@ public final class ManagerCommandDispatcher {
             } catch (IllegalArgumentException | ArithmeticException | DateTimeException | MalformedInput e) {
                 // The command refused an argument that its signature allows.
                 refusal = Outcome.refused(Errno.EINVAL, "invalid argument: " + e.getMessage());
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
                 failures.log(call.sender().name(), line -> LOG.error(line, e), () -> call.prefix() + " failed");
                 refusal = Outcome.refused(Errno.EIO, "internal error, see the monitor's log");
             }

@@ -30,12 +30,15 @@ public final class ModuleRegistry {
 
     private final Reactor reactor;
     private final MonitorClient monitor;
+    private final Consumer<Throwable> observer;
     private final Map<String, ManagerModule> modules = new LinkedHashMap<>();
 
     /** The errors of the stopped modules, by their names. */
     private final SortedMap<String, String> failures = new TreeMap<>();
 
-    public ModuleRegistry(Reactor reactor, MonitorClient monitor) {
+    /** @param observer receives each error that stops a module */
+    public ModuleRegistry(Reactor reactor, MonitorClient monitor, Consumer<Throwable> observer) {
+        this.observer = observer;
         this.reactor = reactor;
         this.monitor = monitor;
     }
@@ -67,7 +70,7 @@ public final class ModuleRegistry {
         }
         try {
             task.run();
-        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+        } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
             monitor.discard();
             fail(name, e);
             return;
@@ -78,13 +81,14 @@ public final class ModuleRegistry {
     private void fail(String name, Throwable error) {
         String text = CommandCall.shown(error.toString());
         failures.put(name, text);
+        observer.accept(error);
         LOG.error("module {} has failed and is stopped", name, error);
         monitor.log(LogEntry.Level.ERROR, "Unhandled exception from module '" + name + "': " + text);
         ManagerModule module = Objects.requireNonNull(modules.get(name));
         for (Runnable step : List.<Runnable>of(module::pause, module::deactivate, module::stop)) {
             try {
                 step.run();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
                 LOG.error("module {} has failed again while it was stopped", name, e);
             }
         }

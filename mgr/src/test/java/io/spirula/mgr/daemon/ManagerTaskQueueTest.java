@@ -8,13 +8,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("NullAway") // The inbox does not look into the states.
 class ManagerTaskQueueTest {
     private final ManualReactor reactor = new ManualReactor();
     private final List<Long> terms = new ArrayList<>();
-    private final ManagerTaskQueue inbox = new ManagerTaskQueue(reactor, state -> terms.add(state.term()));
+    private final ManagerTaskQueue inbox =
+            new ManagerTaskQueue(reactor, state -> terms.add(state.term()), Assertions::fail);
 
     private void update(long term) {
         inbox.update(new MonitorState(

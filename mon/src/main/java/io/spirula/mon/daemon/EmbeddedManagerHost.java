@@ -198,7 +198,14 @@ final class EmbeddedManagerHost {
     void run(CommandCall call, Predicate<Map<String, String>> allowed, Consumer<Outcome> reply) {
         // Commands run only after the recovery, and those that have waited for it come before the call of activate.
         become(leading ? MonitorState.Role.ACTIVE : role);
-        manager.run(call, allowed, outcome -> post(() -> reply.accept(outcome)));
+        long startedInTerm = term;
+        Consumer<Outcome> answer = outcome -> {
+            // A command that an election has interrupted runs again, and its sender must get that answer.
+            if (term == startedInTerm || outcome.result() != -Errno.EAGAIN) {
+                reply.accept(outcome);
+            }
+        };
+        manager.run(call, allowed, outcome -> post(() -> answer.accept(outcome)));
     }
 
     /** Asks the manager for a report. The reply comes on the monitor's reactor. */
@@ -239,8 +246,14 @@ final class EmbeddedManagerHost {
         }
 
         @Override
-        public void submit(List<MonitorChange> wanted, Consumer<Outcome> reply) {
-            post(() -> changes.submit(wanted, reply));
+        public void submit(long decidedInTerm, List<MonitorChange> wanted, Consumer<Outcome> reply) {
+            post(() -> {
+                if (decidedInTerm == term) {
+                    changes.submit(wanted, reply);
+                } else {
+                    reply.accept(ManagerChangeApplier.NOT_READY);
+                }
+            });
         }
 
         @Override

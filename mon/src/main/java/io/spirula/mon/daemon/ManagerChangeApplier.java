@@ -35,7 +35,7 @@ record ManagerChangeApplier(
         ConfigKeyService configKeys,
         PaxosProposalQueue proposals,
         CommandRunner commands) {
-    private static final Outcome NOT_READY = Outcome.refused(Errno.EAGAIN, "the manager is not ready, try again");
+    static final Outcome NOT_READY = Outcome.refused(Errno.EAGAIN, "the manager is not ready, try again");
 
     /**
      * Applies the manager's changes and replies after the commit, with the first error or else the result of the last

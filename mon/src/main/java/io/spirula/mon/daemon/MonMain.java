@@ -5,6 +5,7 @@ import static io.spirula.common.config.MonConf.MON_DATA;
 import io.spirula.common.admin.AdminSocketService;
 import io.spirula.common.admin.CephRelease;
 import io.spirula.common.admin.DaemonLog;
+import io.spirula.common.admin.http.BlockingReactorCall;
 import io.spirula.common.config.Config;
 import io.spirula.common.config.ConfigException;
 import io.spirula.common.config.SystemNameService;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class MonMain {
     private static final Logger LOG = LoggerFactory.getLogger(MonMain.class);
     private static final Duration DNS_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration MANAGER_STOP_TIMEOUT = Duration.ofSeconds(15);
     private static final String EXTRACT = "--extract-monmap";
     private static final String INJECT = "--inject-monmap";
     private static final Set<String> OWN_OPTIONS = Set.of("--monmap", EXTRACT, INJECT);
@@ -131,8 +134,7 @@ public final class MonMain {
                 daemon.stop();
                 return daemon;
             });
-            // The manager stops in a task of its own reactor.
-            DaemonProgram.on(managerReactor, () -> daemon);
+            awaitManagerStop(managerReactor);
         } finally {
             commits.close();
             managerReactor.close();
@@ -142,6 +144,15 @@ public final class MonMain {
         program.rethrow();
         LOG.info("mon.{} stopped", name);
         return 0;
+    }
+
+    /** Waits for the task in which the manager stops. A manager that hangs must not keep the store open. */
+    private static void awaitManagerStop(Reactor managerReactor) {
+        try {
+            BlockingReactorCall.get(managerReactor, () -> true, MANAGER_STOP_TIMEOUT);
+        } catch (TimeoutException e) {
+            LOG.warn("the manager has not stopped within {} s", MANAGER_STOP_TIMEOUT.toSeconds());
+        }
     }
 
     private static MessengerFactory messengers(NettyReactor reactor, RandomGenerator random, Config config) {

@@ -153,7 +153,7 @@ public record FsCommands(
             return false;
         }
         PgMapDigest.PoolSummary pool = reports.digest().pool(id);
-        return pool.objects() > 0 || !pool.isComplete();
+        return pool.objects() > 0 || !pool.isComplete() || reports.isLate();
     }
 
     private MdsMap fresh(String name, long metadata, List<Long> data) {

@@ -71,6 +71,11 @@ public final class ManagerReportCache {
         return pgDump;
     }
 
+    /** Returns whether the manager has missed the deadline for a report, so that the cached one may be outdated. */
+    public boolean isLate() {
+        return late;
+    }
+
     /** Returns whether the manager has not answered for so long that its report no longer describes the cluster. */
     public boolean isOverdue() {
         return active && late && reactor.clock().nanoTime() - requestedNanos > GRACE.toNanos();

@@ -15,10 +15,14 @@ import org.junit.jupiter.api.Test;
 class FailedModuleTest {
     private int connections;
     private boolean isBroken = true;
+    private boolean lacksClass;
     private final TestMonitor mon = new TestMonitor(new ModuleClients((config, clock) -> connect(), null));
 
     private RbdBackend connect() {
         connections++;
+        if (lacksClass) {
+            throw new NoClassDefFoundError("planted");
+        }
         if (isBroken) {
             throw new IllegalStateException("planted");
         }
@@ -34,6 +38,16 @@ class FailedModuleTest {
 
     private String health() {
         return run("{'prefix':'health','detail':'detail'}").output().utf8();
+    }
+
+    @Test
+    void aClassThatCannotBeLoadedStopsOnlyItsModule() {
+        lacksClass = true;
+        run("{'prefix':'osd pool create','pool':'p'}");
+        assertThat(run("{'prefix':'rbd task add remove','image_spec':'p/disk'}").result())
+                .isNegative();
+        mon.pass(Duration.ofSeconds(6));
+        assertThat(health()).contains("Module 'rbd_support' has failed: java.lang.NoClassDefFoundError");
     }
 
     @Test

@@ -5,7 +5,9 @@ import io.spirula.common.auth.Keyring;
 import io.spirula.common.config.CephConf;
 import io.spirula.common.config.Config;
 import io.spirula.common.encoding.Bytes;
+import io.spirula.common.env.Clock;
 import io.spirula.common.env.ManualReactor;
+import io.spirula.common.env.Reactor;
 import io.spirula.common.maps.mon.MonInfo;
 import io.spirula.common.maps.mon.MonMap;
 import io.spirula.common.message.CompatSet;
@@ -59,6 +61,9 @@ final class TestMonitor {
     long requiredFeatures;
 
     private long tid;
+
+    /** The tasks that wait while the manager is stalled, otherwise null. */
+    private @Nullable List<Runnable> stalledTasks;
 
     TestMonitor() {
         this(new MemoryKeyValueStore(), true);
@@ -116,7 +121,10 @@ final class TestMonitor {
 
     private MgrDaemon createManager(MonitorLink link, ManagerLink.Context context) {
         var env = new MgrDaemon.Env(
-                reactor, new Random(2), (self, options, client, server) -> new FakeMessenger(false), clients);
+                new ManagerReactor(),
+                new Random(2),
+                (self, options, client, server) -> new FakeMessenger(false),
+                clients);
         mgr = new MgrDaemon(env, link, context);
         return mgr;
     }
@@ -137,6 +145,47 @@ final class TestMonitor {
     void toManager(Connection from, Message message) {
         manager.dispatch(from, message);
         reactor.settle();
+    }
+
+    /** Holds the manager's tasks back until {@link #resumeManager}, as a slow module would. */
+    void stallManager() {
+        stalledTasks = new ArrayList<>();
+    }
+
+    void resumeManager() {
+        Objects.requireNonNull(stalledTasks).forEach(reactor::execute);
+        stalledTasks = null;
+        reactor.settle();
+    }
+
+    private final class ManagerReactor implements Reactor {
+        private void runOrHold(Runnable task) {
+            if (stalledTasks == null) {
+                task.run();
+            } else {
+                stalledTasks.add(task);
+            }
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            reactor.execute(() -> runOrHold(task));
+        }
+
+        @Override
+        public Timer schedule(Duration delay, Runnable task) {
+            return reactor.schedule(delay, () -> runOrHold(task));
+        }
+
+        @Override
+        public Clock clock() {
+            return reactor.clock();
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return true;
+        }
     }
 
     private final class FakeMessenger implements Messenger {

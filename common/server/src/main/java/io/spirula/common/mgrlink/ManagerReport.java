@@ -31,6 +31,12 @@ public record ManagerReport(
     public static final ManagerReport EMPTY =
             new ManagerReport(PgMapDigest.EMPTY, List.of(), ServiceMap.EMPTY, List.of(), List.of(), null, 0);
 
+    /** Returns the report of a manager that has no statistics, because an error has stopped it. */
+    public static ManagerReport ofFailure(String error) {
+        var check = new HealthCheck("MGR_DOWN", HealthCheck.WARN, "the manager has failed: " + error, 0, List.of());
+        return new ManagerReport(PgMapDigest.EMPTY, List.of(check), ServiceMap.EMPTY, List.of(), List.of(), null, 0);
+    }
+
     /**
      * The daemons that have registered for a service, such as {@code rgw}.
      *

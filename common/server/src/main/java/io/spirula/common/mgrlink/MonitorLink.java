@@ -42,9 +42,11 @@ public interface MonitorLink {
      * Applies changes to the monitors' state with the manager's own permissions, in one commit. A refused change does
      * not prevent the others.
      *
+     * @param term the {@link MonitorState#term} of the state on which the manager has decided. After an election, all
+     *     changes of an earlier term are refused with EAGAIN.
      * @param reply receives the first refusal, or else the outcome of the last change
      */
-    void submit(List<MonitorChange> changes, Consumer<Outcome> reply);
+    void submit(long term, List<MonitorChange> changes, Consumer<Outcome> reply);
 
     /**
      * Authorizes, audits and runs a command that a client has sent to the manager's address.

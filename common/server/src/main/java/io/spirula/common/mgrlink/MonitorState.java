@@ -49,6 +49,26 @@ public record MonitorState(
     /** The prefix of the config-key entries that belong to the manager's modules. */
     public static final String STORE_PREFIX = "mgr/";
 
+    /** Returns this state with the role {@link Role#STANDBY}. */
+    public MonitorState asStandby() {
+        return new MonitorState(
+                Role.STANDBY,
+                term,
+                quorum,
+                leader,
+                monMap,
+                osdMap,
+                fsMap,
+                mgrMap,
+                metadata,
+                health,
+                store,
+                options,
+                keys,
+                serviceSecrets,
+                monitorConfigs);
+    }
+
     /**
      * The role of a manager: active or standby. A manager runs inside a monitor's process, and is active if that
      * monitor is the leader.
