@@ -32,6 +32,7 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency><groupId>io.spirula</groupId><artifactId>spirula-testing</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
