@@ -42,6 +42,14 @@ record ObjectActions(
     void run(List<String> words) throws IOException {
         Iterator<String> rest = words.iterator();
         String verb = rest.next();
+        int maxArguments = switch (verb) {
+            case "remove", "removeall", "dump", "list-attrs", "list-omap", "get-omaphdr" -> 0;
+            case "set-attr", "set-omap" -> 2;
+            default -> 1;
+        };
+        if (words.size() - 1 > maxArguments) {
+            throw new CommandFailed("too many arguments for " + verb);
+        }
         switch (verb) {
             case "remove" -> remove();
             case "removeall" -> removeAll();
@@ -61,9 +69,6 @@ record ObjectActions(
             case "get-omaphdr" -> write(null, store.ask(s -> s.omapHeader(collection, object)));
             case "set-omaphdr" -> change(new ObjectChange.OmapSetHeader(object, read(next(rest))));
             default -> throw new CommandFailed("Unknown object command '" + verb + "'");
-        }
-        if (rest.hasNext()) {
-            throw new CommandFailed("too many arguments for " + verb);
         }
     }
 

@@ -17,6 +17,7 @@ import io.spirula.osd.store.StoreException;
 import io.spirula.osd.store.Transaction;
 import io.spirula.osd.store.extent.StoreCheck;
 import io.spirula.osd.store.rocks.RocksStore;
+import io.spirula.tools.AtomicFile;
 import io.spirula.tools.CommandFailed;
 import io.spirula.tools.CommandLine;
 import io.spirula.tools.ToolSupport;
@@ -144,6 +145,9 @@ public final class ObjectstoreTool {
         if (operation != null || words.size() > 1) {
             HELP.refuseTypo(operation != null ? operation : words.get(1));
         }
+        if (operation != null && words.size() > (operation.equals("list") ? 1 : 0)) {
+            throw new CommandFailed("Can't specify both --op and object command syntax");
+        }
         if (data == null) {
             throw new CommandFailed("Must provide --data-path");
         }
@@ -257,7 +261,8 @@ public final class ObjectstoreTool {
         if (isDryRun) {
             export.writeTo(OutputStream.nullOutputStream());
         } else if (file != null) {
-            export.writeTo(file);
+            refuseExportOfOtherPg(file, required(store));
+            AtomicFile.write(file, export::writeTo);
         } else if (Optional.ofNullable(System.console())
                 .filter(Console::isTerminal)
                 .isPresent()) {
@@ -270,6 +275,21 @@ public final class ObjectstoreTool {
         }
         err.println("Export successful");
         return export;
+    }
+
+    /** Refuses to replace the export of another PG, which may be that PG's only copy. */
+    private static void refuseExportOfOtherPg(Path target, CollectionId id) throws IOException {
+        if (!Files.isRegularFile(target)) {
+            return;
+        }
+        try (InputStream earlier = Files.newInputStream(target)) {
+            if (new PgExportFile.Reader(earlier).next() instanceof PgExportFile.Begin begin
+                    && !begin.pg().equals(id.pg())) {
+                throw new CommandFailed(target + " is the export of PG " + begin.pg() + ": name another file");
+            }
+        } catch (MalformedInput e) {
+            // The file is no export that could be imported.
+        }
     }
 
     private void importPg(OfflineStore store) throws IOException {

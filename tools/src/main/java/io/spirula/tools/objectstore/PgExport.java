@@ -17,17 +17,9 @@ import io.spirula.tools.CommandFailed;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -68,28 +60,6 @@ final class PgExport {
     /** Returns whether the export lacks something that the store could not read. */
     boolean hasLosses() {
         return losses > 0;
-    }
-
-    /** Exports to a file, which is durable afterwards. An earlier file is replaced only by a complete export. */
-    void writeTo(Path file) throws IOException {
-        if (Files.exists(file) && !Files.isRegularFile(file)) { // such as a pipe
-            try (OutputStream out = Files.newOutputStream(file)) {
-                writeTo(out);
-            }
-            return;
-        }
-        Path target = Files.exists(file, LinkOption.NOFOLLOW_LINKS) ? file.toRealPath() : file.toAbsolutePath();
-        Path directory = Objects.requireNonNull(target.getParent());
-        Path partial = Files.createTempFile(directory, target.getFileName() + ".", ".partial");
-        try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE);
-                FileChannel names = FileChannel.open(directory)) {
-            writeTo(Channels.newOutputStream(channel));
-            channel.force(true);
-            Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
-            names.force(true);
-        } finally {
-            Files.deleteIfExists(partial);
-        }
     }
 
     void writeTo(OutputStream out) throws IOException {
